@@ -50,7 +50,7 @@ final class Annotated {
     }
 
     /**
-     * Returns the name of a lock, an election or a job.
+     * Resolves and validates the name of a lock, an election or a job.
      *
      * @param resolver resolves the placeholders of the name
      * @throws BatonConfigurationException if the instances would not agree on the name, or it is invalid

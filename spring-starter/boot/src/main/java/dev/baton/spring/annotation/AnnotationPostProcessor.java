@@ -52,8 +52,9 @@ final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
     /**
      * Creates the processor.
      *
-     * @param types receives the type of each bean
-     * @param distance 1 or more. If a method has several annotations, the one with the smallest value runs first
+     * @param types called with the type of each bean
+     * @param distance the position in the interceptor chain, starting at 1. If a method has several annotations, the
+     *     one with the smallest value runs first
      */
     AnnotationPostProcessor(
             ConfigurableListableBeanFactory beans,
@@ -85,7 +86,10 @@ final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
         return pointcut;
     }
 
-    /** Without this, a bean that is injected into itself would get a reference that bypasses the interceptor. */
+    /**
+     * Creates the proxy early. Otherwise a bean that is injected into itself would get a reference that bypasses the
+     * interceptor.
+     */
     @Override
     public Object getEarlyBeanReference(Object bean, String beanName) {
         if (!isAnnotated(AopUtils.getTargetClass(bean))) {
@@ -99,7 +103,7 @@ final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
     @Override
     public Object postProcessAfterInitialization(Object bean, String beanName) {
         Object early = earlyProxies.remove(beanName);
-        // A proxy with another target is left over from a failed attempt to create the bean.
+        // Ignore an early proxy with a different target, which is left over from a failed attempt to create the bean.
         if (early == null || targetOf(early) != targetOf(bean)) {
             return advise(bean, beanName);
         }
@@ -147,7 +151,10 @@ final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
         return result;
     }
 
-    /** The advice for {@code @Async} is normally added later, but {@code @EnableAsync(order = ...)} can change that. */
+    /**
+     * Moves the interceptor behind the {@code @Async} advice. That advice is normally added later, but
+     * {@code @EnableAsync(order = ...)} can change the order.
+     */
     private void moveBehindAsync(Advised proxy) {
         Advisor[] chain = proxy.getAdvisors();
         for (int i = 1; i < chain.length; i++) {
@@ -203,7 +210,7 @@ final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
 
     private boolean lacksInterceptor(Object bean) {
         if (bean instanceof Advised proxy) {
-            // A target that is looked up for each call is a bean with its own proxy.
+            // Only a singleton target needs checking. One that is looked up for each call is a bean with its own proxy.
             Object target = AopProxyUtils.getSingletonTarget(bean);
             return target != null
                     && !ObjectUtils.containsElement(proxy.getAdvisors(), advisor)

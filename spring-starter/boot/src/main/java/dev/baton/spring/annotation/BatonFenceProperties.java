@@ -24,13 +24,13 @@ public record BatonFenceProperties(
         @DefaultValue("1m") Duration timeout,
         @DefaultValue("1h") Duration retention,
         @DefaultValue List<String> transactionManagers) {
-    /** When the fence table is created. */
+    /** Determines when the fence table is created. */
     public enum SchemaInitialization {
-        /** In an in-memory database only. */
+        /** Create the table only in an in-memory database. */
         EMBEDDED,
-        /** In every database, unless the table exists. */
+        /** Create the table in any database, unless it already exists. */
         ALWAYS,
-        /** Never. A migration tool or an administrator creates the table. */
+        /** Never create the table; a migration tool or an administrator does. */
         NEVER
     }
 }

@@ -41,7 +41,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
 
-/** Finds the methods with {@link ClusterScheduled}, and schedules them when the application is ready. */
+/** Finds {@link ClusterScheduled} methods and schedules them when the application is ready. */
 final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource, SmartInitializingSingleton {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterJobs.class);
 
@@ -149,7 +149,7 @@ final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource, Sma
     }
 
     private void add(String beanName, Object bean, Method method, ClusterScheduled annotation) {
-        // the compiler adds a parameter to a suspend function
+        // Allow for the continuation parameter that the Kotlin compiler adds to a suspend function.
         if (method.getParameterCount() > (KotlinDetector.isSuspendingFunction(method) ? 1 : 0)) {
             throw ProxyCheck.refusal(
                     ClusterScheduled.class,
@@ -201,7 +201,7 @@ final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource, Sma
                         .toList());
     }
 
-    /** Returns whether a scope is inside a run of one of the method's jobs. */
+    /** Returns whether the given lease scope belongs to a run of one of the method's jobs. */
     boolean isInRunOf(Method method, CurrentLease.@Nullable Scope innermost) {
         for (CurrentLease.Scope scope = innermost; scope != null; scope = scope.outer()) {
             String job = runs.get(scope.lease());
@@ -212,12 +212,15 @@ final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource, Sma
         return false;
     }
 
-    /** Returns true for the first call in a run, which is the scheduler's, and false for those that the job makes. */
+    /**
+     * Returns true only for the first call in a run, which comes from the scheduler, and false for calls that the job
+     * itself makes.
+     */
     boolean claimFirstCall(CurrentLease.@Nullable Scope scope) {
         return scope != null && (starting.remove(scope.lease()) || claimFirstCall(scope.outer()));
     }
 
-    /** Returns the locks that a direct call needs. */
+    /** Returns the paths of the locks that a direct call must acquire. */
     List<String> lockPathsOf(GuardedCall call) {
         if (client() == null) {
             throw new IllegalStateException("there is no BatonClient, so " + call.describe() + " cannot take the lock"
@@ -243,7 +246,7 @@ final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource, Sma
                 return;
             }
         }
-        BatonClient client = client(); // outside the monitor, since it can create beans
+        BatonClient client = client(); // outside the monitor, because looking up the client may create beans
         if (client == null) {
             return;
         }
@@ -304,7 +307,7 @@ final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource, Sma
         return scheduled.values().stream();
     }
 
-    /** Stops starting new runs, and interrupts those still in progress after the timeout. */
+    /** Stops scheduling new runs, and interrupts any that are still in progress after the timeout. */
     CompletableFuture<Void> closeAsync(Duration timeout) {
         List<ScheduledJob> open;
         synchronized (this) {

@@ -33,7 +33,7 @@ import org.springframework.aot.hint.annotation.Reflective;
  *       held until that completes, even if the caller cancels the returned future.
  *   <li><b>Publishers:</b> if the method returns a {@code Mono} or another reactive type, no thread blocks. Each
  *       subscription acquires the lock, calls the method on Reactor's {@code boundedElastic} scheduler, and releases
- *       the lock when the result terminates or is cancelled. The lease is in the Reactor context, see
+ *       the lock when the result terminates or is cancelled. The lease is in the Reactor context; see
  *       {@link CurrentLease}.
  *   <li><b>Coroutines:</b> a Kotlin {@code suspend} function holds the lock until its coroutine completes, even if it
  *       is cancelled. This requires {@code kotlinx-coroutines-reactor} and {@code kotlin-reflect}.

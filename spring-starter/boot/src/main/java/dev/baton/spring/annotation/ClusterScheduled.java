@@ -27,15 +27,15 @@ import org.springframework.aot.hint.annotation.Reflective;
  *   <li><b>Graceful shutdown:</b> when the application shuts down, no new run starts, and the current one may finish
  *       within {@code spring.lifecycle.timeout-per-shutdown-phase}.
  *   <li><b>Threads:</b> each run has its own thread, which the scheduler interrupts after that timeout, or when the
- *       job's lock may be lost. It then also cancels a future, a publisher or a coroutine. The last two start on
- *       Reactor's {@code boundedElastic} scheduler. Like {@code @Scheduled}, a job keeps the JVM alive until the
- *       context is closed.
+ *       job's lock may be lost. It then also cancels a future, a publisher or a coroutine. Publishers and coroutines
+ *       start on Reactor's {@code boundedElastic} scheduler. Like {@code @Scheduled}, a job keeps the JVM alive until
+ *       the context is closed.
  *   <li><b>Errors:</b> the scheduler logs an exception and adds it to the history of the job.
  *   <li><b>Fencing token:</b> available from {@link CurrentLease#fencingToken()}. It increases with each run.
  * </ul>
  *
  * <p>The attributes are those of Spring's {@code @Scheduled}. Set exactly one of {@link #cron()}, {@link #fixedRate()}
- * and {@link #fixedDelay()}, or the string form of one. String attributes support placeholders and expressions.
+ * and {@link #fixedDelay()}, or one of their string variants. String attributes support placeholders and expressions.
  *
  * <p>The method must have no parameters. It returns {@code void}, a {@code CompletableFuture}, a
  * {@code CompletionStage} or a publisher such as a {@code Mono}, or is a Kotlin {@code suspend} function; the run lasts
@@ -105,7 +105,7 @@ public @interface ClusterScheduled {
     @Documented
     @Reflective
     @interface List {
-        /** The jobs. */
+        /** The jobs declared on the method. */
         ClusterScheduled[] value();
     }
 }

@@ -28,7 +28,7 @@ final class Coroutines {
      * Returns the arguments of a suspend function, changed so that {@link CurrentLease} works in its coroutine. Spring
      * starts that coroutine with the context of the last argument.
      *
-     * @param users retained from the start of the coroutine until it completes
+     * @param users the lease's reference count, which is retained until the coroutine completes
      */
     static @Nullable Object[] withLease(@Nullable Object[] arguments, CurrentLease.Scope scope, UseCount users) {
         @Nullable Object[] changed = arguments.clone();
@@ -58,8 +58,8 @@ final class Coroutines {
 
     /** Returns a flow that attaches a lease to the coroutine that collects it. */
     static Object flowWithLease(Object flow, CurrentLease.Scope scope, UseCount users) {
-        // Without cancellable() in between, Kotlin would merge this flowOn with one that ends the flow, and the lease
-        // would see only a child Job.
+        // Without cancellable() in between, Kotlin would fuse this flowOn with one at the end of the flow, and the
+        // lease would see only a child Job.
         return FlowKt.flowOn(FlowKt.cancellable((Flow<?>) flow), new Lease(scope, users));
     }
 

@@ -34,7 +34,7 @@ public final class CurrentLease {
             @Nullable Hold hold,
             @Nullable Scope outer) {}
 
-    /** An annotated method with its arguments. */
+    /** An invocation of an annotated method, with its arguments bound. */
     @FunctionalInterface
     interface Call {
         @Nullable

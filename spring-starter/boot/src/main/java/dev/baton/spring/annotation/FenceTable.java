@@ -27,7 +27,7 @@ final class FenceTable {
     private final SchemaInitialization initialization;
     private final Collection<FenceTable> all;
 
-    /** The database in which each lease has taken over; see {@link #locate}. */
+    /** The database in which each lease has fenced off its predecessors; see {@link #locate}. */
     private final Map<FencedLease, Object> takenOver = Collections.synchronizedMap(new WeakHashMap<>());
 
     private volatile boolean initialized;
@@ -82,7 +82,10 @@ final class FenceTable {
         initialized = true;
     }
 
-    /** Checks first, since PostgreSQL's CREATE INDEX IF NOT EXISTS would block on a paused holder's transaction. */
+    /**
+     * Creates the table if it is missing. Checks first, because PostgreSQL's CREATE INDEX IF NOT EXISTS would block on
+     * a paused holder's transaction.
+     */
     private void createIfMissing() throws SQLException {
         try {
             probe();
@@ -108,7 +111,8 @@ final class FenceTable {
             return;
         }
         initialize();
-        // Located for each lease, because a routing data source leads to different databases over time.
+        // Identify the database for each lease, because a routing data source can point to different databases over
+        // time.
         Object database = all.size() == 1 ? source : locate(connections);
         // A second takeover through another pool would wait for this lease's own open transaction.
         if (all.stream().noneMatch(table -> database.equals(table.takenOver.get(lease)))) {
@@ -117,20 +121,23 @@ final class FenceTable {
         takenOver.put(lease, database);
     }
 
-    /** Returns a value that is equal for two connection pools only if they lead to the same table. */
+    /**
+     * Returns a key that identifies the fence table behind a data source. Two connection pools have equal keys only if
+     * they use the same table.
+     */
     private static Object locate(DataSource connections) throws SQLException {
         try (Connection connection = connections.getConnection()) {
             DatabaseMetaData server = connection.getMetaData();
             Object location = Arrays.asList(
                     server.getURL(), server.getUserName(), connection.getCatalog(), connection.getSchema());
             if (!connection.getAutoCommit()) {
-                connection.rollback(); // drivers run queries for some of these values
+                connection.rollback(); // some drivers run queries for this metadata, which opens a transaction
             }
             return location;
         }
     }
 
-    /** Returns whether a lease that has taken over through both data sources uses the same rows in them. */
+    /** Returns whether both data sources lead to the same fence table for a lease that has taken over through both. */
     boolean sharesRowsWith(FenceTable other, FencedLease lease) {
         return Objects.equals(takenOver.get(lease), other.takenOver.get(lease));
     }

@@ -34,7 +34,7 @@ final class Hold {
     /**
      * Creates the hold.
      *
-     * @param observation lasts until the release
+     * @param observation the observation to stop when the lock is released
      */
     Hold(BatonClient client, String path, LockHandle handle, Observation observation) {
         this.client = client;
@@ -117,7 +117,7 @@ final class Hold {
         }
     }
 
-    /** Releases the lock when a stage completes. The result completes after that. */
+    /** Releases the lock when a stage completes. The returned future completes after the release. */
     CompletableFuture<@Nullable Object> releaseAfter(CompletionStage<?> stage) {
         // The caller gets a separate future. If it cancelled a dependent stage, or completed it with orTimeout, the
         // action of that stage would be skipped and the lock would never be released.

@@ -17,7 +17,7 @@ final class IntegrationLeaderEvents implements LeaderEvents {
         this.publisher = publisher;
     }
 
-    /** The election as listeners see it. */
+    /** The leader context that Spring Integration's event listeners receive. */
     private record Election(LeaderLatch latch, String role) implements Context {
         @Override
         public boolean isLeader() {

@@ -36,8 +36,8 @@ final class JobCallInterceptor implements MethodInterceptor {
         if (adapter == null || !adapter.getDescriptor().isDeferred()) {
             return isInRun.test(caller) ? invocation.proceed() : lock(jobs.lockPathsOf(call), call);
         }
-        // A publisher can be subscribed on any thread, also after the run that created it, so only the subscription
-        // shows whether it belongs to a run.
+        // A publisher can be subscribed to on any thread, even after the run that created it has finished, so only at
+        // subscription time is it known whether it belongs to a run.
         return isInRun.test(caller) && jobs.claimFirstCall(caller)
                 ? invocation.proceed()
                 : ReactiveCalls.unlessNested(call, isInRun, adapter, lock(jobs.lockPathsOf(call), call));

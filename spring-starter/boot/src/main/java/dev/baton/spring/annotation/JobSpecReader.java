@@ -24,7 +24,7 @@ record JobSpecReader(ClusterScheduled annotation, StringValueResolver resolver) 
     }
 
     /**
-     * Returns the job, or nothing if it is disabled.
+     * Returns the job, or empty if it is disabled.
      *
      * @throws IllegalArgumentException if the attributes are not valid
      */

@@ -68,7 +68,7 @@ final class KeyCheck {
         check.checkOperand(key);
     }
 
-    /** An unknown variable evaluates to null, which concatenation would turn into the string "null". */
+    /** Rejects unknown variables. They evaluate to null, which concatenation would turn into the string "null". */
     private void checkVariables(SpelNode node) {
         if (node instanceof VariableReference) {
             typeOfVariable(node.toStringAST().substring(1));
@@ -163,7 +163,7 @@ final class KeyCheck {
         checkContents(ResolvableType.forClass(type), new HashSet<>());
     }
 
-    /** Checks a type and the types whose string forms are part of its own. */
+    /** Checks a type and, recursively, the types that contribute to its string form. */
     private static void checkContents(ResolvableType type, Set<Type> seen) {
         if (!seen.add(type.getType())) {
             return;
@@ -182,7 +182,10 @@ final class KeyCheck {
         }
     }
 
-    /** The compiler declares a record's {@code toString()} final. A handwritten one may leave components out. */
+    /**
+     * Returns whether a record has the compiler-generated {@code toString()}, which is final. A handwritten one may
+     * omit components.
+     */
     private static boolean hasGeneratedToString(Class<?> type) {
         Method method = ReflectionUtils.findMethod(type, "toString");
         return type.isRecord() && method != null && Modifier.isFinal(method.getModifiers());

@@ -116,7 +116,10 @@ final class LeaderGate {
         lookForAnotherLeader();
     }
 
-    /** Counts a participant with another layout as another leader, so that calls do not wait for a result. */
+    /**
+     * Treats a participant with a different layout as another leader, so that calls do not keep waiting for an election
+     * result.
+     */
     private final class MismatchListener implements LeaderListener {
         @Override
         public void onElected(Leadership leadership) {}
@@ -132,7 +135,10 @@ final class LeaderGate {
         }
     }
 
-    /** The latch reports only a win. A follower learns its first result from the list of participants. */
+    /**
+     * Checks the participant list for another leader. The latch reports only when this instance wins, so this is how a
+     * follower learns the first election result.
+     */
     private void lookForAnotherLeader() {
         if (firstResult.getCount() == 0 || client.state().isFinal()) {
             return;
@@ -196,13 +202,14 @@ final class LeaderGate {
                 announced = true;
                 publish(receiver -> receiver.onGranted(name, latch, leadership));
             }
-            // normally the latch interrupts this thread first, but a listener can have cleared the interrupt
+            // normally the latch interrupts this thread first, but a listener may have cleared the interrupt
             awaitCompletion(leadership.ended());
         } finally {
             setCurrent(null);
             try {
                 if (announced) {
-                    // on another thread, because the latch can interrupt this one again while listeners clean up
+                    // Publish on another thread, because the latch may interrupt this one again while listeners are
+                    // cleaning up.
                     CompletableFuture.runAsync(
                                     () -> publish(receiver -> receiver.onRevoked(name, latch, leadership)),
                                     RecipeContext.of(client)::runOffLoop)
@@ -291,8 +298,8 @@ final class LeaderGate {
     }
 
     /**
-     * Leaves the election after the running methods have finished, or after the timeout. They could not commit their
-     * transactions without the leadership. The future completes when all of them have finished.
+     * Leaves the election once the running methods have finished or the timeout has elapsed. Leaving earlier would keep
+     * them from committing their transactions. The future completes when all of them have finished.
      */
     CompletableFuture<Void> closeAsync(Duration timeout) {
         lock.lock();

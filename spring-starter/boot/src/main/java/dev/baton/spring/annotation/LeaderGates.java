@@ -63,7 +63,7 @@ final class LeaderGates implements MethodInterceptor, RecipeSource, SmartInitial
         this.root = SingletonSupplier.of(() -> sharedRoot == null
                 ? ScopedPath.of(environment, "leaders", "@LeaderOnly")
                 : BatonConfigurationException.checkedPath("baton.election.root", sharedRoot))::obtain;
-        // Other libraries do not encode names.
+        // Use names verbatim under a shared root, because other libraries do not encode them.
         this.nameMapping = sharedRoot == null ? KeyMapping.ENCODED : KeyMapping.VERBATIM;
         this.options = LeaderOptions.DEFAULT.withLayout(elections.layout());
         this.firstResultTimeout = Binder.get(environment)
@@ -71,7 +71,7 @@ final class LeaderGates implements MethodInterceptor, RecipeSource, SmartInitial
                 .firstElectionTimeout();
     }
 
-    /** Adds the elections that a bean needs. */
+    /** Registers the elections named by a bean's annotated methods. */
     void add(Class<?> type) {
         Annotated.methods(type, LeaderOnly.class).forEach((method, annotation) -> {
             String name = name(method, annotation);
@@ -108,7 +108,7 @@ final class LeaderGates implements MethodInterceptor, RecipeSource, SmartInitial
     LeaderGates start() {
         synchronized (this) {
             if (stopped) {
-                gates.clear(); // kept until now for the nested calls of methods that were still running
+                gates.clear(); // the gates were kept until now for nested calls from methods that were still running
             }
             stopped = false;
         }
@@ -123,7 +123,7 @@ final class LeaderGates implements MethodInterceptor, RecipeSource, SmartInitial
         if (gate != null || stopped) {
             return gate;
         }
-        // outside the monitor, since these calls can create beans
+        // outside the monitor, since these calls may create beans
         BatonClient client = client();
         if (client == null) {
             return null;
@@ -188,11 +188,11 @@ final class LeaderGates implements MethodInterceptor, RecipeSource, SmartInitial
             Object result = CurrentLease.call(visit.leadership(), null, invocation::proceed);
             if (result instanceof CompletionStage<?> stage) {
                 pending = true;
-                // asynchronously, since a cancellation runs the dependent stages, which are user code
+                // Cancel on a worker, because cancellation runs the dependent stages, which are user code.
                 visit.whenLost(() -> Stages.cancel(stage));
                 return Stages.after(stage, visit::exit).exceptionallyCompose(error -> {
                     if (visit.lost().isDone()) {
-                        visit.leadership().requireHeld(); // tells the caller why the work was cancelled
+                        visit.leadership().requireHeld(); // throws a LockLostException that explains the cancellation
                     }
                     return CompletableFuture.failedFuture(error);
                 });

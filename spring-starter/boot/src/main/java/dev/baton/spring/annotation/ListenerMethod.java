@@ -94,7 +94,10 @@ final class ListenerMethod {
         }
     }
 
-    /** A refresh-scoped bean can be called on any thread, unlike a request-scoped or session-scoped one. */
+    /**
+     * Returns whether a bean is refresh-scoped. Unlike a request-scoped or session-scoped bean, it can be called on any
+     * thread.
+     */
     private boolean isRefreshScoped(String beanName) {
         return "refresh"
                 .equals(beans.getBeanDefinition("scopedTarget." + beanName).getScope());
@@ -159,7 +162,10 @@ final class ListenerMethod {
         return payload.getType();
     }
 
-    /** Kotlin replaces a parameter of a value class with its content, and appends a hash to the method's name. */
+    /**
+     * Rejects a payload that is a Kotlin value class. Kotlin replaces such a parameter with its underlying value, and
+     * appends a hash to the method's name.
+     */
     private void checkNoValueClass() {
         if (KotlinDetector.isKotlinType(method.getDeclaringClass())
                 && method.getName().matches(".+-[\\w-]{7}(\\$.+)?")

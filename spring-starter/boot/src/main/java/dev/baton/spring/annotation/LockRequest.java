@@ -52,7 +52,10 @@ record LockRequest(String method, String path, Duration timeout) {
         private final KeyMapping keyMapping;
         private final Map<ExpressionKey, Expression> expressions = new ConcurrentHashMap<>();
 
-        /** Each name is resolved once. If a refresh changed it, new callers would not wait for the current holder. */
+        /**
+         * Caches the resolved lock names. If a refresh changed a name, new callers would not wait for the current
+         * holder.
+         */
         private final Map<String, String> names = new ConcurrentHashMap<>();
 
         Factory(ConfigurableBeanFactory beans, String root, KeyMapping keyMapping) {
@@ -113,7 +116,7 @@ record LockRequest(String method, String path, Duration timeout) {
             return DurationStyle.detectAndParse(Annotated.resolve(beans, lock.timeout()));
         }
 
-        /** Returns the request of a call. */
+        /** Returns the lock request for a method call. */
         LockRequest of(Method method, Class<?> type, Object target, @Nullable Object[] arguments) {
             ClusterLock lock =
                     Objects.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, ClusterLock.class));

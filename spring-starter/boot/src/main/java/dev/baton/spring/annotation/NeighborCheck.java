@@ -34,7 +34,7 @@ import org.springframework.util.ObjectUtils;
 final class NeighborCheck {
     private static final Logger LOG = LoggerFactory.getLogger(NeighborCheck.class);
 
-    /** Spring calls methods with these annotations on the bean itself, not on its proxy. */
+    /** The lifecycle annotations whose methods Spring calls on the bean itself rather than on its proxy. */
     private static final List<String> CALLBACKS = List.of(
             "jakarta.annotation.PostConstruct",
             "jakarta.annotation.PreDestroy",
@@ -110,7 +110,10 @@ final class NeighborCheck {
                         || (isInferredDestroyMethod(definition, type, method) && !beans.isFactoryBean(beanName)));
     }
 
-    /** Spring closes an {@code AutoCloseable}, and calls {@code close} or {@code shutdown} on a bean method's result. */
+    /**
+     * Returns whether Spring infers the method as a destroy method: it closes an {@code AutoCloseable}, and calls
+     * {@code close} or {@code shutdown} on the result of a bean method.
+     */
     private static boolean isInferredDestroyMethod(AbstractBeanDefinition definition, Class<?> type, Method method) {
         String declared = definition.getDestroyMethodName();
         boolean inferred = declared == null
@@ -155,7 +158,10 @@ final class NeighborCheck {
         }
     }
 
-    /** Uses Spring's own lookup, which also covers the class, {@code @Caching} and composed annotations. */
+    /**
+     * Returns whether the method is cacheable, using Spring's own lookup, which also covers class-level annotations,
+     * {@code @Caching} and composed annotations.
+     */
     private static boolean isCacheable(Class<?> type, Method method) {
         Collection<CacheOperation> operations =
                 new AnnotationCacheOperationSource(false).getCacheOperations(method, type);

@@ -15,7 +15,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 /** The entity manager that {@code spring.jpa.open-in-view} keeps open for a request. Requires spring-orm. */
 record OpenEntityManager(EntityManager entities, JpaDialect dialect) {
-    /** Returns null if this thread has no such entity manager, or if it is in a transaction. */
+    /** Returns this thread's open-in-view entity manager, or null if there is none or it is in a transaction. */
     static @Nullable OpenEntityManager find(TransactionManager manager) {
         if (manager instanceof JpaTransactionManager jpa
                 && TransactionSynchronizationManager.getResource(jpa.getResourceFactory())
@@ -28,7 +28,7 @@ record OpenEntityManager(EntityManager entities, JpaDialect dialect) {
 
     /**
      * Returns a data source for the connection that the request keeps between transactions, or the pool if it keeps
-     * none. The pool would deadlock if many requests each waited for a second connection.
+     * none. Reusing it avoids a pool deadlock when many requests each wait for a second connection.
      */
     DataSource connectionOr(DataSource pool) throws SQLException {
         ConnectionHandle handle = dialect.getJdbcConnection(entities, /* readOnly= */ false);

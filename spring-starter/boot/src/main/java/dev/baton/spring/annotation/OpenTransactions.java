@@ -10,7 +10,11 @@ import org.springframework.transaction.TransactionExecution;
 final class OpenTransactions {
     private static final ThreadLocal<@Nullable List<Open>> OPEN = new ThreadLocal<>();
 
-    /** @param leases the leases that fence the transaction; empty if it began outside any annotated method */
+    /**
+     * An open transaction.
+     *
+     * @param leases the leases that fence the transaction; empty if it began outside any annotated method
+     */
     private record Open(TransactionExecution transaction, FenceTable table, List<FencedLease> leases) {}
 
     private OpenTransactions() {}
@@ -47,7 +51,8 @@ final class OpenTransactions {
         if (open == null) {
             return new ArrayList<>();
         }
-        // Spring skips the remaining listeners of a transaction if one of them throws.
+        // Drop completed transactions that we never heard about: Spring skips the remaining listeners if one of them
+        // throws.
         open.removeIf(one -> one.transaction().isCompleted());
         return open;
     }

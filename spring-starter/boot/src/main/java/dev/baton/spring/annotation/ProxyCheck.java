@@ -80,7 +80,10 @@ final class ProxyCheck {
         return Modifier.isFinal(type.getModifiers()) ? "the class is final" : null;
     }
 
-    /** The proxy is a subclass in the package of the bean's class, where it cannot override such a method. */
+    /**
+     * Rejects a package-private method that is inherited from another package. The proxy is a subclass in the bean's
+     * own package and cannot override it.
+     */
     static void checkVisibleToSubclass(Class<?> type, Method method, Class<? extends Annotation> annotation) {
         boolean packagePrivate = (method.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) == 0;
         if (packagePrivate && !method.getDeclaringClass().getPackageName().equals(type.getPackageName())) {
@@ -92,7 +95,10 @@ final class ProxyCheck {
         }
     }
 
-    /** Spring looks for annotations from the declaring class upwards, so it misses the interfaces of a subclass. */
+    /**
+     * Rejects annotated interface methods with an inherited implementation. Spring searches for annotations from the
+     * declaring class upward, so it misses the interfaces of a subclass.
+     */
     static void checkInheritedImplementations(Class<?> type, Class<? extends Annotation> annotation) {
         for (Class<?> implemented : ClassUtils.getAllInterfacesForClassAsSet(type)) {
             for (Method method : Annotated.methods(implemented, annotation).keySet()) {

@@ -30,7 +30,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.util.ClassUtils;
 
-/** Finds the methods with {@link QueueListener}, and runs a consumer for each. */
+/** Finds {@link QueueListener} methods and runs a consumer for each. */
 final class QueueListeners
         implements BeanPostProcessor,
                 SmartInitializingSingleton,
@@ -43,7 +43,10 @@ final class QueueListeners
     private final ConfigurableListableBeanFactory beans;
     private final Map<String, ListenerMethod> byPath = new LinkedHashMap<>();
 
-    /** The classes of the beans with listeners that have been created, which their declared types can hide. */
+    /**
+     * The actual classes of the listener beans created so far, since a bean's declared type may not reveal its
+     * listeners.
+     */
     private final Map<String, Class<?>> created = new ConcurrentHashMap<>();
 
     /** The names of the beans whose listeners will run; null until all of them are known. */
@@ -63,7 +66,8 @@ final class QueueListeners
                     ? ScopedProxyUtils.getOriginalBeanName(beanName)
                     : beanName;
             if (bean instanceof FactoryBean) {
-                name = BeanFactory.FACTORY_BEAN_PREFIX + name; // the plain name stands for its product
+                // the unprefixed name refers to the FactoryBean's product
+                name = BeanFactory.FACTORY_BEAN_PREFIX + name;
             }
             Set<String> names = listening;
             if (names == null) {
@@ -87,7 +91,8 @@ final class QueueListeners
                             .keySet()
                             .iterator()
                             .next(),
-                    "the method would never run, because the bean " + name + " is not declared with a type that has it",
+                    "the method would never run, because the bean " + name
+                            + " is declared with a type that does not have the method",
                     "Make it a singleton bean that is declared as " + type.getSimpleName() + ".");
         }
     }

@@ -56,7 +56,8 @@ final class ReactiveCalls {
     /**
      * Returns a publisher that makes a call, and cancels it with a {@code LockLostException} if the lease is lost.
      *
-     * @param users counts code that is still running as a user of the lease, since cancellation does not stop it
+     * @param users the lease's reference count, which is retained while user code is still running, since cancellation
+     *     does not stop it
      */
     static Flux<Object> untilLost(
             GuardedCall call,
@@ -153,8 +154,8 @@ final class ReactiveCalls {
     }
 
     /**
-     * Returns a publisher that subscribes to the locked call, or calls the method directly if its subscriber or its
-     * creator is in a scope that holds the lock at the time of the subscription.
+     * Returns a publisher that acquires the lock and calls the method. If its subscriber or its creator already holds
+     * the lock at subscription time, it calls the method directly instead.
      */
     static Object unlessNested(
             GuardedCall call,
@@ -168,7 +169,7 @@ final class ReactiveCalls {
             if (scope == null || !holdsLock.test(scope)) {
                 return adapter.toPublisher(locked);
             }
-            UseCount users = new UseCount(() -> {}); // the enclosing scope keeps the lock
+            UseCount users = new UseCount(() -> {}); // nothing to release: the enclosing scope owns the lock
             return subscriber -> subscribe(() -> proceed(call, scope, users), scope, users, subscriber);
         }));
     }

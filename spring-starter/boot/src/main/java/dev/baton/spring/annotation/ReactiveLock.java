@@ -62,12 +62,15 @@ final class ReactiveLock {
         private final CurrentLease.@Nullable Scope outer;
         private final CompletableFuture<?> acquisition;
 
-        /** Completes with null if the acquisition is cancelled. */
+        /** The acquired lock. Completes with null if the acquisition is cancelled. */
         private final CompletableFuture<@Nullable Hold> hold;
 
         private final CompletableFuture<@Nullable Void> released = new CompletableFuture<>();
 
-        /** Counts the subscription and any code that is still running, which cancellation does not stop. */
+        /**
+         * A reference count for the subscription and for any user code that is still running, since cancellation does
+         * not stop that code.
+         */
         private final UseCount users = new UseCount(this::release);
 
         Attempt(ContextView context) {
@@ -145,7 +148,7 @@ final class ReactiveLock {
         }
     }
 
-    /** A separate class, since spring-tx can be missing at run time. */
+    /** Isolated in a separate class because spring-tx is optional at run time. */
     private static final class ReactiveTransaction {
         static boolean canCommitChanges(ContextView context) {
             return context.<TransactionContext>getOrEmpty(TransactionContext.class)

@@ -18,7 +18,10 @@ import org.springframework.util.ClassUtils;
 final class ResultCheck {
     static final String FLOW = "kotlinx.coroutines.flow.Flow";
 
-    /** Spring adapts it to a publisher, but cancelling that publisher does not cancel the coroutine. */
+    /**
+     * Kotlin's {@code Deferred} is unsupported: Spring adapts it to a publisher, but cancelling that publisher does not
+     * cancel the coroutine.
+     */
     private static final String KOTLIN_DEFERRED = "kotlinx.coroutines.Deferred";
 
     /** Types that do their work after the method has returned. Most come from optional libraries. */
@@ -39,7 +42,10 @@ final class ResultCheck {
             "org.springframework.web.servlet.mvc.method.annotation.ResponseBodyEmitter",
             "org.springframework.web.servlet.mvc.method.annotation.StreamingResponseBody");
 
-    /** Enough for {@code Mono<ResponseEntity<Flux<T>>>}. The limit stops the search in recursive types. */
+    /**
+     * The maximum depth of type arguments to inspect, which bounds the search in recursive types. Enough for
+     * {@code Mono<ResponseEntity<Flux<T>>>}.
+     */
     private static final int MAX_TYPE_DEPTH = 3;
 
     private static final String SUPPORTED =
@@ -75,7 +81,8 @@ final class ResultCheck {
     }
 
     private static void checkObservable(Method method, Class<? extends Annotation> annotation, boolean suspending) {
-        // without these, Spring calls a suspend function like any other, and it returns at its first suspension
+        // Without these libraries, Spring calls a suspend function like any other method, and it returns at its first
+        // suspension point.
         if (suspending
                 && !(isPresent("kotlinx.coroutines.reactor.MonoKt") && KotlinDetector.isKotlinReflectPresent())) {
             throw ProxyCheck.refusal(

@@ -40,10 +40,10 @@ final class SelfInvocations extends ClassVisitor {
         this.found = found;
     }
 
-    /** Returns the calls as {@code Type.caller calls method}. */
+    /** Returns the self-invocations, each formatted as {@code Type.caller calls method}. */
     static Set<String> find(Class<?> type, Set<Method> methods) {
         Set<String> annotated = new HashSet<>();
-        // A generic supertype calls the method through its bridge, which has another descriptor.
+        // A generic supertype calls the method through its bridge method, which has a different descriptor.
         ReflectionUtils.doWithMethods(
                 type,
                 method -> annotated.add(method.getName() + Type.getMethodDescriptor(method)),
@@ -73,12 +73,15 @@ final class SelfInvocations extends ClassVisitor {
                 new ClassReader(in).accept(this, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
             }
         } catch (IOException | IllegalArgumentException e) {
-            // ASM throws the unchecked exception if the class file version is too new for it
+            // ASM throws an unchecked exception if it does not support the class file version.
             LOG.debug("cannot read the bytecode of a class class={}", type.getName(), e);
         }
     }
 
-    /** Kotlin compiles each suspending lambda, such as the block of {@code withContext}, to an inner class. */
+    /**
+     * Scans inner classes too, because Kotlin compiles each suspending lambda, such as a {@code withContext} block, to
+     * one.
+     */
     @Override
     public void visitInnerClass(String name, @Nullable String outerName, @Nullable String innerName, int access) {
         if (name.startsWith(scanned + "$")) {
@@ -89,11 +92,13 @@ final class SelfInvocations extends ClassVisitor {
     @Override
     public @Nullable MethodVisitor visitMethod(
             int access, String name, String descriptor, @Nullable String signature, String @Nullable [] exceptions) {
-        // In an interface, these are helpers and the lambdas of combinators such as andThen, which are rarely used.
+        // Skip an interface's static and synthetic methods. They are helpers and the lambdas of combinators such as
+        // andThen, which are rarely used.
         if (type.isInterface() && (access & (Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC)) != 0) {
             return null;
         }
-        // bridges and Kotlin's methods for default arguments only forward a call that goes through the proxy
+        // Skip bridge methods and Kotlin's default-argument methods, which only forward a call that goes through the
+        // proxy.
         return (access & Opcodes.ACC_BRIDGE) != 0 || name.endsWith("$default") ? null : new Caller(name);
     }
 
@@ -114,7 +119,8 @@ final class SelfInvocations extends ClassVisitor {
 
         @Override
         public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean ofInterface) {
-            // An override that calls super has been intercepted already. Kotlin adds a suffix to its name.
+            // Ignore an override that calls its own super method, because it has already been intercepted. Kotlin may
+            // add a suffix to the caller's name.
             boolean callsSuper = opcode == Opcodes.INVOKESPECIAL && !(caller + "$").startsWith(name + "$");
             if ((callsSuper || owner.equals(Type.getInternalName(type))) && annotated.contains(name + descriptor)) {
                 String inner = scanned.substring(type.getName().length());

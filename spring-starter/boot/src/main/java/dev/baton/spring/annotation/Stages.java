@@ -43,7 +43,7 @@ final class Stages {
         try {
             stage.toCompletableFuture().cancel(true);
         } catch (UnsupportedOperationException e) {
-            // A stage need not support cancellation. Its work continues, and only a fence can stop it.
+            // A stage need not support cancellation. Its work then continues, and only a fence can stop it.
         }
     }
 }

@@ -85,13 +85,16 @@ final class TransactionFences implements BeanPostProcessor, SmartInitializingSin
         return bean;
     }
 
-    /** The JDBC, JPA and Hibernate transaction managers all have this method, but no common supertype declares it. */
+    /**
+     * Calls {@code getDataSource} by reflection. The JDBC, JPA and Hibernate transaction managers all have this method,
+     * but no common supertype declares it.
+     */
     private static @Nullable DataSource dataSourceOf(TransactionManager manager) {
         Method getter = ReflectionUtils.findMethod(manager.getClass(), "getDataSource");
         if (getter == null || getter.getReturnType() != DataSource.class) {
             return null;
         }
-        ReflectionUtils.makeAccessible(getter); // the class need not be public
+        ReflectionUtils.makeAccessible(getter); // the manager's class may not be public
         return (DataSource) ReflectionUtils.invokeMethod(getter, manager);
     }
 
@@ -122,12 +125,16 @@ final class TransactionFences implements BeanPostProcessor, SmartInitializingSin
                     "Configure a DataSource, or remove the property.");
         }
         rejectImplicitOpenInView();
-        // With lazy initialization, the migrations have not run yet. Spring Boot makes JdbcTemplate depend on them.
+        // With lazy initialization, the migrations have not run yet. Requesting the JdbcTemplate beans triggers them,
+        // because Spring Boot makes those beans depend on the migrations.
         beans.getBeansOfType(JdbcOperations.class, /* includeNonSingletons= */ false, /* allowEagerInit= */ true);
         tables.values().forEach(FenceTable::initializeAtStartup);
     }
 
-    /** Spring Boot turns open-in-view on by default, and the fence cannot detect the stale entities that it causes. */
+    /**
+     * Fails if open-in-view is enabled only by Spring Boot's default, because the fence cannot detect the stale
+     * entities that it causes.
+     */
     private void rejectImplicitOpenInView() {
         if (beans.containsBean("openEntityManagerInViewInterceptor")
                 && !beans.getBean(Environment.class).containsProperty(OPEN_IN_VIEW)) {
@@ -165,7 +172,7 @@ final class TransactionFences implements BeanPostProcessor, SmartInitializingSin
                 CLEANUP_MILLIS_MIN,
                 Math.min(CLEANUP_MILLIS_MAX, properties.retention().toMillis()));
         Runnable cleanup = () -> tables.keySet().forEach(this::removeUnused);
-        executor.execute(cleanup); // a batch application may never run for a whole period
+        executor.execute(cleanup); // clean up now, since a batch application may exit before the first period
         executor.scheduleWithFixedDelay(cleanup, period, period, TimeUnit.MILLISECONDS);
     }
 
@@ -173,7 +180,7 @@ final class TransactionFences implements BeanPostProcessor, SmartInitializingSin
         try {
             fence.removeUnused(source, properties.retention());
         } catch (SQLException | RuntimeException e) {
-            if (isRunning()) { // otherwise the shutdown has closed the pool
+            if (isRunning()) { // a failure after shutdown only means that the pool is closed
                 LOG.warn("cannot remove unused rows from the fence table {}; will retry", fence.table(), e);
             }
         }
@@ -185,7 +192,8 @@ final class TransactionFences implements BeanPostProcessor, SmartInitializingSin
         if (executor != null) {
             executor.shutdown(); // do not interrupt: that would close the files of an H2 database
             try {
-                executor.awaitTermination(SHUTDOWN_WAIT_SECONDS, TimeUnit.SECONDS); // before the pool closes
+                // let the cleanup finish before the connection pool closes
+                executor.awaitTermination(SHUTDOWN_WAIT_SECONDS, TimeUnit.SECONDS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

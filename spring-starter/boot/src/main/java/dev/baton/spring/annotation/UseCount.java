@@ -11,7 +11,7 @@ final class UseCount {
         this.free = free;
     }
 
-    /** Adds a user. Returns false if the resource has already been freed. */
+    /** Increments the reference count. Returns false if the resource has already been freed. */
     boolean retain() {
         return users.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
     }

@@ -11,7 +11,7 @@ import org.springframework.util.ClassUtils;
 
 /** Registers native image hints for reflective access that Spring cannot derive from beans and annotations. */
 final class BatonRuntimeHints implements RuntimeHintsRegistrar {
-    /** The starter checks for these classes at run time. */
+    /** The optional classes whose presence the starter checks at run time. */
     private static final List<String> OPTIONAL_CLASSES = List.of(
             "org.springframework.transaction.support.TransactionSynchronizationManager",
             "org.springframework.test.context.transaction.TestTransaction",
@@ -19,7 +19,7 @@ final class BatonRuntimeHints implements RuntimeHintsRegistrar {
             "reactor.core.publisher.Flux",
             "kotlinx.coroutines.reactor.MonoKt");
 
-    /** The fence calls {@code getDataSource} of these classes by reflection. */
+    /** The transaction managers whose {@code getDataSource} method the fence calls by reflection. */
     private static final List<String> TRANSACTION_MANAGERS = List.of(
             "org.springframework.jdbc.datasource.DataSourceTransactionManager",
             "org.springframework.orm.jpa.JpaTransactionManager",

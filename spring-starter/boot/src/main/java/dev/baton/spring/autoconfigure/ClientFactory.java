@@ -18,7 +18,10 @@ import org.springframework.boot.ssl.SslBundle;
 
 /** Creates the client from the properties, the connection details and the customizers. */
 final class ClientFactory {
-    /** The id may contain colons, as it does in the digest and ip schemes. */
+    /**
+     * Matches an ACL entry, {@code scheme:id:permissions}. The id may contain colons, as it does in the digest and ip
+     * schemes.
+     */
     private static final Pattern ACL_ENTRY = Pattern.compile("([^:]+):(.*):([cdrwa]+)");
 
     private static final Map<Character, Integer> PERMISSIONS =
@@ -82,7 +85,7 @@ final class ClientFactory {
         if (!parts.matches()) {
             throw new BatonConfigurationException(
                     "baton.acl",
-                    // a digest id contains a password hash
+                    // mask a digest id, which contains a password hash
                     entry.startsWith("digest:") ? "digest:***" : entry,
                     "expected scheme:id:permissions",
                     "Use for example sasl:orders:cdrwa, auth::cdrwa or world:anyone:r. The letters stand for create,"

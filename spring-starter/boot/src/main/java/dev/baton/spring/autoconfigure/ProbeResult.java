@@ -1,7 +1,7 @@
 package dev.baton.spring.autoconfigure;
 
 /**
- * What a {@link ServerProbe} found at the port of one server.
+ * The result of probing one server's port with a {@link ServerProbe}.
  *
  * @param server host and port from the connect string
  * @param kind what kind of program listens on the port
@@ -11,13 +11,13 @@ record ProbeResult(String server, Kind kind, String detail) {
     enum Kind {
         /** The host name cannot be resolved. */
         UNKNOWN_HOST,
-        /** The connection fails. */
+        /** The connection attempt failed. */
         NOTHING_LISTENS,
-        /** The program accepts the connection but does not answer. */
+        /** The peer accepts the connection but does not respond. */
         SILENT,
-        /** The program answers in another protocol. */
+        /** The peer responds in a different protocol. */
         OTHER_PROTOCOL,
-        /** The program answers with a TLS alert. */
+        /** The peer responds with a TLS alert. */
         ENCRYPTED,
         /**
          * The server speaks the ZooKeeper protocol but rejects clients, because it has no quorum or is still starting.

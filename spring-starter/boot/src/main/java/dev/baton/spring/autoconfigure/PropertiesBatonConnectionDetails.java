@@ -12,7 +12,7 @@ import org.springframework.boot.ssl.NoSuchSslBundleException;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 
-/** Takes the connection details from the properties. */
+/** Connection details backed by the {@code baton.*} properties. */
 final class PropertiesBatonConnectionDetails implements BatonConnectionDetails {
     private final BatonProperties properties;
     private final @Nullable SslBundles bundles;

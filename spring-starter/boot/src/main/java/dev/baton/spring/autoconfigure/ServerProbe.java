@@ -23,7 +23,7 @@ final class ServerProbe {
     private static final int SHOWN_CHARS_MAX = 60;
     private static final int TLS_ALERT = 0x15;
     private static final byte[] WORD = "srvr".getBytes(StandardCharsets.US_ASCII);
-    /** Provokes a response from programs that wait for a complete line, such as web servers. */
+    /** Line breaks, sent to provoke a response from servers that wait for a complete line, such as web servers. */
     private static final byte[] LINE_ENDS = "\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
     private final int timeoutMillis;
@@ -84,7 +84,7 @@ final class ServerProbe {
         }
     }
 
-    /** Returns the bytes that arrive until the program closes the connection or is silent for the timeout. */
+    /** Reads until the peer closes the connection or the read times out. */
     private static byte[] rest(InputStream in) {
         byte[] buffer = new byte[ANSWER_BYTES_MAX];
         int length = 0;
@@ -95,7 +95,7 @@ final class ServerProbe {
                 read = length < buffer.length ? in.read(buffer, length, buffer.length - length) : 0;
             }
         } catch (IOException enough) {
-            // The bytes that arrived before the error are the answer.
+            // Treat the bytes received before the error as the response.
         }
         return Arrays.copyOf(buffer, length);
     }
@@ -138,6 +138,4 @@ final class ServerProbe {
         System.arraycopy(second, 0, all, first.length, second.length);
         return all;
     }
-
-    /** Parses one address, which is known to be valid because the client has accepted the connect string. */
 }

@@ -52,7 +52,7 @@ final class SpringBootVersionCheck implements ApplicationContextInitializer<Conf
      * Checks the Spring Boot version against the starters on the class path.
      *
      * @param springBoot the version of Spring Boot
-     * @param present the artifacts of the starters on the class path. Without a starter, only the version counts
+     * @param present the artifact names of the starters on the class path; if empty, only the version is checked
      * @throws UnsupportedSpringBootException if they are incompatible
      */
     static void check(String springBoot, List<String> present) {

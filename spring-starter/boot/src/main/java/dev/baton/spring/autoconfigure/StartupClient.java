@@ -48,7 +48,8 @@ public final class StartupClient {
      * Overrides the connection properties for each application that starts on this thread. Tests need this, because the
      * beans of a test do not exist yet when the application reads its configuration.
      *
-     * @param details finds the server of the test, if it has one; null to use the properties again
+     * @param details supplies the connection details of the test's server, if there is one; null to use the properties
+     *     again
      */
     public static void useOnThisThread(@Nullable Supplier<Optional<BatonConnectionDetails>> details) {
         if (details == null) {
@@ -58,12 +59,15 @@ public final class StartupClient {
         }
     }
 
-    /** Returns whether the server of a test overrides the connection properties. */
+    /** Returns whether the client connects to a test server instead of using the connection properties. */
     public boolean usesTestServer() {
         return !(details instanceof PropertiesBatonConnectionDetails);
     }
 
-    /** Returns the names of the connection properties that Spring Cloud or Jasypt decrypts only later. */
+    /**
+     * Returns the names of the connection properties that are still encrypted, because Spring Cloud or Jasypt has not
+     * run yet.
+     */
     public Set<String> encryptedProperties() {
         return Collections.unmodifiableSet(encrypted);
     }

@@ -8,8 +8,8 @@ import org.springframework.boot.docker.compose.service.connection.DockerComposeC
 import org.springframework.boot.ssl.SslBundle;
 
 /**
- * Takes connection details from each service with a {@code baton} or {@code zookeeper} image. For another image, set the
- * label {@code org.springframework.boot.service-connection} to {@code zookeeper}.
+ * Creates connection details for each Docker Compose service with a {@code baton} or {@code zookeeper} image. For
+ * another image, set the label {@code org.springframework.boot.service-connection} to {@code zookeeper}.
  */
 final class ComposeConnectionDetailsFactory extends DockerComposeConnectionDetailsFactory<BatonConnectionDetails> {
     private static final String[] NAMES = {"baton", "zookeeper", "bitnami/zookeeper", "bitnamilegacy/zookeeper"};
@@ -24,7 +24,7 @@ final class ComposeConnectionDetailsFactory extends DockerComposeConnectionDetai
         return new Member(source.getRunningService());
     }
 
-    /** One server of a Docker Compose file. */
+    /** The connection details of one server in a Docker Compose file. */
     static final class Member extends DockerComposeConnectionDetails implements BatonConnectionDetails {
         private final String name;
         private final String address;

@@ -1,4 +1,4 @@
-/** Takes connection details from the {@code baton} and {@code zookeeper} services of a Docker Compose file. */
+/** Connection details for the {@code baton} and {@code zookeeper} services of a Docker Compose file. */
 @NullMarked
 package dev.baton.spring.compose;
 

@@ -47,7 +47,7 @@ public final class BatonConfigAutoConfiguration {
         return new ImportedServersCheck(beans, environment);
     }
 
-    /** Requires Spring Cloud Context. */
+    /** Refreshes beans after a change. Applies only if Spring Cloud Context is on the class path. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(RefreshScope.class)
     @ConditionalOnBean(RefreshScope.class)

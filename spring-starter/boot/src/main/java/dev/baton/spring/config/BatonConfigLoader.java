@@ -5,14 +5,14 @@ import org.springframework.boot.context.config.ConfigData;
 import org.springframework.boot.context.config.ConfigDataLoader;
 import org.springframework.boot.context.config.ConfigDataLoaderContext;
 
-/** Loads the properties of an import at application startup. */
+/** Loads the properties of a {@code baton:} config import at application startup. */
 final class BatonConfigLoader implements ConfigDataLoader<BatonConfigResource> {
     @Override
     public ConfigData load(ConfigDataLoaderContext context, BatonConfigResource resource) {
         BatonPropertySource source = resource.read();
         if (source.values().isEmpty() && !resource.wasFound() && StartupReader.isSpringCloudRefresh()) {
-            // The source may be empty because of an error, and would replace the values in use. Spring Cloud keeps the
-            // sources that are left out here, and ConfigFollower applies the deletion of a whole subtree.
+            // The source may be empty because of an error, and must not replace the values in use. Spring Cloud keeps
+            // any source that is omitted here, and ConfigFollower handles the deletion of a whole subtree.
             return ConfigData.EMPTY;
         }
         // These options give each source the same precedence as with Spring Cloud Zookeeper. In particular, a

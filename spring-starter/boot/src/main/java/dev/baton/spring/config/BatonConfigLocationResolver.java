@@ -31,7 +31,7 @@ import org.springframework.util.StringUtils;
 final class BatonConfigLocationResolver implements ConfigDataLocationResolver<BatonConfigResource> {
     private static final String PREFIX = "baton:";
 
-    /** A path, and optionally the format of its data in Spring Boot's notation for files without an extension. */
+    /** Matches a path with an optional format hint, in Spring Boot's notation for files without an extension. */
     private static final Pattern PATH = Pattern.compile("(?<path>(/[^/\\[\\]]+)+)(\\[(?<format>\\.\\w+)])?");
 
     private final Log log;
@@ -46,7 +46,9 @@ final class BatonConfigLocationResolver implements ConfigDataLocationResolver<Ba
         return location.hasPrefix(PREFIX);
     }
 
-    /** Returns nothing. As with Spring Cloud Zookeeper, all sources are resolved once the profiles are known. */
+    /**
+     * Returns an empty list. As with Spring Cloud Zookeeper, all sources are resolved only once the profiles are known.
+     */
     @Override
     public List<BatonConfigResource> resolve(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
         return List.of();

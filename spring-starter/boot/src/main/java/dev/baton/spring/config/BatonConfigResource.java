@@ -4,7 +4,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigDataResource;
 
-/** One source of an import, together with its reader. */
+/** One source of a config import, together with the reader that loads it. */
 final class BatonConfigResource extends ConfigDataResource {
     private final ConfigSource source;
     private final boolean profileSpecific;

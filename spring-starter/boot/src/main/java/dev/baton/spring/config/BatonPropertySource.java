@@ -16,8 +16,8 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
 
 /**
- * The properties of one source. Libraries such as Jasypt replace each property source with a wrapper, so a refresh
- * changes the properties in place, which keeps the wrapper in effect. Thread-safe.
+ * A property source for one imported config source. Libraries such as Jasypt replace each property source with a
+ * wrapper, so a refresh updates the properties in place to keep the wrapper in effect. Thread-safe.
  */
 final class BatonPropertySource extends MapPropertySource implements OriginLookup<String> {
     private final ConfigSource from;
@@ -52,7 +52,7 @@ final class BatonPropertySource extends MapPropertySource implements OriginLooku
         if (source instanceof CompositePropertySource composite) {
             return composite.getPropertySources().stream().flatMap(BatonPropertySource::unwrap);
         }
-        // The underlying source of a wrapper is either its delegate or its delegate's underlying source.
+        // A wrapper's getSource() returns either the property source that it wraps or that one's underlying source.
         Object underlying = source.getSource();
         if (underlying instanceof PropertySource<?> delegate) {
             return unwrap(delegate);

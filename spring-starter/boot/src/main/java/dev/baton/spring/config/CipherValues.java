@@ -22,7 +22,7 @@ final class CipherValues {
     private CipherValues() {}
 
     /**
-     * Updates the property source with the plain text.
+     * Updates the property source that holds the decrypted values.
      *
      * @throws IllegalStateException if a value cannot be decrypted, in which case nothing is changed
      */
@@ -37,7 +37,8 @@ final class CipherValues {
                 .filter(source -> !ConfigurationPropertySources.isAttachedConfigurationPropertySource(source))
                 .filter(source -> !source.getName().equals(DECRYPTED))
                 .forEach(copy.getPropertySources()::addLast);
-        // Only one of these two has an effect, depending on whether there is a bootstrap context.
+        // Run both of Spring Cloud's decryptors. Only one of them takes effect, depending on whether the application
+        // uses a bootstrap context.
         new DecryptEnvironmentPostProcessor().postProcessEnvironment(copy, new SpringApplication());
         context.getBeanProvider(EnvironmentDecryptApplicationInitializer.class).ifUnique(initializer -> {
             GenericApplicationContext holder = new GenericApplicationContext();

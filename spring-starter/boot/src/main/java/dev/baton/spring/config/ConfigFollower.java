@@ -101,7 +101,7 @@ final class ConfigFollower implements SmartLifecycle {
     }
 
     private void refresh() {
-        // Otherwise a manual refresh could overwrite this one with the properties that it has read earlier.
+        // Hold the refresh monitor, or a concurrent manual refresh could overwrite these properties with older ones.
         synchronized (environment.monitor()) {
             applyLatest();
         }
@@ -140,7 +140,7 @@ final class ConfigFollower implements SmartLifecycle {
         }
     }
 
-    /** Saves the values in use, which excludes those that a bean has rejected. */
+    /** Saves local copies of the values in use, excluding any that a bean has rejected. */
     private void saveCopies(List<Map<String, String>> before, Set<ConfigSource> read) {
         List<BatonPropertySource> now = environment.current();
         boolean changed = !valuesOf(now).equals(before);

@@ -11,14 +11,20 @@ import java.util.TreeSet;
  *
  * @param kind the format of the znodes
  * @param path the path of the znode or subtree
- * @param profiles the profiles of the application, which select the parts of a document
+ * @param profiles the profiles of the application, which select the applicable sections of a multi-document file
  * @param connectString the servers that the import reads from
  */
 record ConfigSource(Kind kind, String path, List<String> profiles, String connectString) {
     enum Kind {
-        /** One of the subtrees of {@code baton:}. Unlike a {@link #SUBTREE}, it need not exist. */
+        /**
+         * One of the default subtrees that a plain {@code baton:} import reads. Unlike a {@link #SUBTREE}, it need not
+         * exist.
+         */
         CONTEXT,
-        /** A subtree that the import names: one property per znode, or the versions of a {@code ConfigStore}. */
+        /**
+         * A subtree that the import names explicitly, holding either one property per znode or the versions of a
+         * {@code ConfigStore}.
+         */
         SUBTREE,
         /** A znode that holds a YAML document. */
         YAML,
@@ -38,7 +44,8 @@ record ConfigSource(Kind kind, String path, List<String> profiles, String connec
     /** Returns the name of the file with the last known properties. Different paths have different files. */
     String fileName() {
         String escaped = path.substring(1).replace("%", "%25").replace("_", "%5F");
-        // The copy of a document contains only the parts that these profiles select.
+        // Include the profiles in the file name, because a document's local copy contains only the sections for those
+        // profiles.
         String selection = isDocument()
                 ? "@" + URLEncoder.encode(String.join(" ", new TreeSet<>(profiles)), StandardCharsets.UTF_8)
                 : "";

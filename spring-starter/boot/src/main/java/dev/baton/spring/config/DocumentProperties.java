@@ -29,14 +29,18 @@ final class DocumentProperties {
             ConfigurationPropertyName.of("spring.config.activate.on-profile");
 
     /**
-     * These apply only while Spring Boot loads the configuration, so a later change to the document would be ignored.
+     * Properties that are not allowed in an imported document. They apply only while Spring Boot loads the
+     * configuration, so a later change to them would be ignored.
      */
     private static final List<ConfigurationPropertyName> UNSUPPORTED = Stream.of(
                     "spring.config.activate.on-cloud-platform", "spring.config.import", "spring.profiles")
             .map(ConfigurationPropertyName::of)
             .toList();
 
-    /** Where the name of a list can end. A comma-separated list has no index. */
+    /**
+     * Matches where a list's name may end within a key: at an index, or at the end of the key for a comma-separated
+     * list.
+     */
     private static final Pattern INDEX_OR_END = Pattern.compile("\\[\\d+]|$");
 
     private DocumentProperties() {}
@@ -53,12 +57,13 @@ final class DocumentProperties {
             return new Reading.Rejected("the document is not UTF-8", "Convert the data of the znode to UTF-8.");
         }
         if (text.isBlank()) {
-            return new Reading.Missing(); // never filled, or erased by a script whose input was missing
+            return new Reading.Missing(); // never written, or overwritten by a script that had no input
         }
         Map<String, String> values = new TreeMap<>();
         try {
             for (PropertySource<?> part : load(source, text)) {
-                // Spring puts a YAML scalar or list under the key "document". The text a=b is such a scalar.
+                // Reject a YAML scalar or list, which Spring stores under the key "document". Properties syntax such as
+                // a=b parses as a scalar.
                 if (!text.contains("document")
                         && Stream.of(((EnumerablePropertySource<?>) part).getPropertyNames())
                                 .anyMatch(key -> INDEX_OR_END.split(key, 2)[0].equals("document"))) {
@@ -106,7 +111,8 @@ final class DocumentProperties {
         }
         if (conditions.isEmpty()
                 || Profiles.of(conditions.toArray(String[]::new)).matches(profiles::contains)) {
-            // As between local files, a list replaces an earlier list as a whole. Without an element 0, it is a map.
+            // As with local files, a later list replaces an earlier one entirely. Indexed keys without an element 0
+            // form a map instead.
             Set<Name> replaced = values.keySet().stream()
                     .map(key -> nameOf(key.replaceFirst("\\[0].*", "")))
                     .collect(Collectors.toSet());
@@ -119,7 +125,10 @@ final class DocumentProperties {
         }
     }
 
-    /** A key in any spelling. The relaxed name alone would not tell {@code c++} from {@code c}. */
+    /**
+     * A property key, normalized across spellings. The relaxed name alone would not distinguish {@code c++} from
+     * {@code c}.
+     */
     private record Name(ConfigurationPropertyName relaxed, String otherCharacters) {}
 
     private static Name nameOf(String key) {

@@ -17,8 +17,9 @@ final class EnvironmentUpdate {
     private final List<RefreshListener> listeners;
 
     /**
-     * The properties that this context's beans have last been given. The sources do not show this, because a manual refresh
-     * changes them too, and so do the parent and child contexts that share them. Guarded by {@link #monitor}.
+     * The properties most recently applied to this context's beans. They are tracked separately from the property
+     * sources, which are also changed by a manual refresh and by parent and child contexts. Guarded by
+     * {@link #monitor}.
      */
     private final Map<ConfigSource, Map<String, String>> applied = new HashMap<>();
 

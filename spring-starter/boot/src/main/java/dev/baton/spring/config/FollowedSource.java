@@ -25,7 +25,7 @@ interface FollowedSource extends AutoCloseable {
     /** Returns the latest state of the source. */
     Reading latest();
 
-    /** Completes when the latest properties are known for the first time. */
+    /** Returns a future that completes when the source has been read for the first time. */
     CompletableFuture<Void> ready();
 
     @Override
@@ -151,7 +151,8 @@ interface FollowedSource extends AutoCloseable {
                     var unused = refresh.get();
                 }
             });
-            // a cache without permission to read its root calls no listener, so this refresh reports the problem
+            // A cache that is not permitted to read its root never calls its listener, so request a refresh to report
+            // the problem.
             var unused = cache.ready().handle((done, error) -> refresh.get());
         }
 
@@ -160,7 +161,10 @@ interface FollowedSource extends AutoCloseable {
                     && ZnodeProperties.isStore(cache.children(ZnodeProperties.versionsOf(source.path())));
         }
 
-        /** A cache that is not live may be incomplete. The listener triggers a refresh when it is live again. */
+        /**
+         * Returns the cached properties, or an unknown state if the cache is not live and may therefore be incomplete.
+         * The listener triggers a refresh when it is live again.
+         */
         @Override
         public Reading latest() {
             if (cache.freshness().level() != Freshness.Level.LIVE

@@ -25,15 +25,19 @@ import org.springframework.util.ClassUtils;
  * Fails startup if the application connects to a different ensemble than the one it imported its configuration from.
  * Otherwise a test with a container could create its beans from the production configuration.
  *
- * <p>The address comes from a bean, so the check runs as soon as beans can be created, and before the application's.
+ * <p>The address comes from a bean, so the check runs as soon as beans can be created, before any of the application's
+ * own beans.
  */
 final class ImportedServersCheck
         implements BeanFactoryInitializer<ListableBeanFactory>, BeanPostProcessor, DisposableBean {
-    /** Null without a web server, which is a separate module in Spring Boot 4. */
+    /**
+     * Spring Boot's web server factory type, or null if it is not on the class path. It is a separate module in Spring
+     * Boot 4.
+     */
     private static final @Nullable Class<?> WEB_SERVER_FACTORY =
             find("org.springframework.boot.web.server.WebServerFactory");
 
-    /** The connect strings that the running applications have imported from. */
+    /** The connect strings from which the running applications imported their configuration. */
     private static final Map<ImportedServersCheck, List<String>> IN_USE = new ConcurrentHashMap<>();
 
     private final ListableBeanFactory beans;
@@ -44,7 +48,10 @@ final class ImportedServersCheck
         this.environment = environment;
     }
 
-    /** A web server creates its filters, and all beans that they depend on, before Spring calls {@link #initialize}. */
+    /**
+     * Runs the check early in a web application, because the web server creates its filters and their dependencies
+     * before Spring calls {@link #initialize}.
+     */
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
         if (WEB_SERVER_FACTORY != null && WEB_SERVER_FACTORY.isInstance(bean)) {
@@ -61,7 +68,7 @@ final class ImportedServersCheck
     @Override
     public void initialize(ListableBeanFactory unused) {
         List<String> imported = BatonPropertySource.in(environment).stream()
-                // An incomplete source has not been read yet, and the application's client will read it.
+                // Skip incomplete sources. They have not been read yet, so the application's own client will read them.
                 .filter(BatonPropertySource::isComplete)
                 .map(source -> source.from().connectString())
                 .distinct()
@@ -108,7 +115,11 @@ final class ImportedServersCheck
         }
     }
 
-    /** @param servers empty if a host provider supplies them */
+    /**
+     * The parsed address of an ensemble.
+     *
+     * @param servers the servers; empty if a host provider supplies them
+     */
     private record Address(List<ServerAddress> servers, String chroot) {
         private static final Set<String> LOOPBACK = Set.of("127.0.0.1", "::1");
 
@@ -123,7 +134,10 @@ final class ImportedServersCheck
             return new Address(context.initialServers(), root.equals("/") ? "" : root);
         }
 
-        /** A server belongs to only one ensemble, so one common server is enough. */
+        /**
+         * Returns whether two addresses may refer to the same ensemble. A server belongs to only one ensemble, so one
+         * server in common is enough.
+         */
         boolean mayBeSameAs(Address other) {
             return chroot.equals(other.chroot) && (servers.isEmpty() || !Collections.disjoint(names(), other.names()));
         }

@@ -43,7 +43,8 @@ final class LastKnownProperties {
         Properties properties = new Properties();
         try {
             String text = Files.readString(file);
-            // A crash can leave a file empty or filled with zeros. Even a copy without properties has a comment.
+            // A crash can leave a file empty or filled with zeros. A valid copy is never empty, because it always has a
+            // comment line.
             if (text.isEmpty() || text.endsWith("\0")) {
                 throw new IOException("the file is incomplete");
             }
@@ -65,7 +66,8 @@ final class LastKnownProperties {
         properties.putAll(values);
         try {
             Files.createDirectories(dir);
-            Path unfinished = Files.createTempFile(dir, source.fileName(), ".tmp"); // readable only by the owner
+            // createTempFile makes the file readable only by its owner
+            Path unfinished = Files.createTempFile(dir, source.fileName(), ".tmp");
             try (Writer out = Files.newBufferedWriter(unfinished, StandardOpenOption.DSYNC)) {
                 properties.store(out, source.propertySourceName());
             }

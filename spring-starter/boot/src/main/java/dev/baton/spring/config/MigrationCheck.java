@@ -26,7 +26,9 @@ final class MigrationCheck implements ApplicationContextInitializer<Configurable
     private static final String METADATA = PREFIX + "discovery.metadata";
     private static final String BOOTSTRAP = "bootstrap";
 
-    /** The properties that only change their prefix. */
+    /**
+     * The Spring Cloud Zookeeper properties that have a Baton equivalent with the same name under a different prefix.
+     */
     private static final List<String> KEPT = List.of(
             "enabled",
             "connect-string",
@@ -98,7 +100,10 @@ final class MigrationCheck implements ApplicationContextInitializer<Configurable
         problems.forEach(problem -> LOG.warn("unlike Spring Cloud Zookeeper, Baton ignores {}", problem));
     }
 
-    /** Returns what to do about a property, or nothing if it is fine. Never includes the value, which may be secret. */
+    /**
+     * Returns migration advice for a property, or empty if none is needed. Never includes the value, which may be
+     * secret.
+     */
     private static Optional<String> remedy(String name, PropertySource<?> source, ConfigurableEnvironment environment) {
         String key = uniform(name);
         if (key.startsWith("springconfigimport")
@@ -137,7 +142,7 @@ final class MigrationCheck implements ApplicationContextInitializer<Configurable
                         .findAny());
     }
 
-    /** Removes the differences between kebab case, camel case and the names of environment variables. */
+    /** Normalizes a property name, so that its kebab-case, camel-case and environment variable forms are equal. */
     private static String uniform(String name) {
         return name.toLowerCase(Locale.ROOT).replace(".", "").replace("-", "").replace("_", "");
     }

@@ -6,10 +6,13 @@ import dev.baton.recipes.config.ConfigVersion;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 
-/** The outcome of reading one source. Only {@link Found} has properties; no other outcome means "empty". */
+/**
+ * The outcome of reading one source. Only {@link Found} has properties; the other outcomes must not be treated as an
+ * empty source.
+ */
 sealed interface Reading {
     /**
-     * The servers have sent these properties.
+     * The source was read successfully.
      *
      * @param neverFilled whether none of the znodes has ever had data
      */
@@ -25,12 +28,12 @@ sealed interface Reading {
     /** The source cannot be used until someone corrects the permissions, the credentials or the data. */
     record Rejected(String problem, String action) implements Reading {}
 
-    /** The servers have not answered. */
+    /** No server has responded. */
     record Unavailable(String problem) implements Reading {}
 
     /**
-     * Interprets this reading in the light of the source's previous values. Znodes that never had data are normally empty
-     * properties. If they have replaced real values, they are more likely the prepared paths of a new ensemble.
+     * Reinterprets this reading given the source's previous values. Znodes that never had data normally count as empty
+     * properties. But if they replace real values, they are more likely placeholder paths in a new ensemble.
      */
     default Reading after(Map<String, String> previous) {
         boolean hadValues = previous.values().stream().anyMatch(value -> !value.isEmpty());

@@ -5,7 +5,7 @@ import java.util.Set;
 /** Propagates property changes to beans. */
 interface RefreshListener {
     /**
-     * Applies a change of the environment.
+     * Called after properties in the environment have changed.
      *
      * @param keys the names of all properties that were added, changed or removed
      */

@@ -16,7 +16,7 @@ final class RefusedValues {
     private RefusedValues() {}
 
     /**
-     * Returns those of the given properties that were rejected; empty if the exception has another cause.
+     * Returns the changed properties that were rejected, or an empty set if the exception has another cause.
      *
      * @param keys the names of the properties that have changed
      */
@@ -35,7 +35,7 @@ final class RefusedValues {
         Set<String> below = new TreeSet<>();
         for (String key : keys) {
             ConfigurationPropertyName name = ConfigurationPropertyName.adapt(key, '.');
-            // Spring Cloud names a {cipher} value that it cannot decrypt only in the message.
+            // Spring Cloud identifies a {cipher} value that it cannot decrypt only in the exception message.
             if (refused.contains(name) || ("Cannot decrypt: key=" + key).equals(failure.getMessage())) {
                 exact.add(key);
             } else if (isBelow(bean, name)) {

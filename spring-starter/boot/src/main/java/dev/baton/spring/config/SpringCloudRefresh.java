@@ -67,8 +67,8 @@ final class SpringCloudRefresh implements RefreshListener {
     }
 
     /**
-     * Repairs the plain text before beans are rebound. A manual refresh decrypts a new environment, which lacks the
-     * imported properties if the ensemble is unavailable or there is a bootstrap context.
+     * Restores the decrypted values before beans are rebound. A manual refresh decrypts a new environment, which lacks
+     * the imported properties if the ensemble is unavailable or there is a bootstrap context.
      */
     @EventListener(EnvironmentChangeEvent.class)
     @Order(Ordered.HIGHEST_PRECEDENCE)
@@ -84,7 +84,7 @@ final class SpringCloudRefresh implements RefreshListener {
      */
     private Map<ConfigurationPropertyName, String> excludeImmutableBeans() {
         MutablePropertySources sources = context.getEnvironment().getPropertySources();
-        sources.remove(EXCLUSIONS); // it hides the application's value
+        sources.remove(EXCLUSIONS); // remove our override first, since it hides the application's value
         Map<ConfigurationPropertyName, String> found = new HashMap<>();
         Set<String> types = new TreeSet<>(StringUtils.commaDelimitedListToSet(
                 context.getEnvironment().getProperty(EXCLUDED, EXCLUDED_BY_DEFAULT)));

@@ -101,7 +101,10 @@ final class StartupReader {
         return new BatonPropertySource(source, valuesOf(source, all), true);
     }
 
-    /** Returns whether {@link #read} found the source on a server, so that it is empty only if someone emptied it. */
+    /**
+     * Returns whether {@link #read} found the source on a server, in which case an empty result means that it was
+     * deliberately emptied.
+     */
     boolean wasFound(ConfigSource source) {
         return readings != null && readings.get(source) instanceof Reading.Found found && !found.neverFilled();
     }
@@ -157,7 +160,8 @@ final class StartupReader {
                     : "nothing is stored there";
         }
         if ((copy.isPresent() || location.isOptional()) && isSpringCloudRefresh()) {
-            // The values in use may be newer than the copy. BatonConfigLoader keeps them if the source is empty.
+            // Return an empty source rather than the local copy, which may be older than the values in use.
+            // BatonConfigLoader then keeps those values.
             log.warn("keeping the current properties from " + source.path() + ": " + problem);
             return Map.of();
         }
@@ -236,7 +240,10 @@ final class StartupReader {
         return cache.ready().thenApply(done -> ZnodeProperties.read(source, cache));
     }
 
-    /** The refresh endpoint runs the import again in a new environment, which looks the same as the one at startup. */
+    /**
+     * Returns whether this import is part of a Spring Cloud refresh. The refresh endpoint repeats the import in a new
+     * environment, which otherwise looks the same as the one at startup.
+     */
     static boolean isSpringCloudRefresh() {
         return StackWalker.getInstance()
                 .walk(frames -> frames.anyMatch(

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 final class ZnodeProperties {
     private ZnodeProperties() {}
 
-    /** Reads a source from a complete cache of its path. */
+    /** Reads a source from a fully loaded cache of its subtree. */
     static Reading read(ConfigSource source, TreeCache cache) {
         List<String> unreadable = cache.unreadable();
         if (!unreadable.isEmpty()) {
@@ -42,7 +42,8 @@ final class ZnodeProperties {
                 .map(CachedNode::stat)
                 .allMatch(
                         stat -> stat.dataLength() == 0 && stat.version() == 0 && stat.cversion() == stat.numChildren());
-        // Scripts that prepare the paths of a new ensemble leave znodes behind that never had children.
+        // A znode that has never had children may just be a placeholder, created by a script that prepares a new
+        // ensemble.
         boolean missing = values.isEmpty() ? root.stat().cversion() == 0 : isStoreWithoutVersions(values);
         return missing ? new Reading.Missing() : new Reading.Found(values, neverFilled);
     }
@@ -57,7 +58,10 @@ final class ZnodeProperties {
         return versions.stream().anyMatch(name -> name.matches("\\d{10}"));
     }
 
-    /** The names alone do not identify the znodes of a store: {@code acks} is also a Kafka property. */
+    /**
+     * Returns whether the values belong to a {@code ConfigStore} that has no versions yet. Znode names alone are not
+     * enough to tell, because {@code acks} is also a Kafka property.
+     */
     private static boolean isStoreWithoutVersions(Map<String, String> values) {
         return values.entrySet().stream()
                 .allMatch(entry -> entry.getKey().matches("current|versions|acks(\\..+)?")

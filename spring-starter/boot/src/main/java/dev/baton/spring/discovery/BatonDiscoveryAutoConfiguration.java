@@ -68,7 +68,8 @@ public final class BatonDiscoveryAutoConfiguration {
     ServiceCatalog batonServiceCatalog(
             BatonClient client, ServiceDiscovery discovery, ServiceViews views, ApplicationContext context) {
         ServiceCatalog catalog = new ServiceCatalog(client, discovery, context);
-        // A view can lag behind the catalog's watch, so that listeners of the first heartbeat still see old instances.
+        // Publish a heartbeat when a view changes too. A view can lag behind the catalog's watch, so listeners of the
+        // first heartbeat may still see the old instances.
         views.onChange(catalog::requestUpdate);
         return catalog;
     }
@@ -83,7 +84,7 @@ public final class BatonDiscoveryAutoConfiguration {
         }
     }
 
-    /** Requires Reactor. */
+    /** Configures the reactive discovery client if Reactor is on the class path. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = "reactor.core.publisher.Flux")
     @ConditionalOnReactiveDiscoveryEnabled
@@ -95,7 +96,7 @@ public final class BatonDiscoveryAutoConfiguration {
         }
     }
 
-    /** Requires Spring Cloud LoadBalancer. */
+    /** Configures load balancing if Spring Cloud LoadBalancer is on the class path. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(ServiceInstanceListSupplier.class)
     @ConditionalOnBooleanProperty(name = "spring.cloud.loadbalancer.enabled", matchIfMissing = true)

@@ -27,7 +27,8 @@ public final class BatonDiscoveryClient implements DiscoveryClient {
 
     @Override
     public List<ServiceInstance> getInstances(String serviceId) {
-        return new ArrayList<>(views.instances(serviceId).join()); // callers sort or shuffle the result
+        // return a mutable copy, because callers sort or shuffle it
+        return new ArrayList<>(views.instances(serviceId).join());
     }
 
     @Override

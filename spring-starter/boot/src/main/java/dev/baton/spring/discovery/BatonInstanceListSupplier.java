@@ -20,15 +20,15 @@ import reactor.core.publisher.Mono;
  * Supplies the load balancer with the instances that are currently serving requests. There is no time-based cache, so
  * an instance that has left gets no further calls.
  *
- * <p>The znode of a killed process remains until its session expires. An instance that cannot be connected to is
- * therefore skipped for ten seconds, unless there is no other one.
+ * <p>The znode of a killed process remains until its session expires. An unreachable instance is therefore skipped for
+ * ten seconds, unless there is no other one.
  */
 final class BatonInstanceListSupplier
         implements ServiceInstanceListSupplier, LoadBalancerLifecycle<Object, Object, ServiceInstance> {
     private final String serviceId;
     private final ServiceViews views;
 
-    /** The IDs of the instances that could not be connected to. */
+    /** The IDs of the instances that were recently unreachable. */
     private final Cache<String, Boolean> unreachable =
             Caffeine.newBuilder().expireAfterWrite(Duration.ofSeconds(10)).build();
 

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.cloud.client.serviceregistry.Registration;
 
-/** This application as an instance of a service, for {@link BatonServiceRegistry}. */
+/** The registration of this application as a service instance, for use with {@link BatonServiceRegistry}. */
 public final class BatonRegistration implements Registration {
     private final String serviceId;
     private final String instanceId;
@@ -16,7 +16,10 @@ public final class BatonRegistration implements Registration {
     private final Map<String, String> metadata;
     private volatile int port;
 
-    /** Kept apart from the status in the metadata, so that neither overwrites the other. */
+    /**
+     * The application's readiness. It is stored separately from the status in the metadata, so that neither overwrites
+     * the other.
+     */
     private volatile boolean ready = true;
 
     /**
@@ -36,7 +39,7 @@ public final class BatonRegistration implements Registration {
         this.metadata = new ConcurrentHashMap<>(metadata);
     }
 
-    /** Sets the port as soon as the web server knows it. */
+    /** Sets the port once the web server has been bound to it. */
     void setPort(int port) {
         this.port = port;
     }
@@ -49,7 +52,10 @@ public final class BatonRegistration implements Registration {
         metadata.put(ZookeeperPayload.STATUS, status);
     }
 
-    /** Returns the status that keeps the instance out of service, or otherwise {@code UP} or {@code STARTING}. */
+    /**
+     * Returns the out-of-service status if one is set, and otherwise {@code UP} or {@code STARTING} depending on
+     * readiness.
+     */
     String status() {
         return ZookeeperPayload.isInService(metadata) ? state().name() : ZookeeperPayload.status(metadata);
     }
@@ -75,11 +81,14 @@ public final class BatonRegistration implements Registration {
         try {
             return weight == null ? instance : instance.withWeight(Integer.parseInt(weight));
         } catch (IllegalArgumentException notForBaton) {
-            return instance; // Spring Cloud accepts any value, and reads it from the metadata
+            return instance; // ignore an invalid weight: Spring Cloud accepts any value and reads it from the metadata
         }
     }
 
-    /** Applies the readiness, but keeps a status that an operator has written directly to the znode. */
+    /**
+     * Updates an instance with the application's readiness, but keeps a status that an operator has written directly to
+     * the znode.
+     */
     ServiceInstance withReadiness(ServiceInstance instance) {
         Map<String, String> published = ZookeeperPayload.metadata(instance.payload());
         boolean followsReadiness = ZookeeperPayload.isInService(published)

@@ -78,7 +78,10 @@ public final class BatonServiceRegistry implements ServiceRegistry<BatonRegistra
         });
     }
 
-    /** Runs under the map's lock for the registration, so an older state cannot overwrite a newer one or a drain. */
+    /**
+     * Publishes the registration's current state. Runs under the map's lock for that registration, so that an older
+     * state cannot overwrite a newer one or a drain.
+     */
     private static ServiceRegistration publish(BatonRegistration registration, ServiceRegistration known) {
         var unused = known.updateAsync(instance -> registration.withState(instance, registration.state()));
         return known;
@@ -93,7 +96,8 @@ public final class BatonServiceRegistry implements ServiceRegistry<BatonRegistra
     public <T> T getStatus(BatonRegistration registration) {
         return (T) Optional.ofNullable(active.get(registration))
                 .map(known -> {
-                    // The states differ if an operator has disabled the instance in its znode.
+                    // The published state differs from the local one if an operator has disabled the instance in its
+                    // znode.
                     InstanceState published = known.instance().state();
                     return published == registration.state() ? registration.status() : published.name();
                 })

@@ -6,7 +6,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.springframework.cloud.client.DefaultServiceInstance;
 
-/** A registered instance as Spring Cloud's type. Its URI follows the template that the instance has registered. */
+/**
+ * Adapts a registered instance to Spring Cloud's {@code ServiceInstance}. Its URI is built from the instance's
+ * registered template.
+ */
 final class DiscoveredInstance extends DefaultServiceInstance {
     private final ServiceInstance instance;
 

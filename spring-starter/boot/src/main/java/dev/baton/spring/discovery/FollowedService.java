@@ -16,7 +16,10 @@ final class FollowedService implements AutoCloseable {
     private final CompletableFuture<ServiceSnapshot> ready;
     private volatile Converted latest;
 
-    /** Cached until the view has a new snapshot, because the load balancer asks on every request. */
+    /**
+     * The instances converted from one snapshot. They are cached until the snapshot changes, because the load balancer
+     * asks on every request.
+     */
     private record Converted(ServiceSnapshot snapshot, List<ServiceInstance> instances) {}
 
     FollowedService(ServiceView view, Runnable onChange) {
@@ -25,8 +28,8 @@ final class FollowedService implements AutoCloseable {
         this.latest = convert(view.snapshot());
         AtomicBoolean hadInstances = new AtomicBoolean(!isUnknown());
         view.addListener(snapshot -> {
-            // Finding an unknown name empty is no change. Otherwise a listener that looks up many such names would
-            // keep triggering itself, as their views are evicted and created again.
+            // Finding no instances for an unknown service does not count as a change. Otherwise a listener that looks
+            // up many such names would keep triggering itself as their views are evicted and recreated.
             boolean hasInstances = !snapshot.instances().isEmpty();
             if (hadInstances.getAndSet(hasInstances) || hasInstances) {
                 onChange.run();
@@ -34,7 +37,7 @@ final class FollowedService implements AutoCloseable {
         });
     }
 
-    /** Completes after the first read of all instances. */
+    /** Returns a future that completes when all instances have been read for the first time. */
     CompletableFuture<ServiceSnapshot> ready() {
         return ready;
     }
@@ -44,8 +47,8 @@ final class FollowedService implements AutoCloseable {
         return view.snapshot().instances().isEmpty();
     }
 
-    /** Returns the instances that serve requests now. */
-    @SuppressWarnings("ReferenceEquality") // comparing by identity at worst repeats a conversion
+    /** Returns the instances that are currently serving requests. */
+    @SuppressWarnings("ReferenceEquality") // at worst, an identity comparison repeats a conversion
     List<ServiceInstance> instances() {
         Converted known = latest;
         ServiceSnapshot snapshot = view.snapshot();
@@ -69,7 +72,8 @@ final class FollowedService implements AutoCloseable {
 
     private static ServiceInstance toSpring(
             dev.baton.recipes.discovery.ServiceInstance instance, Map<String, String> metadata) {
-        // Spring applications have metadata, which contains their weight if they have set one.
+        // Add the weight only for non-Spring instances. Spring applications have metadata, which already contains their
+        // weight if they set one.
         if (metadata.isEmpty()) {
             metadata.put("weight", String.valueOf(instance.weight()));
         }

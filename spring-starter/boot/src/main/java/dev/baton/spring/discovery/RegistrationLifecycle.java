@@ -34,11 +34,12 @@ import org.springframework.core.annotation.Order;
 final class RegistrationLifecycle implements AutoServiceRegistration, SmartLifecycle {
     private static final Logger LOG = LoggerFactory.getLogger(RegistrationLifecycle.class);
 
-    /** Extra time after the drain time, for deleting the znode. */
+    /** How long to wait for the znode to be deleted after the drain time has elapsed. */
     private static final Duration END_TIMEOUT = Duration.ofSeconds(2);
 
     /**
-     * A singleton registered only by {@code SpringApplication}, so its presence means that readiness events will come.
+     * The name of a singleton that only {@code SpringApplication} registers. If it is present, readiness events will be
+     * published.
      */
     private static final String OF_SPRING_APPLICATION = "springApplicationArguments";
 
@@ -69,7 +70,9 @@ final class RegistrationLifecycle implements AutoServiceRegistration, SmartLifec
         registration.setReady(!context.containsLocalBean(OF_SPRING_APPLICATION));
     }
 
-    /** Runs after the start of the web server, because this class has the default phase, which is the last. */
+    /**
+     * Runs after the web server has started, because this bean is in the default lifecycle phase, which starts last.
+     */
     @Override
     public void start() {
         if (usesWebServerPort) {
@@ -87,7 +90,8 @@ final class RegistrationLifecycle implements AutoServiceRegistration, SmartLifec
         if (register) {
             registry.register(registration);
         }
-        // Published in any case, as in Spring Cloud Zookeeper: the discovery health indicators wait for it.
+        // Always publish the event, as Spring Cloud Zookeeper does, because the discovery health indicators wait for
+        // it.
         context.publishEvent(new InstanceRegisteredEvent<>(this, registration));
     }
 
@@ -95,7 +99,10 @@ final class RegistrationLifecycle implements AutoServiceRegistration, SmartLifec
         return context.getEnvironment().getProperty("local.server.port", Integer.class);
     }
 
-    /** A child context shares this context's registry, and Spring Boot publishes the child's port to its parents. */
+    /**
+     * Registers the instance when a child context starts the web server. The child shares this context's registry, and
+     * Spring Boot publishes the child's port to its parents.
+     */
     @EventListener
     void onChildStarted(ContextRefreshedEvent event) {
         if (awaitingPort && webServerPort() != null) {

@@ -30,7 +30,7 @@ final class ServiceCatalog implements SmartLifecycle {
     private final ServiceDiscovery discovery;
     private final ApplicationEventPublisher events;
     private volatile @Nullable CoalescedTask update;
-    private @Nullable ListenerRegistration states; // only for start and stop, which never run concurrently
+    private @Nullable ListenerRegistration states; // accessed only by start and stop, which never run concurrently
     private long heartbeats; // confined to the update thread
     private long watchedSession; // confined to the update thread
     private volatile @Nullable List<String> names;
@@ -74,18 +74,19 @@ final class ServiceCatalog implements SmartLifecycle {
     }
 
     private void update() {
-        // A view also reports a lost connection. A read would then block until it times out, and delay a shutdown.
+        // A view also reports a lost connection. Skip the read in that case, because it would block until it times out
+        // and delay a shutdown.
         if (client.state().isConnected()) {
             watch();
             var unused = read();
         } else if (names == null) {
-            return; // listeners that ask for the names would block in the same way
+            return; // skip the heartbeat too: its listeners would block when they ask for the names
         }
         // Listeners such as the gateway ignore a heartbeat that has the same value as the previous one.
         events.publishEvent(new HeartbeatEvent(this, ++heartbeats));
     }
 
-    /** Adds a watch in each new session. */
+    /** Adds the registry watch, once per session. */
     private void watch() {
         long session = client.sessionId();
         if (session == 0 || session == watchedSession) {
@@ -96,7 +97,7 @@ final class ServiceCatalog implements SmartLifecycle {
             client.addWatch(discovery.base(), AddWatchMode.PERSISTENT_RECURSIVE, event -> requestUpdate());
             watchedSession = session;
         } catch (RequestInterruptedException e) {
-            // An interrupt is not a failure of the registry, and its flag is still set.
+            // An interrupt is not a registry failure. The interrupt flag is still set.
         } catch (BatonException e) {
             LOG.warn("cannot watch the service registry root={} reason={}", discovery.base(), e.getMessage());
         }
@@ -108,7 +109,7 @@ final class ServiceCatalog implements SmartLifecycle {
             names = read;
             return read;
         } catch (RequestInterruptedException e) {
-            // An interrupt is not a failure of the registry, and its flag is still set.
+            // An interrupt is not a registry failure. The interrupt flag is still set.
         } catch (BatonException e) {
             LOG.warn("cannot read the service names root={} reason={}", discovery.base(), e.getMessage());
         }

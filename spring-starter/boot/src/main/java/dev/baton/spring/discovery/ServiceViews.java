@@ -73,7 +73,7 @@ final class ServiceViews implements AutoCloseable {
         this.listener = listener;
     }
 
-    /** Returns the instances that serve requests now. */
+    /** Returns the instances that are currently serving requests. */
     CompletableFuture<List<ServiceInstance>> instances(String service) {
         Entry known = followed.get(service);
         List<ServiceInstance> instances =
@@ -121,7 +121,7 @@ final class ServiceViews implements AutoCloseable {
     }
 
     private static Path fileOf(Path dir, String service) {
-        // A name can contain slashes, which must not lead out of the directory.
+        // Encode the name, because slashes in it must not escape the directory.
         return dir.resolve(URLEncoder.encode(service, StandardCharsets.UTF_8) + ".instances");
     }
 
@@ -134,7 +134,9 @@ final class ServiceViews implements AutoCloseable {
         }
     }
 
-    /** Closes the views without instances that are idle, and the least recently used ones above the limit. */
+    /**
+     * Closes views without instances if they are idle, or if they are the least recently used ones beyond the limit.
+     */
     private void evict() {
         long now = System.nanoTime();
         List<Map.Entry<String, Entry>> newestFirst = followed.entrySet().stream()
@@ -144,7 +146,7 @@ final class ServiceViews implements AutoCloseable {
         for (int i = 0; i < newestFirst.size(); i++) {
             String name = newestFirst.get(i).getKey();
             Entry entry = newestFirst.get(i).getValue();
-            // a call that has arrived meanwhile has replaced the entry, so the removal fails
+            // If a call has replaced the entry in the meantime, the conditional removal fails and the view stays open.
             if ((i >= MAX_UNKNOWN || now - entry.askedNanos() >= idleTimeout.toNanos())
                     && followed.remove(name, entry)) {
                 entry.service().close();
@@ -155,7 +157,7 @@ final class ServiceViews implements AutoCloseable {
 
     private void deleteSnapshot(String name, FollowedService service) {
         Path dir = lastKnownDir;
-        // Delete the file of last known instances only if the view has read the registry. Until then, the service may
+        // Delete the file of last known instances only if the view has read the registry. Otherwise the service may
         // still exist.
         if (dir != null && service.ready().isDone()) {
             threads.runOffLoop(() -> {

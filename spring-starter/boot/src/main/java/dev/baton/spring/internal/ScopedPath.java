@@ -5,7 +5,7 @@ import dev.baton.spring.lock.LockPath;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
-/** Keeps the jobs, elections and ShedLock names of different applications apart. */
+/** Builds the paths that keep the jobs, elections and ShedLock names of different applications separate. */
 public final class ScopedPath {
     private static final String ROOT = "/scopes";
     private static final String NAME = "spring.application.name";
@@ -32,7 +32,10 @@ public final class ScopedPath {
         return LockPath.of(ROOT, scope) + "/" + kind;
     }
 
-    /** Rejects a random name. An explicit scope may be random, which is one way to keep tests apart. */
+    /**
+     * Returns the application name, rejecting one that is random. An explicit scope may be random, which is one way to
+     * isolate tests.
+     */
     private static String applicationName(Binder binder) {
         String name = binder.bind(NAME, String.class).orElse("");
         if (!name.equals(binder.bind(NAME, String.class).orElse(""))) {

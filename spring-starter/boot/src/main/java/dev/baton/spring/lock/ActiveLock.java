@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ActiveLock(
         String path, String thread, Instant since, @Nullable LockHandle handle) {
-    /** Keyed by lock handle, or by the key object of a wait. */
+    /** All active locks, keyed by lock handle or, for a waiting thread, by a unique object. */
     private static final Map<Object, Entry> ALL = new ConcurrentHashMap<>();
 
     /** A lock and the observation that lasts while it is held. */
@@ -30,7 +30,7 @@ public record ActiveLock(
         }
     }
 
-    /** Reports that this thread waits for a lock, until the result is closed. */
+    /** Records that this thread is waiting for a lock, until the returned object is closed. */
     public static Wait await(String path) {
         Object key = new Object();
         ALL.put(key, Entry.now(path, null, Observation.NOOP));
@@ -38,7 +38,7 @@ public record ActiveLock(
     }
 
     /**
-     * Reports that this thread holds a lock, until {@link #released}.
+     * Records that this thread holds a lock, until {@link #released} is called.
      *
      * @param hold the observation, which is stopped on release
      */

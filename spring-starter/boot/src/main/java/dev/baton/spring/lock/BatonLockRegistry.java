@@ -73,7 +73,7 @@ public final class BatonLockRegistry implements ExpirableLockRegistry<FencedRegi
     /**
      * Returns the lock for a key, without contacting a server.
      *
-     * @param lockKey its {@code toString()} identifies the lock and must not be empty
+     * @param lockKey the key, whose {@code toString()} identifies the lock and must not be empty
      * @throws IllegalArgumentException if the key does not map to a valid path
      */
     @Override

@@ -1,6 +1,8 @@
 package dev.baton.spring.lock;
 
-/** How a key becomes the path of its lock. All applications that share a root must use the same mapping. */
+/**
+ * The strategy for mapping a key to the path of its lock. All applications that share a root must use the same mapping.
+ */
 public enum KeyMapping {
     /** Accepts any key, and encodes it as a single path element; see {@link LockPath}. */
     ENCODED,
@@ -12,7 +14,8 @@ public enum KeyMapping {
 
     /** Returns the mapping for a root if none is configured. */
     static KeyMapping defaultFor(String root) {
-        // The only reason to choose this root is to share its locks. Curator's namespace can precede it.
+        // The only reason to choose this root is to share locks with ZookeeperLockRegistry. It may be prefixed with a
+        // Curator namespace.
         return root.endsWith("/SpringIntegration-LockRegistry") ? VERBATIM : ENCODED;
     }
 

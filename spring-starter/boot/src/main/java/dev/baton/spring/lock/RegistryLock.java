@@ -31,7 +31,7 @@ final class RegistryLock implements FencedRegistryLock {
         boolean run() throws E;
     }
 
-    /** Acquires the lock with the transaction check suspended, and reports it to operators. */
+    /** Acquires the lock with the transaction check suspended, and records it as an active lock. */
     @SuppressWarnings("try") // the resources are never referenced, only closed
     private <E extends Exception> boolean acquire(Acquisition<E> acquisition) throws E {
         // do not observe leader initiators, which reacquire their lock constantly and outside any observation
@@ -50,7 +50,7 @@ final class RegistryLock implements FencedRegistryLock {
         }
     }
 
-    /** Releases the lock once, and reports the last release to operators. */
+    /** Releases one hold on the lock. The final release also removes it from the active locks. */
     private void releaseOnce() {
         LockHandle handle = lock.handle();
         try {

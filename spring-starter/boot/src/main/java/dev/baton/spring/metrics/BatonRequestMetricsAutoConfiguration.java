@@ -42,7 +42,7 @@ public final class BatonRequestMetricsAutoConfiguration {
         @Bean
         @ConditionalOnMissingBean(LockListener.class)
         LockListener batonLockMetrics(ObjectProvider<MeterRegistry> registry) {
-            // without a registry bean, an empty composite discards everything
+            // Without a registry bean, fall back to an empty composite, which discards all metrics.
             return new NamedLockMetrics(() -> registry.getIfAvailable(CompositeMeterRegistry::new));
         }
     }

@@ -25,7 +25,7 @@ import org.springframework.util.function.SingletonSupplier;
  * {@code fencing.token} while the lock is held.
  */
 public final class LockObservations {
-    /** Creates no observations. */
+    /** A no-op instance that creates no observations. */
     public static final LockObservations NONE =
             new LockObservations(() -> ObservationRegistry.NOOP, new LockNames(false));
 
@@ -59,7 +59,7 @@ public final class LockObservations {
     /**
      * Observes the wait for a lock on this thread.
      *
-     * @param isAcquired tells from the result whether the lock was acquired
+     * @param isAcquired determines from the result whether the lock was acquired
      */
     public <T, E extends Exception> T acquire(
             String path, Observation.CheckedCallable<T, E> acquisition, Predicate<T> isAcquired) throws E {

@@ -9,14 +9,17 @@ import org.slf4j.LoggerFactory;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** The puts of one transaction. They share a synchronization, because Spring skips the later ones when one throws. */
+/**
+ * The pending puts of one transaction. They share a single synchronization, because Spring skips the remaining
+ * synchronizations when one throws.
+ */
 final class PendingPuts implements TransactionSynchronization {
     private static final Logger LOG = LoggerFactory.getLogger(QueueTemplate.class);
 
     private final List<Runnable> puts = new ArrayList<>();
     private final Map<Object, Integer> putsAtSavepoint = new IdentityHashMap<>();
 
-    /** Runs a put after the current transaction has committed. Returns false if there is none. */
+    /** Defers a put until the current transaction has committed. Returns false if there is no transaction. */
     static boolean defer(Runnable put) {
         if (!TransactionSynchronizationManager.isSynchronizationActive()
                 || !TransactionSynchronizationManager.isActualTransactionActive()) {

@@ -35,7 +35,7 @@ public class QueueTemplate {
      * Adds an item immediately.
      *
      * @return the item's id
-     * @throws dev.baton.client.error.BatonException as {@link WorkQueue#put(Object)} does
+     * @throws dev.baton.client.error.BatonException in the same cases as {@link WorkQueue#put(Object)}
      */
     public String put(String queue, Object payload) {
         return put(queue, payload, Duration.ZERO);

@@ -1,4 +1,6 @@
-/** Adds items to work queues, for methods with {@link dev.baton.spring.annotation.QueueListener}. */
+/**
+ * Support for adding items to the work queues that {@link dev.baton.spring.annotation.QueueListener} methods consume.
+ */
 @NullMarked
 package dev.baton.spring.queue;
 

@@ -18,7 +18,7 @@ import org.springframework.context.annotation.Bean;
 public final class BatonRecipesAutoConfiguration {
     BatonRecipesAutoConfiguration() {}
 
-    /** Pausing the context must not close these beans, since they cannot be restarted. */
+    /** Manages the recipe beans. Pausing the context must not close them, since they cannot be restarted. */
     @Bean
     RecipeLifecycle<RecipeBeans> batonRecipeBeans(ListableBeanFactory beans) {
         AtomicBoolean started = new AtomicBoolean();

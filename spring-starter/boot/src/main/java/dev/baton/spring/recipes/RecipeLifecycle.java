@@ -53,10 +53,16 @@ public final class RecipeLifecycle<T> implements RecipeSource, SmartLifecycle, A
     private static final String STOP_TIMEOUT = "spring.lifecycle.timeout-per-shutdown-phase";
     private static final Duration STOP_TIMEOUT_DEFAULT = Duration.ofSeconds(30);
 
-    /** Lets work that is interrupted at the timeout roll back while its connection pool is still open. */
+    /**
+     * Extra time after the shutdown timeout, so that interrupted work can roll back while its connection pool is still
+     * open.
+     */
     private static final Duration AFTER_INTERRUPT = Duration.ofSeconds(2);
 
-    /** A singleton registered only by {@code SpringApplication}, so its presence means that a ready event will come. */
+    /**
+     * The name of a singleton that only {@code SpringApplication} registers. If it is present, a ready event will be
+     * published.
+     */
     private static final String OF_SPRING_APPLICATION = "springApplicationArguments";
 
     private final Supplier<? extends T> start;
@@ -139,7 +145,7 @@ public final class RecipeLifecycle<T> implements RecipeSource, SmartLifecycle, A
         if (ready && running.compareAndSet(false, true)) {
             current.set(start.get());
             if (!running.get()) {
-                // the context is being closed on another thread
+                // Another thread began closing the context while the recipe was starting.
                 stop();
             } else if (context != null) {
                 context.getBeanProvider(RecipeListener.class)
@@ -169,7 +175,7 @@ public final class RecipeLifecycle<T> implements RecipeSource, SmartLifecycle, A
         }
     }
 
-    /** Runs before Spring's thread pools receive the event, since they then refuse new tasks. */
+    /** Stops the recipe before Spring's thread pools receive the event, since they reject new tasks after that. */
     @EventListener
     @Order(Ordered.HIGHEST_PRECEDENCE + 1)
     void onClosed(ContextClosedEvent event) {
@@ -186,7 +192,7 @@ public final class RecipeLifecycle<T> implements RecipeSource, SmartLifecycle, A
 
     private void beginStop() {
         CompletableFuture<Boolean> unlocked = new CompletableFuture<>();
-        // A thread that finds the recipe gone must also find the future to wait for.
+        // Update the state atomically: a thread that finds the recipe gone must also find the future to wait for.
         synchronized (this) {
             running.set(false);
             T last = current.getAndSet(null);
@@ -226,8 +232,8 @@ public final class RecipeLifecycle<T> implements RecipeSource, SmartLifecycle, A
     }
 
     /**
-     * Returns true from the start until the recipe has stopped. If the application delivers its events asynchronously,
-     * this is what makes the context wait for the recipe.
+     * Returns true from the time the recipe starts until it has stopped. If the application delivers its events
+     * asynchronously, this is what makes the context wait for the recipe.
      */
     @Override
     public synchronized boolean isRunning() {

@@ -2,7 +2,7 @@ package dev.baton.spring.recipes;
 
 import java.util.stream.Stream;
 
-/** A bean that runs recipes, which the actuator endpoint shows. */
+/** A bean that runs recipes and exposes them to the actuator endpoint. */
 public interface RecipeSource {
     /** Returns the recipes that are currently running. */
     Stream<?> recipes();

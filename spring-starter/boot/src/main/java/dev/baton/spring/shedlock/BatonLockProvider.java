@@ -32,7 +32,7 @@ import net.javacrumbs.shedlock.core.SimpleLock;
  * </ul>
  *
  * <p>New code does not need ShedLock: {@link dev.baton.spring.annotation.LeaderOnly} and
- * {@link dev.baton.spring.annotation.ClusterScheduled} do more.
+ * {@link dev.baton.spring.annotation.ClusterScheduled} offer more features.
  */
 public final class BatonLockProvider implements ExtensibleLockProvider {
     private final BatonClient client;
@@ -120,12 +120,12 @@ public final class BatonLockProvider implements ExtensibleLockProvider {
         return due;
     }
 
-    /** The lock of one run of a task. */
+    /** The lock held for one run of a task. */
     private final class HeldLock implements SimpleLock {
         private final String path;
         private final LockHandle handle;
 
-        /** Releases the lock after {@code lockAtMostFor}, unless cancelled first. */
+        /** The timer that releases the lock after {@code lockAtMostFor}, unless it is cancelled first. */
         private final CompletableFuture<Void> end;
 
         HeldLock(String path, LockHandle handle, CompletableFuture<Void> end) {

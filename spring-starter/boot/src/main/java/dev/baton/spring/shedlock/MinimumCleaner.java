@@ -22,9 +22,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Deletes expired {@code lockAtLeastFor} znodes ("minimums"), including those of other instances. Thread-safe.
  *
- * <p>It does not take the lock of a task, because ShedLock would skip a run that finds its lock taken. A new holder
- * overwrites the znode, so a deletion with the version that was read fails. Only a znode that is deleted and created
- * again could have the same version. A lock among the cleaners, which fences each deletion, rules that out.
+ * <p>It does not take the lock of a task, because ShedLock would skip a run that finds its lock taken. Instead, each
+ * deletion is conditional on the version that was read, so it fails if a new holder has overwritten the znode. Only a
+ * znode that is deleted and created again could have the same version. A lock among the cleaners, which fences each
+ * deletion, rules that out.
  */
 final class MinimumCleaner {
     /** The name suffix of the znode that stores {@code lockAtLeastFor} in milliseconds. No lock name can contain it. */
@@ -39,7 +40,10 @@ final class MinimumCleaner {
 
     private static final long MIN_DELAY_MILLIS = 5_000;
 
-    /** Each pass reads all znodes, so passes become rarer as their number grows. */
+    /**
+     * The additional delay between cleanup passes for each znode. Each pass reads all znodes, so passes become less
+     * frequent as their number grows.
+     */
     private static final long DELAY_MILLIS_PER_ZNODE = 10;
 
     private final BatonClient client;
@@ -58,7 +62,7 @@ final class MinimumCleaner {
         this.prefix = root.equals("/") ? root : root + "/";
     }
 
-    /** Returns the server time at which a minimum expires. */
+    /** Returns the server time at which a {@code lockAtLeastFor} znode expires. */
     static long endOf(NodeData minimum) {
         return minimum.stat().mtime() + Long.parseLong(new String(minimum.data(), StandardCharsets.US_ASCII));
     }
@@ -71,7 +75,7 @@ final class MinimumCleaner {
         }
     }
 
-    /** Ensures that a pass runs when a minimum expires. */
+    /** Ensures that a cleanup pass runs when a {@code lockAtLeastFor} znode expires. */
     synchronized void cleanAfter(long millis) {
         long delay = Math.min(MAX_DELAY_MILLIS, Math.max(minDelayMillis, millis));
         long due = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delay);
@@ -102,7 +106,7 @@ final class MinimumCleaner {
         }
     }
 
-    /** Deletes the expired minimums, and returns the milliseconds until the next one expires. */
+    /** Deletes the expired {@code lockAtLeastFor} znodes, and returns the milliseconds until the next one expires. */
     long clean() {
         List<String> names = names();
         synchronized (this) {
@@ -118,7 +122,7 @@ final class MinimumCleaner {
             return 0;
         }
         try (LockHandle lock = acquired.get()) {
-            // as for a task, only the server's clock decides whether a minimum is over
+            // As when acquiring a task's lock, only the server's clock decides whether lockAtLeastFor has elapsed.
             long now = client.getData(lock.path()).stat().ctime();
             long next = MAX_DELAY_MILLIS;
             for (String name : names) {
@@ -149,7 +153,7 @@ final class MinimumCleaner {
             lock.fence(client.transaction().delete(path, minimum.stat().version()))
                     .commit();
         } catch (NoNodeException | BadVersionException e) {
-            // Another cleaner was faster, or a new holder has written its minimum and will clean it up.
+            // Another cleaner got there first, or a new holder has rewritten the znode and will clean it up.
         } catch (NoAuthException | NotEmptyException e) {
             // Every pass would fail at this znode, so continue with the others.
             LOG.warn("cannot clean up a ShedLock znode path={} reason={}", path, e.toString());

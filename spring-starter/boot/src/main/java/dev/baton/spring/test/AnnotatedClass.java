@@ -29,12 +29,12 @@ final class AnnotatedClass {
         return null;
     }
 
-    /** Returns a value that is equal for annotated classes that have the same servers. */
+    /** Returns a key that is equal for annotated classes that share the same servers. */
     static Object serversOf(Class<?> annotated) {
         return Annotation.serversOf(annotated);
     }
 
-    /** A separate class, since the annotation can be missing at run time. */
+    /** Isolated in a separate class because the annotation may not be on the class path. */
     private static final class Annotation {
         static boolean isOn(Class<?> type) {
             return AnnotatedElementUtils.hasAnnotation(type, BatonTest.class);

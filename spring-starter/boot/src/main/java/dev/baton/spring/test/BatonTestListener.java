@@ -29,7 +29,10 @@ final class BatonTestListener implements TestExecutionListener, Ordered {
         return HIGHEST_PRECEDENCE;
     }
 
-    /** Parallel tests may run on a different thread than the one that set up their class. */
+    /**
+     * Selects the server again, because parallel tests may run on a different thread than the one that set up their
+     * class.
+     */
     @Override
     public void prepareTestInstance(TestContext test) {
         connect(test.getTestClass());

@@ -7,7 +7,7 @@ import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.testcontainers.service.connection.ContainerConnectionDetailsFactory;
 import org.springframework.boot.testcontainers.service.connection.ContainerConnectionSource;
 
-/** Takes connection details from a {@link BatonContainer} with any image name. */
+/** Creates connection details for a {@link BatonContainer}, regardless of its image name. */
 final class BatonContainerConnectionDetailsFactory
         extends ContainerConnectionDetailsFactory<BatonContainer, BatonConnectionDetails> {
     BatonContainerConnectionDetailsFactory() {

@@ -6,7 +6,7 @@ import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.testcontainers.service.connection.ContainerConnectionDetailsFactory;
 import org.springframework.boot.testcontainers.service.connection.ContainerConnectionSource;
 
-/** Takes connection details from an {@link EnsembleContainer}. */
+/** Creates connection details for an {@link EnsembleContainer}. */
 final class EnsembleConnectionDetailsFactory
         extends ContainerConnectionDetailsFactory<EnsembleContainer, BatonConnectionDetails> {
     EnsembleConnectionDetailsFactory() {

@@ -30,7 +30,8 @@ public final class ServiceConnectionField {
      * connect string is first needed.
      */
     public static @Nullable BatonConnectionDetails find(Class<?> testClass) {
-        List<Field> fields = new ArrayList<>(List.of(testClass.getFields())); // includes those of interfaces
+        // getFields() also includes the fields of interfaces
+        List<Field> fields = new ArrayList<>(List.of(testClass.getFields()));
         ReflectionUtils.doWithFields(testClass, fields::add);
         for (Field field : fields) {
             ServiceConnection annotation = AnnotatedElementUtils.findMergedAnnotation(field, ServiceConnection.class);
@@ -51,7 +52,10 @@ public final class ServiceConnectionField {
         return null;
     }
 
-    /** Accepts the same containers as the connection details factories in this package. */
+    /**
+     * Returns a supplier of the container's address, or null if it is not supported. Accepts the same containers as the
+     * connection details factories in this package.
+     */
     private static @Nullable Supplier<String> addressOf(GenericContainer<?> container, String connectionName) {
         if (HAS_TEST_KIT && container instanceof BatonContainer server) {
             return server::getConnectString;

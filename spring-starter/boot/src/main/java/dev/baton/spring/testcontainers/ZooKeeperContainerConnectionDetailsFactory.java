@@ -9,7 +9,7 @@ import org.springframework.boot.testcontainers.service.connection.ContainerConne
 import org.testcontainers.containers.Container;
 
 /**
- * Takes connection details from a {@code GenericContainer} with a {@code zookeeper} image. The container must expose
+ * Creates connection details for a {@code GenericContainer} with a {@code zookeeper} image. The container must expose
  * port 2181. For another image name, use {@code @ServiceConnection(name = "zookeeper")}.
  */
 final class ZooKeeperContainerConnectionDetailsFactory

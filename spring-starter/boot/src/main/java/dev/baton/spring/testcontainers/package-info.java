@@ -1,4 +1,4 @@
-/** Takes connection details from containers with {@code @ServiceConnection}, for tests and development. */
+/** Connection details for {@code @ServiceConnection} containers, for tests and development. */
 @NullMarked
 package dev.baton.spring.testcontainers;
 

@@ -14,7 +14,7 @@ import org.springframework.util.ClassUtils;
  * reflection serves both, and neither has to be on the class path.
  */
 final class PayloadCodecs {
-    /** The types of mapper beans, in the order of preference. The first excludes the XML mapper of Spring Boot 4. */
+    /** The mapper bean types, in order of preference. The first one excludes Spring Boot 4's XML mapper. */
     private static final List<String> MAPPERS = List.of(
             "tools.jackson.databind.json.JsonMapper",
             "tools.jackson.databind.ObjectMapper",

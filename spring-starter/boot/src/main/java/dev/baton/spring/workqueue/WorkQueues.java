@@ -31,7 +31,10 @@ public final class WorkQueues {
     private static final String ROOT = "/queues/";
     private static final List<String> RESERVED_SUFFIXES = List.of("-claims", "-state", "-dead");
 
-    /** Names can come from data. Queues beyond this number work, but have no meters of their own. */
+    /**
+     * The maximum number of queues to track, because names may come from application data. Further queues work but get
+     * no meters.
+     */
     private static final int KNOWN_QUEUES_MAX = 100;
 
     /** The maximum size of an item's trace context; see {@link WorkQueueOptions#withTraceContext}. */
@@ -169,7 +172,10 @@ public final class WorkQueues {
                 .lowCardinalityKeyValue("queue", path);
     }
 
-    /** Omits the longest headers if not all fit, so that large baggage does not break the link to the trace. */
+    /**
+     * Formats trace headers, omitting the longest ones if they do not all fit, so that large baggage does not break the
+     * link to the trace.
+     */
     private static String format(Map<String, String> headers) {
         List<String> lines = headers.entrySet().stream()
                 .map(header -> header.getKey() + "=" + header.getValue() + "\n")

@@ -27,7 +27,7 @@ public final class BatonHealthIndicator extends AbstractHealthIndicator {
     /**
      * Creates an indicator for a client.
      *
-     * @param recipes returns the beans that can have service registrations
+     * @param recipes supplies the beans that may hold service registrations
      */
     public BatonHealthIndicator(BatonClient client, Supplier<Stream<RecipeSource>> recipes) {
         super("Baton health check failed");
