@@ -85,7 +85,10 @@ final class BatonExtension
         publish(context);
     }
 
-    /** Runs before other extensions need the server. With the per-class lifecycle, this is even before beforeAll. */
+    /**
+     * Starts the servers before other extensions need them. With the per-class lifecycle, this runs even before
+     * beforeAll.
+     */
     @Override
     public void preConstructTestInstance(TestInstanceFactoryContext factory, ExtensionContext context) {
         publish(context);

@@ -38,7 +38,7 @@ public final class EmbeddedBaton extends EmbeddedMember implements TestEnsemble 
     private static final Duration TICK = Duration.ofMillis(50);
     private static final Duration SESSION_TIMEOUT_MIN = Duration.ofMillis(100);
 
-    /** Longer than the clients' default session timeout. Otherwise every client would log a warning. */
+    /** The maximum session timeout. It must exceed the clients' default, or every client would log a warning. */
     static final Duration SESSION_TIMEOUT_MAX = Duration.ofHours(1);
 
     private final Path home;

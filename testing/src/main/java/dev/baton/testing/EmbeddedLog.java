@@ -17,12 +17,12 @@ final class EmbeddedLog {
         try {
             LogbackLines.keep();
         } catch (NoClassDefFoundError e) {
-            // The test uses a different logging backend.
+            // Logback is not on the class path, so there is nothing to capture.
             return;
         }
     }
 
-    /** Returns the lines that these threads have written. */
+    /** Returns the log lines written by the given threads. */
     static String of(List<String> threads) {
         try {
             return LogbackLines.of(threads).orElse(NOT_KEPT);

@@ -67,7 +67,7 @@ public final class EnsembleProxy {
         }
     }
 
-    /** A direction of traffic between two members. The id 0 stands for clients. */
+    /** A direction of traffic between two members. The id 0 represents clients. */
     private record Way(int from, int to) {}
 
     private final int memberCount;

@@ -17,13 +17,16 @@ final class Evidence {
 
     private Evidence() {}
 
-    /** Returns the directory in the build output that holds all evidence. */
+    /** Returns the directory in the build output that holds the diagnostics of all failed tests. */
     static Path root() {
         boolean gradle = Files.isDirectory(Path.of("build")) && !Files.isDirectory(Path.of("target"));
         return Path.of(gradle ? "build" : "target", FOLDER);
     }
 
-    /** Carries the directory's path. JUnit prints it along with the failure, so it needs no stack trace. */
+    /**
+     * A suppressed exception that carries the diagnostics directory's path. JUnit prints it along with the failure, so
+     * it needs no stack trace.
+     */
     static final class Note extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -38,7 +41,7 @@ final class Evidence {
     }
 
     /**
-     * Writes the evidence and attaches a note with the directory's path to the failure.
+     * Writes the diagnostics and attaches a note with the directory's path to the failure.
      *
      * @param folder a directory for this test only, which does not have to exist
      * @param title the test's display name, which includes the seed of a generated test

@@ -14,7 +14,7 @@ final class FaultLog {
 
     private record Entry(Instant time, String event) {}
 
-    /** Adds a fault that lasts until {@link #healed}. */
+    /** Records a fault that lasts until {@link #healed} is called. */
     synchronized void fault(String event) {
         faulty = true;
         add(event);
@@ -26,7 +26,7 @@ final class FaultLog {
         add("heal");
     }
 
-    /** Adds an event that needs no healing. */
+    /** Records an event that does not need to be healed. */
     synchronized void add(String event) {
         if (entries.size() == ENTRIES_MAX) {
             entries.removeFirst();

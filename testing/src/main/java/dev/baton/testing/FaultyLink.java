@@ -79,8 +79,8 @@ final class FaultyLink extends ChannelDuplexHandler {
         }
 
         /**
-         * Returns whether to discard the next bytes. After the first loss all are discarded, as TCP streams have no
-         * gaps.
+         * Returns whether to discard the next bytes. After the first loss, everything is discarded, because a TCP
+         * stream cannot have gaps.
          */
         boolean loses() {
             if (!hasLost && !from.reaches(to)) {

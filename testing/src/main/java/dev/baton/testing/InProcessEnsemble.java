@@ -52,7 +52,7 @@ public final class InProcessEnsemble implements AutoCloseable {
     private static final int PREALLOC_KIB = 1024;
     private static final String HOST = "127.0.0.1";
 
-    /** A session id has one byte for the member id, and the value 255 is reserved. */
+    /** The maximum number of members. A session id has one byte for the member id, and the value 255 is reserved. */
     private static final int MEMBERS_MAX = 254;
 
     /** The direction in which an isolated member loses messages. */

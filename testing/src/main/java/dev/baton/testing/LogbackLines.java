@@ -37,7 +37,7 @@ final class LogbackLines extends AppenderBase<ILoggingEvent> implements LoggerCo
         }
     }
 
-    /** Returns what these threads have logged, or empty if the tests do not use Logback. */
+    /** Returns the log output of the given threads, or empty if the tests do not use Logback. */
     static synchronized Optional<String> of(List<String> threads) {
         return Optional.ofNullable(kept).map(log -> log.text(threads));
     }

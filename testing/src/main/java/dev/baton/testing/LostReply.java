@@ -16,7 +16,10 @@ final class LostReply {
     private static final int MULTI = 14;
     private static final int CHECK = 13;
 
-    /** The length of the transaction with which Baton's client renews its lease. It is too short for two operations. */
+    /**
+     * The size of the transaction with which Baton's client renews its lease. A transaction with two operations would
+     * be larger.
+     */
     private static final int QUORUM_CHECK_BYTES = 51;
 
     private static final int REPLY_FIELDS = 2;

@@ -73,7 +73,7 @@ final class ProxyLink {
                 count = from.getInputStream().read(buffer);
             } catch (IOException e) {
                 if (faults.swallows(direction)) {
-                    return; // a black hole hides a reset, just as it hides a normal close
+                    return; // a black hole swallows a reset, just as it swallows a normal close
                 }
                 throw e;
             }

@@ -2,7 +2,7 @@ package dev.baton.testing;
 
 import java.util.List;
 
-/** Records the faults that a test injects into an ensemble of any back end. */
+/** Records the faults that a test injects into an ensemble, regardless of the backend. */
 final class RecordedEnsemble implements TestEnsemble {
     private final TestEnsemble servers;
     private final FaultLog faults;

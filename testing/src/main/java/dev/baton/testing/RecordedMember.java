@@ -2,7 +2,7 @@ package dev.baton.testing;
 
 import java.time.Duration;
 
-/** Records the faults that a test injects into a member of any back end. */
+/** Records the faults that a test injects into a member, regardless of the backend. */
 final class RecordedMember implements TestMember {
     private final TestMember member;
     private final FaultLog faults;

@@ -208,7 +208,7 @@ final class ServerFaults extends FaultHooks {
             Channel accepted = (Channel) message;
             if (memberAt(ctx.channel().localAddress()) == null) {
                 if (isolatedFromClients) {
-                    // The channel has no event loop yet, which close() needs.
+                    // Use closeForcibly(), because close() needs an event loop and the channel has none yet.
                     accepted.unsafe().closeForcibly();
                     return;
                 }

@@ -20,7 +20,7 @@ final class TemporaryDirectory {
         }
     }
 
-    /** Deletes a directory with its content. */
+    /** Deletes a directory recursively. */
     static void delete(Path root) {
         try (Stream<Path> walk = Files.walk(root)) {
             List<Path> deepestFirst = walk.sorted(Comparator.reverseOrder()).toList();

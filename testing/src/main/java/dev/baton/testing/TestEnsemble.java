@@ -3,7 +3,7 @@ package dev.baton.testing;
 import dev.baton.client.BatonClient;
 import java.util.List;
 
-/** One or more servers that a test uses as one service. */
+/** A standalone server or an ensemble that a test runs against. */
 public interface TestEnsemble extends AutoCloseable {
     /** Returns the connect string, which lists the {@code host:port} of every member and never changes. */
     String connectString();

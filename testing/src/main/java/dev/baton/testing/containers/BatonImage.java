@@ -202,7 +202,7 @@ final class BatonImage {
         image.withFileFromString(MODULE + DOCKERFILE, dockerfile());
         List<String> classPath = new ArrayList<>();
         for (Path library : libraries) {
-            // Class directories of different modules can have the same name.
+            // Prefix an index, because the class directories of different modules can have the same name.
             String copy = classPath.size() + "-" + library.getFileName();
             image.withFileFromPath(MODULE + "target/lib/" + copy, library);
             classPath.add(Files.isDirectory(library) ? copy + "/" : copy);

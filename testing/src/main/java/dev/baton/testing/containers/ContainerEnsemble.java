@@ -52,7 +52,7 @@ public abstract class ContainerEnsemble<SELF extends ContainerEnsemble<SELF>> im
             "ZOO_4LW_COMMANDS_WHITELIST", "*",
             "ZK_SERVER_HEAP", "256"));
 
-    /** A member cannot bind to the address in its own entry, because that is the proxy's address. */
+    /** Members must listen on all interfaces, because the address in their own entry is the proxy's. */
     private final List<String> options =
             new ArrayList<>(List.of("quorumListenOnAllIPs=true", "maxSessionTimeout=60000"));
 
@@ -104,7 +104,10 @@ public abstract class ContainerEnsemble<SELF extends ContainerEnsemble<SELF>> im
         return self();
     }
 
-    /** Makes this ensemble issue larger fencing tokens than earlier test servers, and smaller ones than later ones. */
+    /**
+     * Makes this ensemble issue fencing tokens that are larger than those of earlier test servers, and smaller than
+     * those of later ones.
+     */
     final SELF withGrowingTokens() {
         growingTokens = true;
         return self();
@@ -217,7 +220,10 @@ public abstract class ContainerEnsemble<SELF extends ContainerEnsemble<SELF>> im
         return answers;
     }
 
-    /** An isolated leader takes a while to notice that it has been replaced, so the newest epoch wins. */
+    /**
+     * Returns the leader with the newest epoch, because an isolated leader takes a while to notice that it has been
+     * replaced.
+     */
     private static Optional<Answer> newestLeader(List<Answer> answers) {
         return answers.stream()
                 .filter(answer -> answer.srvr().leads())

@@ -15,7 +15,10 @@ final class DockerEngine {
 
     private static final Pattern IMAGE = Pattern.compile("imageName=([^,)]+)");
 
-    /** Computed only once, because Testcontainers spends minutes trying to pull a missing image. */
+    /**
+     * The reason why containers cannot start, if any. Computed only once, because Testcontainers spends minutes trying
+     * to pull a missing image.
+     */
     private static final Optional<String> PROBLEM = findProblem();
 
     private DockerEngine() {}
@@ -51,7 +54,7 @@ final class DockerEngine {
         }
     }
 
-    /** Names the image that Testcontainers could not pull, and how to do without it. */
+    /** Describes a failure, naming the image that Testcontainers could not pull and a workaround. */
     static String describe(RuntimeException failure) {
         String variable = "TESTCONTAINERS_RYUK_DISABLED=true";
         Matcher named = IMAGE.matcher(String.valueOf(failure.getMessage()));

@@ -12,7 +12,9 @@ import org.testcontainers.utility.DockerImageName;
  * depends on the other members.
  */
 final class MemberContainer extends ServerContainer<MemberContainer> {
-    /** The image's health check would start a JVM every ten seconds, and no test reads its result. */
+    /**
+     * Disables the image's health check, which would start a JVM every ten seconds although no test reads its result.
+     */
     static final HealthCheck NO_HEALTH_CHECK = new HealthCheck().withTest(List.of("NONE"));
 
     private static final String DATA = "/data";
@@ -20,12 +22,12 @@ final class MemberContainer extends ServerContainer<MemberContainer> {
     private final int id;
     private final ProxyContainer proxy;
 
-    /** @param disk contains the data and the transaction log, so they outlive this container */
+    /** @param disk the volume for the snapshots and the transaction log, so that they outlive this container */
     MemberContainer(int id, DockerImageName image, ProxyContainer proxy, Network members, MemberVolume disk) {
         super(image);
         this.id = id;
         this.proxy = proxy;
-        // A published port doubles the time that Docker needs to start a container.
+        // Publish no ports, because that doubles the time Docker needs to start a container.
         setExposedPorts(List.of());
         withNetwork(members);
         withNetworkAliases(EnsembleProxy.hostOf(id));

@@ -28,7 +28,7 @@ final class MemberVolume implements AutoCloseable {
     /** The uid of the {@code zookeeper} user in both images. */
     static final int USER = 1000;
 
-    /** The names of the volumes that exist. */
+    /** The names of the volumes that have not been deleted yet. */
     private static final Set<String> EXISTING = ConcurrentHashMap.newKeySet();
 
     static {

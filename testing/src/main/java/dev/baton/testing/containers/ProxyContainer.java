@@ -121,7 +121,7 @@ final class ProxyContainer extends GenericContainer<ProxyContainer> {
     @Override
     protected void waitUntilContainerStarted() {}
 
-    /** Writes an empty data tree in a new epoch to every disk, see {@link DataDirectories#initialize}. */
+    /** Writes an empty data tree in a new epoch to every disk; see {@link DataDirectories#initialize}. */
     void initializeDisks() {
         try {
             Path local = Files.createTempDirectory("baton-disk-");

@@ -26,7 +26,7 @@ public abstract class ServerContainer<SELF extends ServerContainer<SELF>> extend
     static final String EXTRA_OPTIONS = "ZOO_CFG_EXTRA";
     private static final int STOP_SECONDS_MAX = 30;
 
-    /** Reduces JIT compilation, because a test server runs only briefly. */
+    /** JVM flags that reduce JIT compilation, because a test server runs only briefly. */
     private static final String QUICK_START = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
 
     private final FreePorts hostPorts = new FreePorts();

@@ -19,7 +19,7 @@ final class FencingCheck {
                 .filter(Operation::isAnswered)
                 .sorted(BY_TOKEN.reversed())
                 .toList();
-        Operation newer = null; // the change with a larger token that finished first
+        Operation newer = null; // the first change with a larger token to finish
         for (Operation change : accepted) {
             if (newer != null && newer.isBefore(change)) {
                 return Optional.of(violation(newer, change));

@@ -22,7 +22,7 @@ record Operation(
 
     static final Comparator<Operation> BY_CALL = Comparator.comparingLong(Operation::called);
 
-    /** What an operation does. */
+    /** The type of an operation. */
     enum Kind {
         /** Changes a resource as the holder of a fencing token. */
         CHANGE,
@@ -34,7 +34,7 @@ record Operation(
         ADD,
         /** Reads all items of a collection. */
         READ_ALL,
-        /** Leads a group. The reply is the end of the leadership. */
+        /** Acts as the leader of a group. The operation completes when the leadership ends. */
         LEAD
     }
 

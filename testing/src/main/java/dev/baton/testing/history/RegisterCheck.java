@@ -108,7 +108,7 @@ final class RegisterCheck {
         return Optional.empty();
     }
 
-    /** Returns the violation without the reads that are not needed to prove it. */
+    /** Returns a violation that omits the reads that are not needed to prove it. */
     private static Violation notLinearizable(List<Operation> evidence) {
         return evidence.stream()
                 .filter(operation -> operation.kind() == Kind.READ)
