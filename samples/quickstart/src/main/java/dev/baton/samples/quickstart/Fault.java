@@ -2,7 +2,7 @@ package dev.baton.samples.quickstart;
 
 import dev.baton.recipes.lock.LockHandle;
 
-/** A fault that hits one worker in one of its turns, while it holds the lock. */
+/** A fault that hits a worker during one of its turns, while it holds the lock. */
 interface Fault {
     /** A fault that never happens. */
     Fault NONE = new Fault() {

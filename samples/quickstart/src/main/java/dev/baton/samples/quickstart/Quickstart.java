@@ -34,7 +34,7 @@ public final class Quickstart {
     private static final int MEMBERS = 3;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    /** The session timeout behind the stalled link. It is short, because the sample waits for it to elapse. */
+    /** The session timeout of the client on the stalled link. It is short because the sample waits for it to elapse. */
     private static final Duration SHORT_SESSION = Duration.ofSeconds(6);
 
     private final PrintStream out;
@@ -153,7 +153,7 @@ public final class Quickstart {
 
         @Override
         public void end() {
-            // the client opens a new session automatically
+            // nothing to undo: the client opens a new session automatically
         }
     }
 
@@ -182,7 +182,7 @@ public final class Quickstart {
 
         @Override
         public void end() {
-            // two of three members are a quorum
+            // nothing to undo: two of three members still form a quorum
         }
     }
 

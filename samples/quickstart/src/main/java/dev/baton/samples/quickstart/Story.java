@@ -24,7 +24,7 @@ final class Story {
         out.printf("%7.1f ms  %-6s %s%n", (System.nanoTime() - startNanos) / NANOS_PER_MILLI, who, what);
     }
 
-    /** A worker has acquired the lock. */
+    /** Records that a worker has acquired the lock. */
     synchronized void acquired(String who, int turn, long token) {
         String handOver = "as the first holder";
         if (free) {
@@ -39,12 +39,12 @@ final class Story {
         tell(who, String.format("holds the lock, turn %d, token %d, %s", turn, token, handOver));
     }
 
-    /** The holder is about to release the lock. */
+    /** Records that the holder is about to release the lock. */
     synchronized void releasing() {
         leave(true);
     }
 
-    /** The holder is cut off. */
+    /** Records that the holder has been cut off. */
     synchronized void cutOff() {
         leave(false);
     }

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** Examples for the configuration page, which shows the code between the tags. */
-@SuppressWarnings({"UnusedVariable", "CheckReturnValue"}) // the examples show the return values
+@SuppressWarnings({"UnusedVariable", "CheckReturnValue"}) // the examples assign return values only to show them
 final class ConfigExamples {
     private final BatonClient client;
 

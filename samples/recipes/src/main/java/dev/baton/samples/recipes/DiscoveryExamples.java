@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Examples for the service discovery page, which shows the code between the tags. */
-@SuppressWarnings({"UnusedVariable", "CheckReturnValue"}) // the examples show the return values
+@SuppressWarnings({"UnusedVariable", "CheckReturnValue"}) // the examples assign return values only to show them
 final class DiscoveryExamples {
     private final BatonClient client;
     private final ServiceDiscovery discovery;

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Examples for the pages on groups, partitions and scheduled jobs, which show the code between the tags. */
-@SuppressWarnings({"UnusedVariable", "CheckReturnValue"}) // the examples show the return values
+@SuppressWarnings({"UnusedVariable", "CheckReturnValue"}) // the examples assign return values only to show them
 final class GroupExamples {
     private final BatonClient client;
 

@@ -29,7 +29,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Examples for the pages in {@code docs/recipes} on recipes that store data in znodes. */
-@SuppressWarnings("UnusedVariable") // the examples show the return values
+@SuppressWarnings("UnusedVariable") // the examples assign return values only to show them
 final class NodeRecipeExamples {
     private final BatonClient client;
 

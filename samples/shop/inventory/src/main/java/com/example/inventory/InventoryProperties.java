@@ -4,7 +4,10 @@ import java.time.Duration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.stereotype.Component;
 
-/** Updated when the configuration in the ensemble changes. It needs setters for that, so it cannot be a record. */
+/**
+ * The inventory settings, which are refreshed when the configuration in the ensemble changes. That requires setters, so
+ * this cannot be a record.
+ */
 @Component
 @ConfigurationProperties("inventory")
 public class InventoryProperties {

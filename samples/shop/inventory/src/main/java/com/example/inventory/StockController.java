@@ -22,7 +22,7 @@ class StockController {
         this.stock = stock;
     }
 
-    @CrossOrigin // for the page of the orders service
+    @CrossOrigin // called by the web page of the orders service
     @GetMapping("/stock")
     List<Stock.Item> items() {
         return stock.items();

@@ -40,7 +40,7 @@ class OrderController {
             if (!(e.getCause() instanceof ConnectException)) {
                 throw e;
             }
-            // An instance that was killed has not received the request, and the load balancer now leaves it out.
+            // Retrying is safe: a killed instance never received the request, and the load balancer now skips it.
             take(item, quantity);
         }
         String id = UUID.randomUUID().toString();
@@ -59,7 +59,7 @@ class OrderController {
                 .toBodilessEntity();
     }
 
-    @CrossOrigin // for the web page, which another instance may have served
+    @CrossOrigin // called by the web page, which another instance may have served
     @GetMapping("/shipments")
     List<Shipping.Shipment> latestShipments() {
         return database.sql("select number, orders, instance, token from shipments order by number desc limit 5")

@@ -14,7 +14,7 @@ class Warehouse {
         this.database = database;
     }
 
-    /** The payload of the queue. */
+    /** The payload of a queue item. */
     record Order(String id, String item, int quantity) {}
 
     @QueueListener(value = "orders", concurrency = "4", maxAttempts = "3", backoff = "200ms")

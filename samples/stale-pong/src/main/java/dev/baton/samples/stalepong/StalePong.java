@@ -28,7 +28,7 @@ public final class StalePong {
     private static final Duration SESSION = Duration.ofSeconds(4);
 
     /**
-     * The follower gives up on its leader after this many half-second ticks: more than twice the session
+     * The number of half-second ticks after which the follower gives up on its leader: more than twice the session
      * timeout.
      */
     private static final int SYNC_LIMIT_TICKS = 24;
@@ -119,7 +119,8 @@ public final class StalePong {
             LockSupport.parkNanos(LOOK_NANOS);
         }
         Admission admission = admitted.get();
-        // The holder may have stopped between two checks, and the last check may have come after the admission.
+        // Use the admission time as a fallback: the holder may have stopped between two checks, and the last check may
+        // have come after the admission.
         long told = toldNanos == 0 || toldNanos - admission.nanos() > 0 ? admission.nanos() : toldNanos;
         return new Seen(
                 admission.bothHold() ? -1 : TimeUnit.NANOSECONDS.toMillis(told - cutNanos),

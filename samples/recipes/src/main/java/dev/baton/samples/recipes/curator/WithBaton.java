@@ -29,7 +29,7 @@ import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.recipes.queue.WorkQueueOptions;
 import java.time.Duration;
 
-/** The tasks of {@link WithCurator} with Baton, in no more lines. */
+/** The tasks of {@link WithCurator}, implemented with Baton in the same number of lines or fewer. */
 final class WithBaton {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
