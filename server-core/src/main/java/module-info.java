@@ -1,5 +1,8 @@
-/** The state machines of the server. Only the module dev.baton.server uses them. Applications see the configuration. */
-@SuppressWarnings("module") // the server is built later
+/**
+ * The server's state machines, which only the {@code dev.baton.server} module uses. Applications see only the ensemble
+ * configuration types.
+ */
+@SuppressWarnings("module") // the server module is compiled after this one
 module dev.baton.server.core {
     requires transitive dev.baton.wire;
     requires static org.jspecify;

@@ -66,7 +66,8 @@ public final class AccessControl {
     }
 
     /**
-     * Clears the cached results for long ACLs, which keep those ACLs in memory. The server calls this in every turn.
+     * Clears the cached results for long ACLs, which keep those ACLs in memory. The server calls this on every turn of
+     * its event loop.
      */
     public void forgetAnswers() {
         if (!answers.isEmpty()) {
@@ -91,8 +92,8 @@ public final class AccessControl {
     }
 
     /**
-     * Returns whether an ACL grants at least one of the permissions to a specific identity of the caller, ignoring what
-     * it grants to everyone. The super user has all permissions.
+     * Returns whether an ACL grants at least one of the permissions to one of the caller's own identities, ignoring
+     * entries that apply to everyone. The super user has all permissions.
      */
     public boolean allowsByName(List<Acl> acl, int perms, Identities who) {
         return who.isSuper()

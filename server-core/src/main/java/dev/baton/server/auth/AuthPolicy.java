@@ -41,7 +41,7 @@ public record AuthPolicy(
     /**
      * The enabled authentication schemes.
      *
-     * @param names their names; the driver checks the credentials for those that are not in {@link AuthScheme}
+     * @param names the scheme names; the driver checks the credentials for any that are not in {@link AuthScheme}
      * @param ensembleNames the names accepted for this ensemble in the {@code ensemble} scheme; empty to accept any
      *     name
      */
@@ -84,7 +84,10 @@ public record AuthPolicy(
         return schemes.names().contains(name) ? AuthScheme.of(name) : null;
     }
 
-    /** Returns whether the driver checks the credentials for this scheme. */
+    /**
+     * Returns whether this scheme belongs to an authentication provider, in which case the driver checks the
+     * credentials.
+     */
     boolean isOfProvider(String name) {
         return schemes.names().contains(name) && AuthScheme.of(name) == null;
     }

@@ -11,21 +11,21 @@ import org.jspecify.annotations.Nullable;
  * @protocol client-wire.md#10-acls
  */
 enum AuthScheme {
-    /** {@code user:hash}, authenticated by password. */
+    /** A {@code user:hash} identity, authenticated by password. */
     DIGEST("digest", true) {
         @Override
         boolean isValid(String id) {
             return id.split(":").length == 2;
         }
     },
-    /** The remote address. An ACL may specify an address range. */
+    /** The client's IP address. An ACL may specify an address range. */
     IP("ip", false) {
         @Override
         boolean isValid(String id) {
             return IpRange.parse(id) != null;
         }
     },
-    /** Subject of the client's certificate. */
+    /** The subject of the client's certificate. */
     X509("x509", true) {
         @Override
         boolean isValid(String id) {

@@ -81,7 +81,7 @@ public final class Authenticator {
 
     /**
      * Returns whether an auth packet shows that its client expects another ensemble. Apache ZooKeeper then closes the
-     * connection without a reply, so that the client tries the next server of its list.
+     * connection without a reply, so that the client tries the next server in its list.
      */
     public boolean isForeignEnsemble(String scheme, byte @Nullable [] proof) {
         return namesEnsemble(scheme, proof)
@@ -89,7 +89,7 @@ public final class Authenticator {
                 && !policy.schemes().ensembleNames().contains(new String(proof, StandardCharsets.UTF_8));
     }
 
-    /** Returns whether an auth packet names an ensemble, and this server knows the names to expect. */
+    /** Returns whether an auth packet names an ensemble and this server is configured to check that name. */
     public boolean namesEnsemble(String scheme, byte @Nullable [] proof) {
         return isEnsembleScheme(scheme)
                 && !policy.schemes().ensembleNames().isEmpty()
@@ -97,7 +97,7 @@ public final class Authenticator {
                 && proof.length > 0;
     }
 
-    /** Returns whether auth packets of this scheme name the ensemble that the client expects. */
+    /** Returns whether this is the {@code ensemble} scheme, with which a client names the ensemble that it expects. */
     public boolean isEnsembleScheme(String scheme) {
         return policy.scheme(scheme) == AuthScheme.ENSEMBLE;
     }
@@ -156,7 +156,7 @@ public final class Authenticator {
         }
     }
 
-    /** Returns the identity {@code user:hash} of the scheme {@code digest} for the text {@code user:password}. */
+    /** Returns the {@code digest} identity ({@code user:hash}) for the credentials {@code user:password}. */
     public static String digestIdOf(String userAndPassword, MessageDigest algorithm) {
         int colon = userAndPassword.indexOf(':');
         String user = colon < 0 ? userAndPassword : userAndPassword.substring(0, colon);

@@ -28,7 +28,7 @@ public final class Identities {
 
     private final List<AclId> ids;
 
-    /** The same IDs, for lookups. An ACL check looks up each of its entries. */
+    /** The same IDs, indexed for fast lookup, since an ACL check looks up every entry of the ACL. */
     private final Collection<AclId> index;
 
     private final boolean isSuper;
@@ -46,15 +46,15 @@ public final class Identities {
     }
 
     /**
-     * Returns the identities that another member has sent.
+     * Returns the identities forwarded by another member.
      *
-     * @param ids in the order in which they were granted
+     * @param ids the identities, in the order in which they were granted
      */
     public static Identities forwarded(List<AclId> ids) {
         return new Identities(null, List.copyOf(ids));
     }
 
-    /** Returns these identities and one more. */
+    /** Returns a copy with the given identity added. */
     public Identities with(AclId id) {
         if (contains(id)) {
             return this;
@@ -65,7 +65,7 @@ public final class Identities {
         return new Identities(address, List.copyOf(more));
     }
 
-    /** Returns these identities plus that of the super user. */
+    /** Returns a copy with the super user identity added. */
     public Identities withSuper() {
         return with(SUPER);
     }
@@ -113,7 +113,7 @@ public final class Identities {
         return ids;
     }
 
-    /** Returns the identities as the reply to whoAmI lists them, without secrets. */
+    /** Returns the identities as they appear in a whoAmI reply, without secrets. */
     public List<ClientInfo> describe() {
         List<ClientInfo> infos = new ArrayList<>(ids.size());
         for (AclId id : ids) {

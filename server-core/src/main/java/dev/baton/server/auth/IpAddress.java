@@ -31,12 +31,12 @@ public final class IpAddress {
         return parsed == null ? null : new IpAddress(parsed);
     }
 
-    /** Returns the number of bits, 32 or 128. */
+    /** Returns the length of the address in bits: 32 or 128. */
     public int bitCount() {
         return bytes.length * Byte.SIZE;
     }
 
-    /** Returns whether both addresses belong to one family and agree in the first {@code bits} bits. */
+    /** Returns whether both addresses are of the same family and have the same first {@code bits} bits. */
     public boolean matches(IpAddress other, int bits) {
         if (bytes.length != other.bytes.length) {
             return false;

@@ -13,17 +13,17 @@ public record SaslStep(byte @Nullable [] token, @Nullable String user, boolean f
     /** Authentication failed, and the user name is unknown. */
     public static final SaslStep FAILED = failed(null);
 
-    /** Completes the exchange with a failure to authenticate as this user. */
+    /** Returns a step that fails the SASL exchange for the claimed user. */
     public static SaslStep failed(@Nullable String claimedUser) {
         return new SaslStep(null, claimedUser, true);
     }
 
-    /** Continues the exchange with this token. */
+    /** Returns a step that continues the SASL exchange by sending this token to the client. */
     public static SaslStep challenge(byte @Nullable [] token) {
         return new SaslStep(token, null, false);
     }
 
-    /** Completes the exchange with the client authenticated as this user. */
+    /** Returns a step that completes the SASL exchange with the client authenticated as this user. */
     public static SaslStep proved(byte @Nullable [] token, String user) {
         return new SaslStep(token, user, false);
     }

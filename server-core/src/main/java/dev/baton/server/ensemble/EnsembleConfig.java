@@ -43,7 +43,7 @@ public record EnsembleConfig(
         weights = new TreeMap<>(weights);
         for (EnsembleMember member : members.values()) {
             if (member.voter()) {
-                // Weight 1 is the default, so an entry with it must not make two configurations differ.
+                // Drop entries with the default weight of 1, so that they don't affect equality.
                 weights.remove(member.serverId(), 1L);
             }
         }
@@ -92,7 +92,7 @@ public record EnsembleConfig(
         private final SortedMap<Long, Long> weights = new TreeMap<>();
         private long version;
 
-        /** Creates a builder without entries. */
+        /** Creates an empty builder. */
         public Builder() {}
 
         /** Returns whether the key is that of a server, group or weight entry. */
@@ -252,7 +252,7 @@ public record EnsembleConfig(
         return lines;
     }
 
-    /** Returns the configuration as members send it to each other, without a newline at the end. */
+    /** Returns the configuration in the text form that members exchange, without a trailing newline. */
     public String text() {
         return String.join("\n", lines()) + "\nversion=" + Long.toHexString(version);
     }

@@ -39,7 +39,7 @@ public record EnsembleMember(long serverId, List<Address> addresses, boolean vot
     private static final String ALL_ADDRESSES = "0.0.0.0";
     private static final String FORM = "host:quorumPort:electionPort[:participant|:observer][;[address:]clientPort]";
 
-    /** Apache ZooKeeper also sorts the addresses by host when it writes an entry. */
+    /** Sorts addresses by host, as Apache ZooKeeper does when it writes a server entry. */
     private static final Comparator<Address> ORDER = Comparator.comparing(Address::host)
             .thenComparingInt(Address::quorumPort)
             .thenComparingInt(Address::electionPort);
@@ -76,7 +76,7 @@ public record EnsembleMember(long serverId, List<Address> addresses, boolean vot
     }
 
     /**
-     * Returns a voter that takes its client port from its server's options.
+     * Returns a voter without a client port. The port then comes from that server's own options.
      *
      * @throws IllegalArgumentException if the server ID is invalid
      */
@@ -84,22 +84,22 @@ public record EnsembleMember(long serverId, List<Address> addresses, boolean vot
         return new EnsembleMember(serverId, List.of(new Address(host, quorumPort, electionPort)), true, "", NO_PORT);
     }
 
-    /** Returns the host of the first address. */
+    /** Returns the host of this member's first address. */
     public String host() {
         return addresses.get(0).host();
     }
 
-    /** Returns the quorum port of the first address. */
+    /** Returns the quorum port of this member's first address. */
     public int quorumPort() {
         return addresses.get(0).quorumPort();
     }
 
-    /** Returns the election port of the first address. */
+    /** Returns the election port of this member's first address. */
     public int electionPort() {
         return addresses.get(0).electionPort();
     }
 
-    /** Returns the hosts of all addresses. */
+    /** Returns the hosts of all of this member's addresses. */
     public List<String> hosts() {
         return addresses.stream().map(Address::host).toList();
     }
@@ -128,7 +128,7 @@ public record EnsembleMember(long serverId, List<Address> addresses, boolean vot
         return serverId >= 0 && lastByte(serverId) != TTL_BYTE;
     }
 
-    /** Returns the low byte of a server ID, which is the top byte of that member's session IDs. */
+    /** Returns the low byte of a server ID, which is the top byte of the member's session IDs. */
     public static int lastByte(long serverId) {
         return (int) (serverId & 0xFF);
     }

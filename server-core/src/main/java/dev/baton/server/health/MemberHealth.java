@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What is known about one member.
  *
- * @param name the member's name in sentences: its server ID, or its address if the ID is not certain
+ * @param name the member's name in messages: its server ID, or its address if the ID is not certain
  * @param conditions what the member reports about itself, or null if that is unknown, as for Apache ZooKeeper
  * @param problem a short reason why the member is not known to be available, or null
  */
@@ -22,7 +22,7 @@ public record MemberHealth(
         return conditions != null && conditions.contains(condition);
     }
 
-    /** Returns whether the member is known to contribute to the ensemble now. */
+    /** Returns whether the member is known to be available to the ensemble right now. */
     public boolean isAvailable() {
         return presence == Presence.SERVING && !has(Condition.NO_CONTACT);
     }

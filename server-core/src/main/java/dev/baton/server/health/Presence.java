@@ -8,17 +8,17 @@ public enum Presence {
     UNKNOWN,
     /** The member is synchronized with the leader, and has been heard from recently. */
     SERVING,
-    /** The member is connected, and is receiving the data that it lacks. */
+    /** The member is connected, and is still catching up. */
     JOINING,
     /**
      * The member has recently sent a message, but the reporting member has no leader and so cannot tell whether it is
      * serving.
      */
     ANSWERING,
-    /** The member does not answer, or does not serve. */
+    /** The member is not responding, or is not serving. */
     MISSING;
 
-    /** Returns the name used in responses. */
+    /** Returns the name used in API responses. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }

@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  * @param spare how many arbitrary voters may fail before writes stop, or null if that is unknown or writes have stopped
  */
 public record Verdict(List<Finding> findings, @Nullable Integer spare) {
-    /** Caps the count of spare voters, which quickly gets expensive to compute. Nine voters have at most this many. */
+    /**
+     * Caps the number of tolerated voter failures, which quickly gets expensive to compute. An ensemble of nine voters
+     * tolerates at most this many.
+     */
     private static final int SPARE_MAX = 4;
 
     /** The severity of a finding, in ascending order. The metric {@code baton_health} is the ordinal. */
@@ -29,17 +32,17 @@ public record Verdict(List<Finding> findings, @Nullable Integer spare) {
         UNKNOWN,
         /** Clients are served, but an operator should act. */
         WARNING,
-        /** Clients are not served, or can read wrong data. */
+        /** Clients are not being served, or may read incorrect data. */
         ERROR;
 
-        /** Returns the name used in responses. */
+        /** Returns the name used in API responses. */
         public String label() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
     /**
-     * One statement about the ensemble.
+     * A single finding about the health of the ensemble.
      *
      * @param detail the evidence or the consequence; may be empty
      */
@@ -62,7 +65,7 @@ public record Verdict(List<Finding> findings, @Nullable Integer spare) {
         return new Verdict(sorted(findings), null);
     }
 
-    /** Judges a standalone server that serves clients. */
+    /** Assesses the health of a standalone server that is serving clients. */
     public static Verdict ofStandalone(MemberHealth server) {
         List<Finding> findings = ofConditions(List.of(server));
         if (findings.isEmpty()) {
@@ -72,18 +75,18 @@ public record Verdict(List<Finding> findings, @Nullable Integer spare) {
     }
 
     /**
-     * Judges an ensemble that has a leader.
+     * Assesses the health of an ensemble that has a leader.
      *
-     * @param members all members, including the one that asks
+     * @param members all members, including the calling one
      */
     public static Verdict of(List<MemberHealth> members, QuorumVerifier quorum) {
         return of(members, quorum, List.of());
     }
 
     /**
-     * Judges an ensemble that has a leader, from outside.
+     * Assesses the health of an ensemble that has a leader, as seen by an external observer.
      *
-     * @param observed the problems that the members cannot see themselves
+     * @param observed problems that the members cannot detect themselves
      */
     public static Verdict of(List<MemberHealth> members, QuorumVerifier quorum, List<Finding> observed) {
         List<MemberHealth> unknown = select(members, member -> member.presence() == Presence.UNKNOWN);
@@ -169,7 +172,7 @@ public record Verdict(List<Finding> findings, @Nullable Integer spare) {
         return findings;
     }
 
-    /** Sorts the findings, and appends a sentence to the first one unless it is an error. */
+    /** Sorts the findings by importance, and appends a suffix to the first one unless it is an error. */
     private static List<Finding> withSuffix(List<Finding> findings, String suffix) {
         List<Finding> all = new ArrayList<>(sorted(findings));
         Finding first = all.get(0);

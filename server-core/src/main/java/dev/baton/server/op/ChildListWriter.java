@@ -9,7 +9,7 @@ import dev.baton.server.tree.Znode;
  * it changes. The caller checks the permission and writes the stat, since neither is cached.
  */
 final class ChildListWriter {
-    /** The work per child of measuring or of encoding a list: half the work of visiting a znode. */
+    /** The cost per child of measuring or encoding a child list: half the cost of visiting a znode. */
     private static final long PASS_WORK = ReplyBuilder.ZNODE_WORK / 2;
 
     private final DataTree tree;
@@ -31,14 +31,14 @@ final class ChildListWriter {
         return node.childNamesBytes();
     }
 
-    /** Adds the list to a reply that has reserved its memory. */
+    /** Adds the child list to a reply. The memory for the reply must already be reserved. */
     void write(Znode node, ReplyBuilder reply) {
         if (!isLong(node)) {
             reply.worked(PASS_WORK * node.childCount());
             node.writeChildNames(reply.body(), reply::elementWritten);
             return;
         }
-        // The list may have been evicted since it was measured, to make room for this reply.
+        // The cached list may have been evicted since it was measured, to make room for this reply.
         EncodedChildren list = tree.childLists().find(node);
         boolean hit = list != null;
         if (list == null) {

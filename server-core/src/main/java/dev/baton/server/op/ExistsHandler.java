@@ -7,8 +7,8 @@ import dev.baton.server.watch.WatchManager;
 import dev.baton.wire.op.Exists;
 
 /**
- * Returns the stat. This is the only read that sets a watch even if the znode does not exist, in which case the watch
- * fires when it is created.
+ * Handles {@code exists}. This is the only read that sets a watch even if the znode does not exist, in which case the
+ * watch fires when it is created.
  */
 final class ExistsHandler implements Handler<Exists.Request> {
     private final ZnodeReader reader;

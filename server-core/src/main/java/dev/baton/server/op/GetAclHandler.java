@@ -8,7 +8,7 @@ import dev.baton.wire.io.WireWriter;
 import dev.baton.wire.op.GetAcl;
 import java.util.List;
 
-/** Returns the ACL. Password hashes are masked unless the client has the admin permission. */
+/** Handles {@code getACL}. Password hashes are masked unless the client has the admin permission. */
 final class GetAclHandler implements Handler<GetAcl.Request> {
     private final ZnodeReader reader;
 

@@ -4,7 +4,7 @@ import dev.baton.server.auth.Identities;
 import dev.baton.server.tree.Znode;
 import dev.baton.wire.op.GetAllChildrenNumber;
 
-/** Counts all znodes below a znode. */
+/** Handles {@code getAllChildrenNumber}, which counts all descendants of a znode. */
 final class GetAllChildrenNumberHandler implements Handler<GetAllChildrenNumber.Request> {
     private final ZnodeReader reader;
 

@@ -6,7 +6,7 @@ import dev.baton.server.watch.WatchManager;
 import dev.baton.wire.op.GetChildren;
 import dev.baton.wire.op.GetChildren2;
 
-/** Returns the names of the children, with or without the stat of the parent. */
+/** Handles {@code getChildren}, which returns the names of a znode's children and optionally its stat. */
 final class GetChildrenHandler {
     private final ZnodeReader reader;
     private final ChildListWriter lists;

@@ -6,7 +6,7 @@ import dev.baton.server.watch.WatchManager;
 import dev.baton.wire.io.WireWriter;
 import dev.baton.wire.op.GetData;
 
-/** Returns the data and the stat. */
+/** Handles {@code getData}, which returns a znode's data and stat. */
 final class GetDataHandler implements Handler<GetData.Request> {
     private final ZnodeReader reader;
     private final WatchManager watches;

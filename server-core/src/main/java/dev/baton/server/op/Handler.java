@@ -4,12 +4,12 @@ import dev.baton.server.auth.Identities;
 import dev.baton.wire.op.OpRequest;
 
 /**
- * Executes one operation.
+ * Executes one type of operation.
  *
- * @param <R> its request
+ * @param <R> the request type
  */
 interface Handler<R extends OpRequest> {
-    /** The code for success. Errors have the numbers of {@link dev.baton.data.ErrorCode}. */
+    /** The result code for success. Errors use the codes of {@link dev.baton.data.ErrorCode}. */
     int OK = 0;
 
     /**

@@ -20,7 +20,7 @@ import dev.baton.wire.op.SetWatches;
 import dev.baton.wire.op.SetWatches2;
 import dev.baton.wire.op.Sync;
 
-/** The handlers of the operations that need no transaction, by operation code. */
+/** The handlers for operations that need no transaction, by operation code. */
 public final class Handlers {
     private static final long UTF8_BYTES_MAX = 3;
 
@@ -48,7 +48,7 @@ public final class Handlers {
     }
 
     /**
-     * Executes a request of kind read, sync or local.
+     * Executes a read, sync or local request.
      *
      * @param who the connection's identities when it sent the request
      * @return 0, {@link ReplyBuilder#NO_ROOM}, or the error for the reply's header

@@ -13,7 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes several reads on one state of the tree. Each read succeeds or fails separately, and none registers a watch.
+ * Executes several reads against the same state of the tree. Each read succeeds or fails separately, and none registers
+ * a watch.
  */
 final class MultiReadHandler implements Handler<MultiRead.Request> {
     /** The fixed size of one result: its header, plus its error code or the length of its data. */

@@ -20,10 +20,10 @@ public final class ReplyBuilder {
     /** The handler result if there is currently no memory for the reply. This is not a protocol error code. */
     public static final int NO_ROOM = Integer.MAX_VALUE;
 
-    /** The handler result if the reply would always need too much memory or time. */
+    /** The handler result if the reply would need too much memory or time, however long the request waited. */
     public static final int TOO_LARGE = Integer.MAX_VALUE - 1;
 
-    /** The work of visiting a znode, in the unit of {@link #work}. */
+    /** The cost of visiting a znode, in the units of {@link #work}. */
     public static final int ZNODE_WORK = 64;
 
     /**
@@ -46,7 +46,10 @@ public final class ReplyBuilder {
     private int listHitCount;
     private int listMissCount;
 
-    /** Takes the place of the output for a large reply, and is emptied into {@link #pieces} as the reply grows. */
+    /**
+     * Replaces the channel's output while a large reply is built, and is drained into {@link #pieces} as the reply
+     * grows.
+     */
     private final WireWriter staging = new WireWriter(0);
 
     private List<byte[]> pieces = List.of();
@@ -78,7 +81,7 @@ public final class ReplyBuilder {
         pieces = List.of();
     }
 
-    /** Returns the size above which {@link #reserve} always refuses. */
+    /** Returns the maximum reply size, above which {@link #reserve} always fails. */
     int bytesMax() {
         return bytesMax;
     }
@@ -98,7 +101,7 @@ public final class ReplyBuilder {
         return true;
     }
 
-    /** Moves the frame, as far as it has been written, from the channel's output to {@link #staging}. */
+    /** Moves the partially written frame from the channel's output to {@link #staging}. */
     private void continueInPieces() {
         inPieces = true;
         pieces = new ArrayList<>();
@@ -170,18 +173,18 @@ public final class ReplyBuilder {
         work += amount;
     }
 
-    /** Returns the work that the handler has recorded. The unit is about the time that it takes to send one byte. */
+    /** Returns the work that the handler has recorded. One unit is roughly the time it takes to send one byte. */
     public long work() {
         return work;
     }
 
-    /** Returns the writer for the body. */
+    /** Returns the writer for the reply body. */
     public WireWriter body() {
         begin();
         return out;
     }
 
-    /** Sets an error code and keeps the body. Only replies to SASL tokens have both. */
+    /** Sets an error code but keeps the body. Only replies to SASL tokens have both. */
     public void error(int err) {
         begin();
         out.patchInt(mark + ERR_OFFSET, err);

@@ -20,7 +20,7 @@ final class ZnodeReader {
         this.access = access;
     }
 
-    /** Returns the znode, or null. This method does not validate the path: an invalid path has no znode. */
+    /** Returns the znode, or null. This method does not validate the path: an invalid path is simply not found. */
     @Nullable
     Znode find(String path) {
         return tree.find(path);

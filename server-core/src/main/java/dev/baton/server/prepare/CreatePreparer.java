@@ -76,7 +76,8 @@ final class CreatePreparer {
         if (refused == null
                 && mode.isEphemeral()
                 && pending.closingBytesOf(context.sessionId()) + path.length() > options.ephemeralBytesMax()) {
-            // The leader cannot refuse to close a session, so it must not let one grow too large to close.
+            // Closing a session must never be rejected, so don't let it own more ephemeral znodes than can be deleted
+            // at once.
             onLimit.accept(
                     context,
                     "refusing an ephemeral znode: deleting this session's ephemeral znodes would already take "
@@ -91,7 +92,7 @@ final class CreatePreparer {
         return refused != null ? error(refused) : create(path, request, mode, acl, parent, context);
     }
 
-    /** Returns the error if the create mode does not fit the operation, or null. */
+    /** Returns the error code if the create mode is invalid for the operation, or null if it is valid. */
     private @Nullable ErrorCode refusalOf(CreateMode mode, CreateRequest request, TxnContext context) {
         long ttl = request.ttlMillis();
         if (mode.isTtl()) {

@@ -36,7 +36,7 @@ final class PendingChanges {
     private final List<Change> open = new ArrayList<>();
     private long digest;
 
-    /** A change of the transaction in preparation. */
+    /** A change made by the transaction being prepared. */
     private static final class Change {
         private final PendingZnode before;
         private final PendingZnode after;
@@ -48,7 +48,7 @@ final class PendingChanges {
         }
     }
 
-    /** The changes to forget when a transaction is applied. */
+    /** The changes of a prepared transaction, which are discarded once it is applied. */
     static final class Sealed {
         private final long zxid;
         private final List<Change> changes;
@@ -59,14 +59,14 @@ final class PendingChanges {
         }
     }
 
-    /** @param enforcesQuota whether callers will ask {@link #quotas} for quotas */
+    /** @param enforcesQuota whether quotas are enforced, so that {@link #quotas} must be kept up to date */
     PendingChanges(DataTree tree, boolean enforcesQuota) {
         this.tree = tree;
         this.quotas = new PendingQuotas(tree, overlay, enforcesQuota);
         this.digest = tree.digest();
     }
 
-    /** Forgets all changes and starts from the tree. */
+    /** Discards all pending changes and starts over from the current tree. */
     void restart() {
         overlay.clear();
         ephemerals.clear();
@@ -80,7 +80,7 @@ final class PendingChanges {
         return digest;
     }
 
-    /** Returns the number of znodes that differ from the tree. */
+    /** Returns the number of znodes with pending changes. */
     int size() {
         return overlay.size();
     }
@@ -89,7 +89,10 @@ final class PendingChanges {
         return quotas;
     }
 
-    /** Returns the znode that {@code path} will denote, or null. "" is the root. */
+    /**
+     * Returns the znode at {@code path} as it will be once all proposals are applied, or null. An empty path denotes
+     * the root.
+     */
     @Nullable
     PendingZnode find(String path) {
         String key = path.isEmpty() ? ZnodePath.ROOT : path;
@@ -103,7 +106,7 @@ final class PendingChanges {
         change(zxid, path, stat, Content.of(data), acl, 0);
     }
 
-    /** Records a new stat and a new number of children of a znode. */
+    /** Records a znode's new stat and child count. */
     void update(long zxid, PendingZnode node, StoredStat stat, int childCount) {
         changeStat(zxid, node, stat, node.acl(), childCount);
     }
@@ -147,11 +150,11 @@ final class PendingChanges {
         return sealed;
     }
 
-    /** Forgets these changes, since the tree now contains them. */
+    /** Discards a transaction's pending changes once they have been applied to the tree. */
     void applied(Sealed sealed) {
         for (Change change : sealed.changes) {
             PendingZnode current = overlay.get(change.after.path());
-            // If a later proposal has changed the znode again, its record stays.
+            // Keep the record if a later proposal has changed the znode again.
             if (current != null && current.zxid() == sealed.zxid) {
                 overlay.remove(current.path());
             }
@@ -175,7 +178,7 @@ final class PendingChanges {
 
     /**
      * Returns the paths of the ephemeral znodes that a session will own: first those in the tree, then pending ones,
-     * each in their order.
+     * each group in its original order.
      */
     List<String> ephemeralsOf(long sessionId) {
         Set<String> paths = new LinkedHashSet<>();

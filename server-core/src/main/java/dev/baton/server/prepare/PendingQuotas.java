@@ -28,7 +28,7 @@ final class PendingQuotas {
 
     private final boolean enforced;
     private final Map<String, Use> uses = new LinkedHashMap<>();
-    /** Number of pending changes to znodes that define quotas. */
+    /** The number of pending changes to znodes that define quotas. */
     private int definitionChangeCount;
 
     /**
@@ -87,7 +87,7 @@ final class PendingQuotas {
         return use;
     }
 
-    /** Forgets a change that was applied or undone. */
+    /** Discards the record of a change that was applied or rolled back. */
     void forget(PendingZnode after, @Nullable Use use) {
         if (enforced && after.path().startsWith(DEFINITIONS)) {
             definitionChangeCount--;
@@ -95,7 +95,7 @@ final class PendingQuotas {
         add(use, -1);
     }
 
-    /** Forgets all changes. */
+    /** Discards all recorded changes. */
     void restart() {
         uses.clear();
         definitionChangeCount = 0;
@@ -130,7 +130,7 @@ final class PendingQuotas {
                 1);
     }
 
-    /** Counts the znodes and bytes that a subtree will have. */
+    /** Counts the znodes and bytes in a subtree as it will be once all proposals are applied. */
     private QuotaValues count(String top) {
         QuotaValues total = tree.quotas().count(top);
         for (PendingZnode node : overlay.values()) {
@@ -180,7 +180,7 @@ final class PendingQuotas {
         return path.substring(0, end);
     }
 
-    /** Returns the future data of a znode, or null if it will not exist. */
+    /** Returns a znode's data once all proposals are applied, or null if the znode will not exist. */
     private byte @Nullable [] text(String path) {
         PendingZnode pending = overlay.get(path);
         if (pending == null || pending.content().inTree()) {

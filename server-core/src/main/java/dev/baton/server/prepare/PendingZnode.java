@@ -7,13 +7,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A znode after all proposals so far, or its absence. Immutable: each change makes a new value.
+ * The state of a znode once all proposals so far are applied. Immutable: each change creates a new instance.
  *
- * @param zxid the last proposal that changed it; 0 if it is as in the tree
- * @param path with "/" for the root
- * @param stat null if the znode will not exist
- * @param content its data
- * @param digest its part of the tree's digest
+ * @param zxid the last proposal that changed the znode, or 0 if it is unchanged
+ * @param path the path, which is "/" for the root
+ * @param stat the stat, or null if the znode will not exist
+ * @param content the znode's data
+ * @param digest the znode's contribution to the tree's digest
  */
 record PendingZnode(
         long zxid,

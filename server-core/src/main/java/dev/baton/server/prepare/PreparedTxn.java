@@ -26,8 +26,8 @@ public final class PreparedTxn {
     }
 
     /**
-     * Returns the processor time for ACL checks and quotas, which the transaction's size does not reflect. The unit is
-     * the time that one byte of an ordinary write takes.
+     * Returns the CPU cost of ACL and quota checks, which the transaction's size does not reflect. One unit is the cost
+     * of one byte of an ordinary write.
      */
     public long work() {
         return work;

@@ -15,7 +15,7 @@ final class QuotaChecker {
         this.listener = listener;
     }
 
-    /** Returns whether a change of this many znodes and bytes at a path exceeds a hard limit. */
+    /** Returns whether adding this many znodes and bytes at a path would exceed a hard quota. */
     boolean refuses(String path, int moreNodes, int moreBytes) {
         if (!enforced) {
             return false;

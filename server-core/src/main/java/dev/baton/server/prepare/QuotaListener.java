@@ -4,10 +4,10 @@ package dev.baton.server.prepare;
 @FunctionalInterface
 public interface QuotaListener {
     /**
-     * Reports that a change exceeds a limit.
+     * Reports that a change exceeds a quota.
      *
-     * @param quotaPath root of the subtree with the quota
-     * @param hard whether the server refused the change; a soft limit refuses nothing
+     * @param quotaPath the root of the subtree that has the quota
+     * @param hard whether the quota is hard, in which case the change was rejected
      */
     void exceeded(String quotaPath, boolean hard);
 }

@@ -78,7 +78,7 @@ final class ReconfigParser {
         return checked(present, EnsembleConfig.of(next.values()).withVersion(version));
     }
 
-    /** Returns the addresses and ports of a member that no other member can have. */
+    /** Returns the member's host and port pairs, which must be unique within the ensemble. */
     private static List<String> endpoints(EnsembleMember member) {
         List<String> all = new ArrayList<>();
         for (EnsembleMember.Address address : member.addresses()) {

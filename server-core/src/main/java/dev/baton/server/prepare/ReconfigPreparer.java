@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class ReconfigPreparer {
     private static final long ANY_VERSION = -1;
 
-    /** The data version of the configuration's znode never changes. */
+    /** The data version of the configuration znode, which never changes. */
     private static final int DATA_VERSION = -1;
 
     private final PendingChanges pending;

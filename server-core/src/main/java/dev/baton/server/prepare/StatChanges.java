@@ -2,7 +2,7 @@ package dev.baton.server.prepare;
 
 import dev.baton.server.tree.StoredStat;
 
-/** Calculates how transactions change stats. */
+/** Computes a znode's new stat after a transaction. */
 final class StatChanges {
     private StatChanges() {}
 

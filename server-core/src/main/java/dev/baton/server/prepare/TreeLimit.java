@@ -10,7 +10,7 @@ import java.util.function.BiConsumer;
  * <p>Only applied transactions count. Proposals in flight have their own limit.
  */
 final class TreeLimit {
-    /** Essential writes may exceed the limit by a reserve, which is the limit divided by this number. */
+    /** The divisor that gives the size of the reserve, by which essential writes may exceed the limit. */
     private static final int LIMIT_PER_RESERVE = 8;
 
     private final DataTree tree;

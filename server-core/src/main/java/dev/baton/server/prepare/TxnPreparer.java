@@ -59,7 +59,7 @@ public final class TxnPreparer {
     /** The limit for the depth of znodes below {@link Quotas#ROOT}. Nested quotas count the same znodes repeatedly. */
     private static final int QUOTA_DEPTH_MAX = 32;
 
-    // The work of checking an ACL entry and of counting a znode, in the unit of PreparedTxn.work().
+    // The cost of checking an ACL entry and of counting a znode, in the units of PreparedTxn.work().
     private static final int ACL_ENTRY_WORK = 16;
     private static final int ZNODE_WORK = 16;
 
@@ -138,8 +138,8 @@ public final class TxnPreparer {
     }
 
     /**
-     * Prepares an error transaction for a write that the server refuses for a reason outside of the tree. It also uses
-     * a zxid.
+     * Prepares an error transaction for a write that is rejected for a reason unrelated to the tree. Like any
+     * transaction, it consumes a zxid.
      */
     public PreparedTxn refuse(ErrorCode code, TxnContext context) {
         return seal(TxnType.ERROR, error(code), context);
@@ -162,16 +162,16 @@ public final class TxnPreparer {
             size.addEphemeral(path);
             listed += size.fits() ? 1 : 0;
         }
-        // The list may be truncated to fit. Members also delete the session's znodes that it omits.
+        // The list of ephemeral znodes may be truncated to fit. Members also delete the session's znodes that it omits.
         return seal(TxnType.CLOSE_SESSION, new CloseSessionTxn(paths.subList(0, listed)), context);
     }
 
     /**
-     * Prepares the deletion of a container or TTL node if it is still due after all proposals.
+     * Prepares the deletion of a container or TTL node if it is still eligible after all proposals.
      *
-     * @param nowMillis the time that decides whether it is due
-     * @param neverUsedMillis age from which a container that never had a child is due; 0 for never
-     * @return null if it is not due; then no zxid is used
+     * @param nowMillis the current time
+     * @param neverUsedMillis the age at which a container that never had a child is deleted, or 0 for never
+     * @return the transaction, or null if the znode is not eligible, in which case no zxid is consumed
      */
     public @Nullable PreparedTxn reap(String path, long nowMillis, long neverUsedMillis, TxnContext context) {
         if (!isReapable(path, nowMillis, neverUsedMillis)) {
@@ -181,7 +181,7 @@ public final class TxnPreparer {
         return seal(TxnType.DELETE_CONTAINER, new DeleteTxn(path), context);
     }
 
-    /** Prepares a transaction that puts the active configuration of the ensemble into the history. */
+    /** Prepares a transaction that records the ensemble's active configuration in the log. */
     public PreparedTxn logConfiguration(TxnContext context) {
         return seal(TxnType.RECONFIG, reconfigurations.activeConfiguration(context), context);
     }
@@ -189,7 +189,7 @@ public final class TxnPreparer {
     /**
      * Prepares a transaction that removes the ADMIN permission that the root znode grants to everyone.
      *
-     * @return null if it does not grant it; then no zxid is used
+     * @return the transaction, or null if the root does not grant that permission, in which case no zxid is consumed
      */
     public @Nullable PreparedTxn protectRoot(TxnContext context) {
         PendingZnode root = Verify.notNull(pending.find("/"), "the root znode must exist");
@@ -213,18 +213,19 @@ public final class TxnPreparer {
     }
 
     /**
-     * Forgets the changes of a transaction that the tree now contains. The caller reports each transaction, in order.
+     * Discards the pending changes of a transaction that has been applied. Must be called for every transaction, in
+     * order.
      */
     public void applied(PreparedTxn txn) {
         pending.applied(txn.changes());
     }
 
-    /** Returns the digest of the tree after everything that was prepared. */
+    /** Returns the digest that the tree will have once all prepared transactions are applied. */
     public long digest() {
         return pending.digest();
     }
 
-    /** Returns the number of znodes that proposals change; 0 when all are applied. */
+    /** Returns the number of znodes with pending changes, which is 0 once all proposals are applied. */
     public int pendingZnodeCount() {
         return pending.size();
     }
@@ -273,7 +274,7 @@ public final class TxnPreparer {
         return new MultiTxn(subs);
     }
 
-    /** Returns the {@linkplain PreparedTxn#work work} of counting znodes for quotas that a write can cause. */
+    /** Returns the {@linkplain PreparedTxn#work cost} of the quota recount that a write may trigger. */
     public long recountWork(OpRequest write) {
         return (long) ZNODE_WORK * tree.nodeCount() * Math.min(recountsOf(write), STATISTICS_WRITES_MAX);
     }
@@ -340,7 +341,7 @@ public final class TxnPreparer {
         };
     }
 
-    // ---- changes of existing znodes; the order of the checks decides which error a client sees ----
+    // ---- changes to existing znodes; the order of the checks decides which error a client sees ----
 
     private Txn delete(Delete.Request request, TxnContext context) {
         String path = request.path();

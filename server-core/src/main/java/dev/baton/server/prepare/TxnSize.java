@@ -13,20 +13,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds up an upper bound for the encoded size of a transaction without encoding it. A transaction can be far larger
+ * Computes an upper bound for the encoded size of a transaction without encoding it. A transaction can be far larger
  * than its request: {@code auth} in an ACL expands to all identities of the client, and closing a session lists all its
  * ephemeral znodes.
  */
 final class TxnSize {
-    /** The header and the digest of an entry, and the packet that carries it. */
+    /** The size of an entry's header and digest, plus the packet that carries it. */
     private static final int ENVELOPE_BYTES = 128;
 
-    /** The fields of an operation other than its path, data and ACL, including its header in a multi. */
+    /** The size of an operation's fields other than its path, data and ACL, including its header in a multi. */
     private static final int OPERATION_BYTES = 32;
 
     private static final int ACL_ENTRY_BYTES = 12;
 
-    /** The heap that the records of one pending operation take on the leader. */
+    /** The heap that the leader needs to track one pending operation. */
     private static final int OPERATION_HEAP_BYTES = 768;
 
     private static final int ACL_ENTRY_HEAP_BYTES = 128;
@@ -40,13 +40,13 @@ final class TxnSize {
         reset();
     }
 
-    /** Begins the next transaction. */
+    /** Resets the size for the next transaction. */
     void reset() {
         bytes = ENVELOPE_BYTES;
         heapBytes = 0;
     }
 
-    /** Returns whether every member accepts the transaction so far. */
+    /** Returns whether the transaction is still small enough for every member to accept it. */
     boolean fits() {
         return bytes <= bytesMax;
     }
@@ -56,7 +56,7 @@ final class TxnSize {
         return Math.max(0, heapBytes - OPERATION_HEAP_BYTES - ACL_ENTRY_HEAP_BYTES);
     }
 
-    /** Adds a single write, or one operation of a multi. */
+    /** Adds the size of a single write, or of one operation in a multi. */
     void add(Txn txn) {
         heapBytes += OPERATION_HEAP_BYTES;
         if (txn instanceof SetDataTxn set) {
@@ -74,12 +74,12 @@ final class TxnSize {
         } else if (txn instanceof SetAclTxn set) {
             add(set.path(), null, set.acl());
         } else {
-            // An error: its code, and its header in a multi.
+            // An error result consists of its code and, in a multi, its header.
             bytes += 3 * Integer.BYTES;
         }
     }
 
-    /** Adds an ephemeral znode of a session that is being closed. */
+    /** Adds the size of an ephemeral znode's path, for a session that is being closed. */
     void addEphemeral(String path) {
         bytes += Integer.BYTES + utf8Length(path);
         heapBytes += OPERATION_HEAP_BYTES + path.length();

@@ -70,7 +70,7 @@ public record HierarchicalQuorum(SortedMap<Long, SortedMap<Long, Long>> groups) 
         return won > counted / 2;
     }
 
-    /** Returns whether the voters that agree have more than half of the total weight. */
+    /** Returns whether the agreeing voters hold more than half of the total weight. */
     private static boolean isMajority(Map<Long, Long> weights, LongPredicate agrees) {
         long agreed = 0;
         long total = 0;

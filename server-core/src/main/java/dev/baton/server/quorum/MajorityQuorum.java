@@ -7,9 +7,9 @@ import java.util.TreeSet;
 import java.util.function.LongPredicate;
 
 /**
- * More than half of the voters.
+ * A quorum of more than half of the voters.
  *
- * @param voters at least one
+ * @param voters the voters, which must not be empty
  */
 public record MajorityQuorum(SortedSet<Long> voters) implements QuorumVerifier {
     public MajorityQuorum {
@@ -19,7 +19,7 @@ public record MajorityQuorum(SortedSet<Long> voters) implements QuorumVerifier {
         voters = Collections.unmodifiableSortedSet(new TreeSet<>(voters));
     }
 
-    /** Returns a majority of {@code voters}. */
+    /** Returns a majority quorum over {@code voters}. */
     public static MajorityQuorum of(Collection<Long> voters) {
         return new MajorityQuorum(new TreeSet<>(voters));
     }

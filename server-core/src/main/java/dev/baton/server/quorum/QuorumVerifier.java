@@ -12,7 +12,9 @@ public sealed interface QuorumVerifier permits MajorityQuorum, HierarchicalQuoru
     /** The result of {@link #highestOnQuorum} if no quorum has reached any value. */
     long NOTHING = Long.MIN_VALUE;
 
-    /** Returns the quorums of a configuration: majorities of its voters, or of its groups if it has any. */
+    /**
+     * Returns the quorum verifier for a configuration: hierarchical if it has groups, and a simple majority otherwise.
+     */
     static QuorumVerifier of(EnsembleConfig config) {
         if (config.groups().isEmpty()) {
             return new MajorityQuorum(config.voters());
@@ -36,7 +38,7 @@ public sealed interface QuorumVerifier permits MajorityQuorum, HierarchicalQuoru
     /** Returns the weight of a voter, or 0 for a member that cannot be elected or is not a voter. */
     long weight(long serverId);
 
-    /** Returns whether the voters that {@code agrees} accepts are a quorum. The method tests only voters. */
+    /** Returns whether the voters that match {@code agrees} form a quorum. The predicate is called only for voters. */
     boolean isQuorum(LongPredicate agrees);
 
     /** Returns whether {@code serverId} is a voter. */
@@ -48,8 +50,8 @@ public sealed interface QuorumVerifier permits MajorityQuorum, HierarchicalQuoru
      * Returns the highest value that a quorum has reached. Values may only grow. For example, the last position that
      * each voter has acknowledged gives the last position that a quorum has acknowledged.
      *
-     * @param valueOf the value of a voter; {@link #NOTHING} for one that has none
-     * @return {@link #NOTHING} if there is no such value
+     * @param valueOf returns a voter's value, or {@link #NOTHING} if it has none
+     * @return the highest such value, or {@link #NOTHING} if there is none
      */
     default long highestOnQuorum(LongUnaryOperator valueOf) {
         long highest = NOTHING;

@@ -12,7 +12,7 @@ import java.util.Set;
  * are evicted.
  */
 public final class ClosedSessions {
-    /** This many IDs take about 7 MB. */
+    /** The maximum number of IDs to keep. That many take about 7 MB. */
     public static final int COUNT_MAX = 100_000;
 
     private final int countMax;

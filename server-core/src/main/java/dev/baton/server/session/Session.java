@@ -26,7 +26,7 @@ public final class Session<C> {
     /** The time of the last message from the client. The session moves to a later expiry bucket only lazily. */
     long heardNanos;
 
-    /** Whether the next report to the leader contains this session. */
+    /** Whether this session is included in the next activity report to the leader. */
     boolean touched;
 
     /** The expiry bucket that holds this session. Entries for it in other buckets are stale. */
@@ -43,7 +43,7 @@ public final class Session<C> {
         return id;
     }
 
-    /** Returns the timeout that the last connection negotiated. */
+    /** Returns the session timeout negotiated by the most recent connection. */
     public int timeoutMillis() {
         return timeoutMillis;
     }
@@ -87,7 +87,7 @@ public final class Session<C> {
         return local;
     }
 
-    /** Returns the member that last received a message of the session, or {@link #NO_OWNER}. */
+    /** Returns the member that last heard from the session's client, or {@link #NO_OWNER}. */
     public long owner() {
         return owner;
     }
@@ -99,7 +99,7 @@ public final class Session<C> {
         owner = member;
     }
 
-    /** Returns how often the session has moved from one member to another. */
+    /** Returns how many times the session has moved from one member to another. */
     public int moveCount() {
         return moveCount;
     }

@@ -15,7 +15,7 @@ public final class SessionIds {
 
     /**
      * @param serverId the low byte of the server ID, 0 to 254; 255 marks the owners of TTL nodes
-     * @param startMillis the time of a clock that has advanced since the previous startup
+     * @param startMillis the current time, which must be later than at the previous startup
      */
     public SessionIds(int serverId, long startMillis) {
         next = (long) serverId << SERVER_ID_SHIFT | startMillis << CLOCK_SHIFT_LEFT >>> CLOCK_SHIFT_RIGHT;
@@ -26,9 +26,9 @@ public final class SessionIds {
         return (int) (sessionId >>> SERVER_ID_SHIFT);
     }
 
-    /** Returns an id that this method has not returned before. The caller skips ids that are in use. */
+    /** Returns an ID that this method has not returned before. The caller must skip IDs that are in use. */
     public long next() {
-        // On the wire, 0 requests a new session. In the tree, the smallest long marks containers.
+        // Skip reserved IDs: on the wire, 0 requests a new session, and in the tree, Long.MIN_VALUE marks containers.
         while (next == 0 || next == Long.MIN_VALUE) {
             next++;
         }

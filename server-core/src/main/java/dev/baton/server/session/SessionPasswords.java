@@ -8,17 +8,17 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives the password of a session from its id. Any server that knows the derivation can check the password, and no
+ * Derives the password of a session from its ID. Any server that knows the derivation can check the password, and no
  * server stores it.
  */
 public abstract sealed class SessionPasswords {
     private SessionPasswords() {}
 
     /**
-     * Uses the first 16 bytes of HMAC-SHA-256 of the id under a secret. All servers of an ensemble need the same
-     * secret.
+     * Derives passwords from the first 16 bytes of an HMAC-SHA-256 of the session ID. All servers of an ensemble need
+     * the same secret.
      *
-     * @param secret at least 16 bytes
+     * @param secret the HMAC key, at least 16 bytes long
      */
     public static SessionPasswords keyed(byte[] secret) {
         if (secret.length < ConnectResponse.PASSWORD_BYTES) {
@@ -28,8 +28,8 @@ public abstract sealed class SessionPasswords {
     }
 
     /**
-     * Uses the derivation of Apache ZooKeeper. An ensemble with Apache ZooKeeper members must use it. It contains no
-     * secret: a client that knows the id of a session can compute its password.
+     * Derives passwords as Apache ZooKeeper does, which is required if the ensemble has Apache ZooKeeper members. No
+     * secret is involved, so a client that knows a session's ID can compute its password.
      *
      * @protocol client-wire.md#3-connect
      */
@@ -37,7 +37,7 @@ public abstract sealed class SessionPasswords {
         return new Apache();
     }
 
-    /** Returns the password of a session, 16 bytes. */
+    /** Returns a session's 16-byte password. */
     public abstract byte[] passwordOf(long sessionId);
 
     /**

@@ -37,13 +37,16 @@ public final class SessionTracker<C> {
         tickNanos = tickMillis * NANOS_PER_MILLI;
     }
 
-    /** Removes all sessions. Afterwards, {@link #takeTouched()} returns the active ones, which a learner reports to its leader. */
+    /**
+     * Removes all sessions and starts collecting active ones, which a learner takes with {@link #takeTouched()} and
+     * reports to its leader.
+     */
     public void resetAndCollectTouches() {
         reset();
         collecting = true;
     }
 
-    /** Removes all sessions, and stops collecting the active ones. */
+    /** Removes all sessions and stops collecting active ones for the leader. */
     public void reset() {
         collecting = false;
         touched.clear();
@@ -66,7 +69,7 @@ public final class SessionTracker<C> {
         return byId.size();
     }
 
-    /** Returns the number of sessions that only this member knows. */
+    /** Returns the number of local sessions, which only this member knows about. */
     public int localCount() {
         return localCount;
     }
@@ -115,7 +118,7 @@ public final class SessionTracker<C> {
         }
     }
 
-    /** Changes a session's timeout and restarts it. */
+    /** Changes a session's timeout, and restarts the countdown to its expiry. */
     public void renegotiate(Session<C> session, int timeoutMillis, long nowNanos) {
         session.heardNanos = nowNanos;
         session.renegotiate(timeoutMillis);
@@ -147,12 +150,12 @@ public final class SessionTracker<C> {
         return deadlineNanos(session, collecting && !session.local() ? 2 : 1);
     }
 
-    /** Returns the time from which {@link #pollExpired} may return a session, or {@link Long#MAX_VALUE}. */
+    /** Returns the earliest time at which {@link #pollExpired} may return a session, or {@link Long#MAX_VALUE}. */
     public long nextDeadlineNanos() {
         return buckets.isEmpty() ? Long.MAX_VALUE : buckets.firstKey();
     }
 
-    /** Takes a session that has expired and is not closing yet. Returns null if there is none now. */
+    /** Returns the next expired session that is not already closing, or null if there is none. */
     public @Nullable Session<C> pollExpired(long nowNanos) {
         while (!buckets.isEmpty() && buckets.firstKey() <= nowNanos) {
             long bucket = buckets.firstKey();

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class AuditedWrites {
     private AuditedWrites() {}
 
-    /** Reports an answered write, if auditing is enabled. */
+    /** Reports a completed write to the audit log, if auditing is enabled. */
     static void report(ServerOutbox out, long sessionId, Identities who, OpRequest write, ApplyResult result) {
         if (!out.isAudited()) {
             return;

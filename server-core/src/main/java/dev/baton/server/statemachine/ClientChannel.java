@@ -23,10 +23,10 @@ public class ClientChannel {
     /** Whether this channel is in the outbox's list of channels to resume. */
     boolean resuming;
 
-    /** The unsent bytes that {@link ReplyMemory} last saw, or 0 if there were too few to count. */
+    /** The number of unsent bytes that {@link ReplyMemory} last recorded, or 0 if it was too small to track. */
     long countedBytes;
 
-    /** The part of the counted bytes that belongs to a large reply. */
+    /** The portion of the tracked unsent bytes that belongs to a large reply. */
     long largeBytes;
 
     /** When {@link ReplyMemory} last saw the client reading. */

@@ -12,19 +12,19 @@ import org.jspecify.annotations.Nullable;
 
 /** The server's state for a {@link ClientChannel}: its identities, its session and its unanswered requests. */
 final class ClientConnection implements Requester, Watcher.Sink, Proposer.Writer {
-    /** The stages of a connection. */
+    /** The lifecycle states of a connection. */
     enum State {
-        /** The server has received nothing. */
+        /** The connection is open, but nothing has been received yet. */
         OPENED,
         /** The server is creating or resuming the session. */
         CONNECTING,
         /** The handshake is complete. */
         READY,
-        /** The server accepts nothing from the connection and writes nothing to it. */
+        /** The connection is closed: the server neither reads from it nor writes to it. */
         ENDED
     }
 
-    /** Reasons to stop reading, as bits. */
+    /** Bit flags for the reasons why reading from the connection is paused. */
     static final int PAUSED_IN_FLIGHT = 1;
 
     static final int PAUSED_OUTBOUND = 1 << 1;
@@ -56,7 +56,7 @@ final class ClientConnection implements Requester, Watcher.Sink, Proposer.Writer
     /** The time at which the client requested its session. */
     long requestedNanos;
 
-    /** The timeout that the handshake negotiated, until the session is created. */
+    /** The session timeout negotiated in the handshake, kept until the session is created. */
     int timeoutMillis;
 
     /** Whether the queue contains an operation that will close the connection. All later requests are ignored. */
@@ -185,7 +185,7 @@ final class ClientConnection implements Requester, Watcher.Sink, Proposer.Writer
         return first;
     }
 
-    /** Marks the first write that was not proposed yet as proposed. */
+    /** Marks the oldest unproposed write as proposed. */
     void markProposed(long nowNanos) {
         QueuedRequest write = unproposed.remove();
         write.proposed = true;

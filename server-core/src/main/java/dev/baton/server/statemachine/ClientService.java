@@ -101,13 +101,13 @@ final class ClientService {
         entries = new EntryValidator(features.reconfig());
     }
 
-    /** Returns the content of the znode that the authentication scheme {@code key} uses. */
+    /** Returns the data of the znode used by the {@code key} authentication scheme. */
     private byte @Nullable [] key() {
         Znode node = tree.find(KEY_PATH);
         return node == null ? null : node.data();
     }
 
-    /** Starts serving clients. The tree contains every committed transaction. */
+    /** Starts serving clients. The tree must contain every committed transaction. */
     void begin() {
         if (context.isLeading()) {
             Verify.that(
@@ -200,7 +200,7 @@ final class ClientService {
         snapshots.beginIfDue();
     }
 
-    /** Resumes waiting writers for as long as there is capacity. */
+    /** Resumes clients that are waiting to write, for as long as there is capacity. */
     void admitWriters() {
         for (ClientConnection next = proposer.pollWriter(); next != null; next = proposer.pollWriter()) {
             if (next.state == ClientConnection.State.CONNECTING) {
@@ -237,7 +237,7 @@ final class ClientService {
         PreparedTxn prepared = write == null ? null : write.prepared();
         TxnEntry entry;
         if (prepared != null) {
-            // This server is the leader, and has prepared the transaction.
+            // This server is the leader and prepared the transaction itself.
             entry = prepared.entry();
         } else {
             // Another member prepared this transaction, possibly for a write that this member forwarded.

@@ -20,9 +20,9 @@ public enum CloseReason {
     ZXID_AHEAD,
     /** The server refused an auth packet. */
     AUTH_FAILED,
-    /** The client has sent a request without an identity that the operator requires. */
+    /** The client sent a request without authenticating with a required scheme. */
     AUTH_REQUIRED,
-    /** The client expects another ensemble. */
+    /** The client meant to connect to a different ensemble. */
     FOREIGN_ENSEMBLE,
     /** The client sent an operation that does not exist or is not for clients. */
     UNIMPLEMENTED,
@@ -32,7 +32,7 @@ public enum CloseReason {
     READ_FAILED,
     /** The client is not reading its replies. */
     OUTBOUND_OVERFLOW,
-    /** The watches of all connections need too much memory, and this one has the most. */
+    /** Watches are using too much memory in total, and this connection uses the most. */
     TOO_MANY_WATCHES,
     /** The client requested a new session, and the server already has as many as its heap allows. */
     TOO_MANY_SESSIONS,

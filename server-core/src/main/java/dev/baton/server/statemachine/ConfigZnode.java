@@ -20,7 +20,7 @@ public final class ConfigZnode {
     private final WatchManager watches;
     private @Nullable EnsembleConfig current;
 
-    /** The data that the last transaction wrote to the znode, if this member has since overwritten it. */
+    /** The data that the last transaction wrote to the configuration znode, if this member has since overwritten it. */
     private byte @Nullable [] replaced;
 
     ConfigZnode(ServerContext context, WatchManager watches) {
@@ -40,7 +40,7 @@ public final class ConfigZnode {
         }
     }
 
-    /** Updates the znode after the tree was replaced. */
+    /** Updates the configuration znode after the tree has been replaced. */
     void refresh() {
         EnsembleConfig active = current;
         Znode node = context.tree.find(DataTree.CONFIG_PATH);
@@ -51,7 +51,8 @@ public final class ConfigZnode {
         byte[] there = node.data();
         boolean known =
                 there != null && (Arrays.equals(text, there) || isLogged(node) && hasSameEntries(there, active));
-        // With reconfiguration disabled, each member writes the list from its own file, whatever the tree had.
+        // With reconfiguration disabled, each member writes the member list from its own file, regardless of what the
+        // tree contains.
         boolean newer =
                 context.config.features().reconfig() && node.storedStat().mzxid() > active.version();
         if (!known && !newer) {

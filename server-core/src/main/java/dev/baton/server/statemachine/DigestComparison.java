@@ -44,7 +44,7 @@ final class DigestComparison {
      */
     private static final int REPAIRS_MAX = 3;
 
-    /** The digests at one zxid, and the learners that were asked for theirs. */
+    /** One comparison round: the digests at a zxid, and the learners that were asked for theirs. */
     private static final class Round {
         final SortedMap<Long, Long> digests = new TreeMap<>();
         final SortedSet<Long> asked = new TreeSet<>();
@@ -61,13 +61,16 @@ final class DigestComparison {
      */
     private final SortedMap<Long, Long> differingSince = new TreeMap<>();
 
-    /** The latest digests that differed without any having a quorum, or empty, and when they were seen. */
+    /** The latest conflicting digests of which none had a quorum (empty if there are none), and when they were seen. */
     private final SortedMap<Long, Long> undecided = new TreeMap<>();
 
-    /** The learners that differ from this leader while no quorum shows who is right, even if they have disconnected. */
+    /** The learners, connected or not, whose data differs from this leader's without a quorum to show who is right. */
     private final SortedSet<Long> dissenters = new TreeSet<>();
 
-    /** The learners that got this leader's snapshot during the dispute. Their digests only repeat the leader's. */
+    /**
+     * The learners that loaded this leader's snapshot during the dispute, so that their digests merely echo the
+     * leader's.
+     */
     private final SortedSet<Long> copies = new TreeSet<>();
 
     private long undecidedNanos;
@@ -75,12 +78,12 @@ final class DigestComparison {
     private long nextReportNanos = Long.MIN_VALUE;
     private long holdUntilNanos = NEVER;
 
-    /** Whether a quorum has just shown that this member's data is wrong, and how. */
+    /** Whether a quorum has just shown that this member's data is wrong. */
     private boolean outvoted;
 
     private String verdict = "";
 
-    /** The number of repairs since this member last agreed with another one. */
+    /** The number of repairs since this member's digest last matched another member's. */
     private int repairCount;
 
     DigestComparison(ServerContext context) {
@@ -99,7 +102,7 @@ final class DigestComparison {
         ask();
     }
 
-    /** Returns whether this leader must not propose yet. */
+    /** Returns whether this leader must hold back writes until its first digest comparison completes. */
     boolean holdsWrites() {
         return holdUntilNanos != NEVER;
     }
@@ -108,7 +111,7 @@ final class DigestComparison {
         return holdUntilNanos;
     }
 
-    /** Forgets everything about the last leader and its learners. */
+    /** Clears all state from the previous leader's term. */
     void clear() {
         rounds.clear();
         differingSince.clear();
@@ -155,7 +158,7 @@ final class DigestComparison {
         }
     }
 
-    /** Does the periodic work. Called at least once for each ping that the server sends or receives. */
+    /** Runs the periodic digest checks. Called at least once for each ping that the server sends or receives. */
     void check() {
         long now = context.nowNanos;
         if (now >= holdUntilNanos) {
@@ -179,7 +182,7 @@ final class DigestComparison {
         }
     }
 
-    /** Sends the digests again while they differ without a quorum, because no new round begins without a write. */
+    /** Resends conflicting digests that no quorum has resolved, because a new round starts only after a write. */
     private void repeatUndecidedRound() {
         if (differingSince.isEmpty() || !context.isLeading()) {
             return;
@@ -236,7 +239,7 @@ final class DigestComparison {
         }
     }
 
-    /** Handles a message that the core has checked. */
+    /** Handles a digest message that the core has already validated. */
     void received(long peer, PeerMessage.Digests message) {
         if (message.digests().size() > DIGESTS_MAX) {
             zab.refuse(peer, message.digests().size() + " digests");
@@ -396,7 +399,7 @@ final class DigestComparison {
         }
     }
 
-    /** Describes a difference that this member knows of, with its remedy, or returns null if there is none. */
+    /** Describes a known data mismatch and its remedy, or returns null if there is none. */
     @Nullable
     String problem() {
         if (zab.isDiverged()) {
@@ -405,7 +408,7 @@ final class DigestComparison {
         return hasProblem() ? describeDispute() : null;
     }
 
-    /** Returns whether this member knows of a difference. */
+    /** Returns whether this member knows of a data mismatch between members. */
     boolean hasProblem() {
         return zab.isDiverged() || !differingSince.isEmpty() || !undecided.isEmpty();
     }

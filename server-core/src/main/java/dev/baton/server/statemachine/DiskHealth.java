@@ -3,7 +3,10 @@ package dev.baton.server.statemachine;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Decides whether this server's disks count as low on space or as slow. Every report of either comes from here. */
+/**
+ * Decides whether this server's disks are low on space or slow. All reports of these conditions are based on this
+ * class.
+ */
 final class DiskHealth {
     /** How long a write must be pending for the disk to count as hung. This is the default {@code syncLimit}. */
     static final long HUNG_NANOS = 10_000_000_000L;
@@ -11,12 +14,12 @@ final class DiskHealth {
     /** How long the disk counts as slow after a single slow or stalled sync. */
     private static final long SLOW_NANOS = 60_000_000_000L;
 
-    /** The disk also counts as slow while the 99th percentile of its syncs stays above this value. */
+    /** The fsync latency above which the disk counts as slow if the 99th percentile stays there. */
     private static final long SLUGGISH_MICROS = 200_000;
 
     /**
-     * The number of samples (three minutes) for which the percentile must stay high. It covers at most two minutes, so
-     * one outlier is not enough.
+     * The number of samples (three minutes' worth) for which the percentile must stay high. The percentile covers at
+     * most two minutes, so a single outlier is not enough.
      */
     private static final int SLUGGISH_SAMPLES = 18;
 
@@ -41,7 +44,7 @@ final class DiskHealth {
         sluggishSamples = syncMicros > SLUGGISH_MICROS ? Math.min(SLUGGISH_SAMPLES, sluggishSamples + 1) : 0;
     }
 
-    /** Forgets past syncs, when an operator resets the statistics. */
+    /** Clears the recorded sync times when an operator resets the statistics. */
     void resetSyncs() {
         slowUntilNanos = Long.MIN_VALUE;
         sluggishSamples = 0;

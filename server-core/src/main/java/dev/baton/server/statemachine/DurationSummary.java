@@ -8,10 +8,10 @@ import java.util.Arrays;
  * 6% too high. Not thread-safe.
  */
 public final class DurationSummary {
-    /** Values below this limit have one bucket each. */
+    /** The limit below which each value has its own histogram bucket. */
     private static final int EXACT_BELOW = 32;
 
-    /** Number of buckets between one power of two and the next. */
+    /** The number of histogram buckets between one power of two and the next. */
     private static final int BUCKETS_PER_DOUBLING = 16;
 
     private static final int SHIFT_MAX = 27;
@@ -36,7 +36,7 @@ public final class DurationSummary {
         count++;
     }
 
-    /** Forgets all durations. */
+    /** Clears all recorded durations. */
     public void reset() {
         Arrays.fill(buckets, 0);
         count = 0;

@@ -51,7 +51,7 @@ final class EntryValidator {
                 : read(committed);
     }
 
-    /** Drops the kept transactions, because the next leader may replace them. */
+    /** Drops the cached uncommitted transactions, because the next leader may replace them. */
     void clear() {
         uncommitted.clear();
     }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the type of the users
  */
 final class FairQueue<T> {
-    /** The position of one user, which it keeps between its requests. */
+    /** A user's position in the queue, which is retained between its requests. */
     static final class Ticket<T> {
         private final T user;
         private long finish;
@@ -32,7 +32,7 @@ final class FairQueue<T> {
     private final PriorityQueue<Ticket<T>> queue = new PriorityQueue<>(
             Comparator.<Ticket<T>>comparingLong(ticket -> ticket.finish).thenComparingLong(ticket -> ticket.sequence));
 
-    /** The finish time of the request that was served last. */
+    /** The virtual finish time of the most recently served request. */
     private long clock;
 
     private long sequence;
@@ -45,7 +45,7 @@ final class FairQueue<T> {
         return queue.size();
     }
 
-    /** Adds the next request of a user that is not waiting yet. */
+    /** Queues the next request of a user that is not already waiting. */
     void add(Ticket<T> ticket, long cost) {
         ticket.finish = Math.max(ticket.finish, clock) + cost;
         ticket.sequence = ++sequence;
@@ -53,12 +53,12 @@ final class FairQueue<T> {
         queue.add(ticket);
     }
 
-    /** Charges a user that is not waiting for work that it could not declare in advance. */
+    /** Charges a user that is not currently queued for work whose cost was not known in advance. */
     void charge(Ticket<T> ticket, long cost) {
         ticket.finish += cost;
     }
 
-    /** Takes the user whose turn it is, or returns null if nobody waits. */
+    /** Removes and returns the next user to be served, or returns null if the queue is empty. */
     @Nullable
     T poll() {
         Ticket<T> first = queue.poll();
@@ -70,7 +70,7 @@ final class FairQueue<T> {
         return first.user;
     }
 
-    /** Removes users that are gone for good. */
+    /** Removes the queued users that match the predicate, because they will not return. */
     void removeIf(Predicate<T> gone) {
         queue.removeIf(ticket -> gone.test(ticket.user));
     }

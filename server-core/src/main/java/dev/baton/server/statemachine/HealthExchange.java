@@ -25,9 +25,9 @@ final class HealthExchange {
     private static final List<Presence> PRESENCES = List.of(Presence.values());
 
     /**
-     * What a report says about one member.
+     * The state of one member in a health report.
      *
-     * @param conditions null if they are unknown
+     * @param conditions the member's conditions, or null if they are unknown
      */
     record State(Presence presence, @Nullable Set<Condition> conditions) {
         long encode() {
@@ -41,7 +41,7 @@ final class HealthExchange {
             return bits;
         }
 
-        /** Decodes a state. A later version may send more conditions, which are ignored, or another presence. */
+        /** Decodes a member's state, tolerating conditions and presence values added by later versions. */
         static State decode(long bits) {
             Set<Condition> conditions = EnumSet.noneOf(Condition.class);
             for (Condition condition : Condition.values()) {
@@ -91,13 +91,13 @@ final class HealthExchange {
         return bits == null ? null : State.decode(bits);
     }
 
-    /** Forgets a connection that has closed. */
+    /** Discards the reports exchanged with a peer whose connection has closed. */
     void forget(long peer) {
         received.remove(peer);
         sent.remove(peer);
     }
 
-    /** Forgets all connections. */
+    /** Discards the reports exchanged with all peers. */
     void clear() {
         received.clear();
         sent.clear();

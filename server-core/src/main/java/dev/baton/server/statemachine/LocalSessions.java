@@ -40,7 +40,7 @@ final class LocalSessions {
     }
 
     /**
-     * Returns whether this member answers a local session's write itself, in order, without a proposal. A multi is
+     * Returns whether this member replies to a local session's write itself, in order, without proposing it. A multi is
      * always proposed, and its forbidden operations fail during preparation, because the reply must say which operation
      * failed.
      */

@@ -11,7 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Counts what a member exchanges with the other members, and measures how long its steps take. */
+/** Counts the messages that a member exchanges with other members, and measures the duration of each protocol step. */
 final class MemberCounters {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -97,7 +97,7 @@ final class MemberCounters {
         ackMeters.values().forEach(AckMeter::begin);
     }
 
-    /** Records a proposal of this leader. */
+    /** Records that this leader has proposed a transaction. */
     void proposed(long zxid, long nowNanos) {
         proposedZxid = zxid;
         proposedNanos = nowNanos;
@@ -135,7 +135,7 @@ final class MemberCounters {
             }
             case COMMIT, COMMIT_AND_ACTIVATE, INFORM, INFORM_AND_ACTIVATE -> commitReceivedCount++;
             default -> {
-                // Dashboards don't show the other messages.
+                // Other message types are not counted, since no dashboard shows them.
             }
         }
     }
@@ -165,7 +165,7 @@ final class MemberCounters {
                 times());
     }
 
-    /** Returns how long the steps of this member took. */
+    /** Returns the measured durations of this member's protocol steps. */
     ServerView.MemberTimes times() {
         SortedMap<Long, ServerView.Summary> acks = new TreeMap<>();
         ackMeters.forEach((voter, meter) -> acks.put(voter, meter.millis.view()));

@@ -29,8 +29,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the state of all members for operators. A leader reports each member that it stops or starts serving. A learner
- * reports when its leader is silent or lost. A member without a leader reports which members it can reach, once a minute.
+ * Tracks the state of all members for operators. A leader reports each member that it starts or stops serving. A
+ * learner reports when its leader is silent or lost. A member without a leader reports which members it can reach, once
+ * a minute.
  *
  * <p>Only the leader hears from every member, so it shares what it knows through the {@link HealthExchange}, and the
  * learners repeat that for as long as they hear from it. Without such evidence, the state of a member is unknown.
@@ -104,13 +105,13 @@ final class MemberMonitor {
         /** Whether this leader has reported that the member is joining. */
         private boolean joining;
 
-        /** When its last message arrived, or {@link #NEVER}. */
+        /** When the last message from the member arrived, or {@link #NEVER}. */
         private long heardNanos = NEVER;
 
-        /** When this leader first found it in the configuration, or {@link #NEVER}. */
+        /** When this leader first saw the member in the configuration, or {@link #NEVER}. */
         private long listedNanos = NEVER;
 
-        /** Its presence at the last check, and since when. */
+        /** The member's presence at the last check, and when that presence began. */
         private Presence presence = Presence.UNKNOWN;
 
         private long presenceNanos;
@@ -224,7 +225,7 @@ final class MemberMonitor {
         check();
     }
 
-    /** Records a message from a member. */
+    /** Records that a message has arrived from a member. */
     void heard(long member) {
         Peer sender = peer(member);
         sender.heard = true;
@@ -237,7 +238,7 @@ final class MemberMonitor {
         }
     }
 
-    /** Records a health report. The caller must call {@link #check} after it has taken the core's results. */
+    /** Records a health report. The caller must call {@link #check} after draining the ZAB core's results. */
     void received(long member, PeerMessage.Health report) {
         exchange.received(member, report);
     }
@@ -249,7 +250,7 @@ final class MemberMonitor {
         }
     }
 
-    /** Forgets the health reports of a connection that has closed. */
+    /** Discards the health reports of a member whose connection has closed. */
     void forget(long member) {
         exchange.forget(member);
     }
@@ -259,7 +260,7 @@ final class MemberMonitor {
         onDisconnect(member, CONNECTION_CLOSED);
     }
 
-    /** Records that this member closes the quorum connection to another one. */
+    /** Records that this member is closing its quorum connection to another member. */
     void disconnected(long member, TransitionReason reason) {
         switch (reason) {
             case LEARNER_SILENT,
@@ -385,7 +386,10 @@ final class MemberMonitor {
         return peer.heardNanos == NEVER || mayUseObserverMaster(member) ? JOIN_GRACE_NANOS : GRACE_NANOS;
     }
 
-    /** Sends this member's view to its learners, and the state of itself and its observers to its master. */
+    /**
+     * Sends this member's view of the ensemble to its learners, and reports its own state and that of its observers to
+     * its master.
+     */
     private void share(long now) {
         nextShareNanos = now + SHARE_NANOS;
         SortedMap<Long, LearnerStatus> learners = learners();
@@ -427,7 +431,7 @@ final class MemberMonitor {
 
     private void reportReachable(long member, Peer peer, @Nullable LearnerStatus learner) {
         long lostNanos = context.nowNanos - peer.changedNanos;
-        // A member that was only silent did not have to synchronize again.
+        // A member that merely fell silent for a while did not have to resynchronize.
         boolean synced = learner != null && learner.servedNanos() <= lostNanos;
         ServerEvents.Synchronisation sync = learner == null || learner.sync() == null || !synced
                 ? null
@@ -543,7 +547,7 @@ final class MemberMonitor {
     private Evidence withoutLeader(Peer peer) {
         if (!isReachable(peer)) {
             if (peer.connected && context.isDiskHung()) {
-                // The others only answer votes, and this member casts none until its disk has caught up.
+                // The other members send votes only in reply, and this member won't vote until its disk has caught up.
                 return Evidence.unknown("this member is not voting, so it hears nothing from it");
             }
             return Evidence.missing(peer.connected ? NO_ANSWER : peer.failure);
@@ -562,7 +566,7 @@ final class MemberMonitor {
         return learner.silentNanos() >= GRACE_NANOS ? Evidence.missing(NO_ANSWER) : serving(learner.id());
     }
 
-    /** Returns the evidence about a member that this one hears from on a quorum connection. */
+    /** Returns the evidence about a member that is in contact over a quorum connection. */
     private Evidence serving(long member) {
         HealthExchange.State own = exchange.reported(member, member);
         return new Evidence(Presence.SERVING, own == null ? null : own.conditions(), null);
@@ -611,7 +615,7 @@ final class MemberMonitor {
 
     // ---- queries ----
 
-    /** Returns the conditions of this member. */
+    /** Returns the conditions that this member reports about itself. */
     Set<Condition> conditions() {
         Set<Condition> conditions = EnumSet.noneOf(Condition.class);
         if (context.disks.isLow()) {
@@ -640,7 +644,7 @@ final class MemberMonitor {
         });
     }
 
-    /** Returns what this member knows about the others. */
+    /** Returns the status of the other members, as this member sees it. */
     List<ServerView.MemberStatus> view() {
         SortedMap<Long, LearnerStatus> learners = learners();
         List<ServerView.MemberStatus> members = new ArrayList<>();

@@ -3,7 +3,7 @@ package dev.baton.server.statemachine;
 import dev.baton.wire.op.OpCode;
 import org.jspecify.annotations.Nullable;
 
-/** The names of operations in the replies to four-letter words. */
+/** The abbreviated operation names used in the output of four-letter commands. */
 final class OpAbbreviations {
     private OpAbbreviations() {}
 

@@ -41,9 +41,9 @@ public final class OperatorTree {
     }
 
     /**
-     * Returns whether the ACL of the root znode grants each of the permissions to the operator.
+     * Returns whether the root znode's ACL grants all of the permissions to the operator.
      *
-     * @param byName whether it must name the operator, so that permissions for everyone do not count
+     * @param byName whether to ignore permissions that are granted to everyone
      */
     public boolean hasRootPermissions(int perms, boolean byName) {
         List<Acl> acl = tree.aclOf(tree.root());
@@ -62,7 +62,7 @@ public final class OperatorTree {
         return access.seesSecrets(acl, who) ? acl : access.masked(acl);
     }
 
-    /** Returns whether a list is the stored ACL of a znode. */
+    /** Returns whether the given ACL equals the znode's stored ACL. */
     public boolean hasAcl(Znode node, List<Acl> acl) {
         return tree.aclOf(node).equals(acl);
     }
@@ -72,7 +72,7 @@ public final class OperatorTree {
         tree.forEachEphemeral(visitor);
     }
 
-    /** Returns the last transaction that the tree contains. */
+    /** Returns the zxid of the last transaction applied to the tree. */
     public long lastZxid() {
         return tree.lastZxid();
     }

@@ -4,7 +4,7 @@ import dev.baton.server.zab.PeerCommand;
 import dev.baton.server.zab.PeerConnectionType;
 import dev.baton.server.zab.PeerMessage;
 
-/** Receives the events of the connections to other members. Events of the same connection are delivered in order. */
+/** Receives events from the connections to other members. Events from the same connection are delivered in order. */
 public interface PeerListener {
     /**
      * Handles a new connection. The network reports a learner's quorum connection right before the first message, which
@@ -19,7 +19,7 @@ public interface PeerListener {
      */
     void peerDown(long peer, PeerConnectionType type);
 
-    /** Records why an attempt to connect to another member has failed, in a few words for the operator. */
+    /** Records why an attempt to connect to another member failed, as a short phrase for the operator. */
     void unreachable(long peer, String reason);
 
     /**
@@ -31,30 +31,31 @@ public interface PeerListener {
     /** Handles a message. Votes arrive on the election connection, all other messages on the quorum connection. */
     void received(long peer, PeerMessage message);
 
-    /** Records whether a quorum connection is congested. While it is, the server streams nothing more to it. */
+    /** Records whether a quorum connection is congested. The server stops streaming to a congested connection. */
     void congested(long peer, boolean congested);
 
     /**
-     * Continues after the network has written the entries of a {@link PeerCommand.StreamLog}.
+     * Called when the network has written the entries of a {@link PeerCommand.StreamLog}.
      *
-     * @param zxid the last entry that was sent
-     * @param ok false if the log lacks some entries; the server then closes the connection
+     * @param zxid the zxid of the last entry sent
+     * @param ok false if entries were missing from the log, in which case the server closes the connection
      */
     void logStreamed(long peer, long zxid, boolean ok);
 
     /**
-     * Records that a part of the leader's snapshot has arrived.
+     * Records that a chunk of the leader's snapshot has arrived.
      *
-     * @param complete whether it was the last part; {@link #snapshotReceived} follows when the storage has checked it
+     * @param complete whether it was the last chunk, in which case {@link #snapshotReceived} follows once the storage
+     *     has validated the snapshot
      */
     void snapshotProgress(long peer, boolean complete);
 
-    /** Records that part of a message has arrived from the leader during the synchronization. */
+    /** Records that part of a message has arrived from the leader during synchronization. */
     void transferProgress(long peer);
 
     /**
-     * Installs a complete and valid snapshot from the leader. If the snapshot is invalid, or the storage cannot take it,
-     * the network closes the connection and reports {@link #peerDown} instead.
+     * Installs a complete and valid snapshot from the leader. If the snapshot is invalid, or the storage cannot accept
+     * it, the network closes the connection and reports {@link #peerDown} instead.
      */
     void snapshotReceived(long peer, long zxid);
 }

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * session, and learners with their next request. Each learner gets the same share as all local connections together,
  * and divides it among its own connections in the same way. Session expiry bypasses the fair queue.
  *
- * <p>A write counts against the queue's capacity with its memory and with its {@linkplain PreparedTxn#work work}. Only a
+ * <p>A write counts against the queue's capacity by its memory and by its {@linkplain PreparedTxn#work work}. Only a
  * commit frees capacity, so this also bounds the time that writes take in one turn of the event loop.
  *
  * <p>Each ensemble member assigns its clients' writes a number, which it uses to match transactions to writes. The
@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 final class Proposer {
     private static final int SCRATCH_BYTES_KEPT = 1 << 20;
 
-    /** Estimated size of a forwarded request without its body. */
+    /** The estimated size of a forwarded request, excluding its body. */
     private static final int OVERHEAD_BYTES = 256;
 
     private static final int COUNTER_BITS = 23;
@@ -84,7 +84,7 @@ final class Proposer {
      */
     private record Waiting(PeerMessage.Request request, int moveCount) {}
 
-    /** The waiting requests of a learner. It expects their results in this order. */
+    /** A learner's queued requests, in the order in which it expects their results. */
     private static final class Learner implements Writer {
         final long id;
         final FairQueue.Ticket<Writer> ticket = new FairQueue.Ticket<>(this);
@@ -132,7 +132,7 @@ final class Proposer {
 
     private FairQueue<Writer> writers = new FairQueue<>();
 
-    /** The connection that {@link #pollWriter} has allowed to write once. */
+    /** The connection that {@link #pollWriter} has granted a single write. */
     private @Nullable ClientConnection permitted;
 
     /** The learners with waiting requests. */
@@ -186,8 +186,8 @@ final class Proposer {
     }
 
     /**
-     * Protects the root znode as soon as this leader may propose. Clients' writes wait until then, so that none of them
-     * can use the permission first.
+     * Removes the world's ADMIN permission from the root znode as soon as this leader may propose. Client writes are
+     * held back until then, so that none of them can exploit that permission first.
      */
     private void protectRoot() {
         if (rootUnchecked && !lacksCapacity()) {
@@ -234,7 +234,10 @@ final class Proposer {
 
     // ---- writes of this server and its clients ----
 
-    /** Returns whether a connection may write now. If not, {@link #pollWriter} returns it when it may. */
+    /**
+     * Returns whether a connection may write now. If not, {@link #pollWriter} returns the connection when its turn
+     * comes.
+     */
     boolean mayWrite(ClientConnection connection, int opCode, int requestBytes) {
         if (connection.writeTicket.isWaiting()) {
             return false;
@@ -253,7 +256,10 @@ final class Proposer {
         return false;
     }
 
-    /** Returns the factor for a local connection's cost, so that all waiting ones together get one learner's share. */
+    /**
+     * Returns the cost multiplier for a local connection, chosen so that all waiting local connections together get the
+     * same share as one learner.
+     */
     private long localCostFactor() {
         return 1L + Math.max(0, writers.size() - learners.size());
     }
@@ -299,7 +305,9 @@ final class Proposer {
         return true;
     }
 
-    /** Returns the write's work, as far as this server knows it. */
+    /**
+     * Proposes a write or forwards it to the leader, and returns its processing cost as far as this server knows it.
+     */
     private long proposeOrForward(
             ClientConnection connection, Session<ClientConnection> session, QueuedRequest pending, OpRequest request) {
         context.counters.writeCount++;
@@ -314,7 +322,7 @@ final class Proposer {
             if (sizeOf(message) <= context.limits.memory().txnBytesMax()) {
                 forward(message, work + pending.heapBytes - pending.bytes, connection, pending);
             } else {
-                // Only strings with invalid UTF-8 grow this much when re-encoded.
+                // The re-encoded request is too large. Only strings with invalid UTF-8 grow this much.
                 pending.answerHere(ErrorCode.BAD_ARGUMENTS.code());
             }
             return work;
@@ -363,7 +371,8 @@ final class Proposer {
     /**
      * Encodes a transaction once and proposes it.
      *
-     * @param requestBytes the size of the request, which can be huge although it fails with a tiny transaction
+     * @param requestBytes the size of the request, which can be huge even if it fails and yields a tiny error
+     *     transaction
      */
     private void propose(
             PreparedTxn txn, int requestBytes, @Nullable ClientConnection connection, @Nullable QueuedRequest request) {
@@ -390,7 +399,7 @@ final class Proposer {
 
     // ---- between a learner and its leader ----
 
-    /** Makes the message with which a learner forwards a request to its leader. */
+    /** Creates the message that a learner uses to forward a request to its leader. */
     static PeerMessage.Request messageOf(
             long sessionId, int cxid, OpRequest request, @Nullable List<AclId> identities) {
         WireWriter body = new WireWriter();
@@ -418,7 +427,7 @@ final class Proposer {
     private static int sizeOf(PeerMessage.Request message) {
         int size = message.body().length + OVERHEAD_BYTES;
         List<AclId> ids = message.identities();
-        // The overhead covers the first identity, which is the client's address.
+        // Skip the first identity, the client's address, which the fixed overhead already covers.
         for (int i = 1; ids != null && i < ids.size(); i++) {
             size += ids.get(i).id().length();
         }
@@ -466,7 +475,7 @@ final class Proposer {
         }
     }
 
-    /** Takes the next write of a learner, and the syncs that follow it. */
+    /** Processes a learner's next write and any syncs queued directly behind it. */
     private void takeNext(Learner learner) {
         do {
             Waiting next = learner.remove();
@@ -613,7 +622,7 @@ final class Proposer {
         return first;
     }
 
-    /** Takes the first write if this server has prepared it as the transaction {@code zxid}. */
+    /** Removes and returns the oldest pending write if this server prepared it as transaction {@code zxid}. */
     @Nullable
     PendingWrite pollPrepared(long zxid) {
         PendingWrite first = queue.peek();
@@ -621,8 +630,8 @@ final class Proposer {
     }
 
     /**
-     * Takes the write that a transaction originated from, if this learner forwarded it. The leader has skipped any
-     * writes queued before it. Their outcome is unknown, so their connections are closed.
+     * Removes and returns the write that a transaction originated from, if this learner forwarded it. The leader has
+     * skipped any writes queued before it. Their outcome is unknown, so their connections are closed.
      */
     @Nullable
     PendingWrite pollForwarded(TxnHeader txn) {
@@ -642,7 +651,9 @@ final class Proposer {
 
     // ---- write numbering ----
 
-    /** Returns the number for the next write of a client. A standalone server uses the xid, as Apache ZooKeeper does. */
+    /**
+     * Returns the cxid for the next client write. A standalone server uses the client's xid, as Apache ZooKeeper does.
+     */
     private int numberOf(QueuedRequest write) {
         return context.zab.isStandalone() ? write.xid : prefix() | (++counter & COUNTER_MASK);
     }
@@ -651,7 +662,10 @@ final class Proposer {
         return Integer.MIN_VALUE | serverId << COUNTER_BITS;
     }
 
-    /** Returns whether this member can have sent the write. Most transactions are from others, and need no search. */
+    /**
+     * Returns whether a transaction may have originated on this member. Most come from other members, so this check
+     * avoids a search.
+     */
     private boolean isFromHere(TxnHeader txn) {
         return txn.cxid() == 0
                 ? SessionIds.serverIdOf(txn.clientId()) == serverId

@@ -16,7 +16,7 @@ import dev.baton.wire.op.SetWatches2;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A request that waits for its turn in the queue of its connection. */
+/** A request waiting its turn in its connection's queue. */
 final class QueuedRequest {
     /** How the server handles a request. */
     enum Kind {
@@ -40,31 +40,34 @@ final class QueuedRequest {
         UNIMPLEMENTED
     }
 
-    /** A request with at least this many paths, operations or ACL entries waits in its encoded form. */
+    /** A request with at least this many paths, operations or ACL entries is queued in encoded form. */
     private static final int ELEMENTS_PACKED_MIN = 256;
 
     /** The heap that a decoded path, operation or ACL entry takes beyond its encoded size. */
     private static final int ELEMENT_HEAP_BYTES = 80;
 
-    /** The only possible change is from write to refused. */
+    /** How the request is handled. This can only change from {@code WRITE} to {@code REFUSED}. */
     Kind kind;
 
     final int xid;
     final long sinceNanos;
     final Identities who;
 
-    /** The operation number. */
+    /** The operation code. */
     final int type;
 
     /** The size of the request as the client sent it. */
     final int bytes;
 
-    /** The estimated memory of the request's content while it waits. */
+    /** The estimated heap usage of the request's content while it is queued. */
     final int heapBytes;
 
     private final @Nullable OpRequest request;
 
-    /** Replaces {@link #request} if that has many elements, which take ten times as much memory when decoded. */
+    /**
+     * The encoded request, kept instead of {@link #request} if it has many elements, which take ten times as much
+     * memory when decoded.
+     */
     private final byte @Nullable [] packed;
 
     /** The estimated cost of a read: the size of its reply, or the equivalent of other work. */
@@ -83,7 +86,7 @@ final class QueuedRequest {
     @Nullable
     CheckedProof proof;
 
-    /** For a sync: whether everything that it waits for is applied. */
+    /** For a sync: whether all the transactions that it waits for have been applied. */
     boolean confirmed;
 
     /** For a sync: whether it is sent to the leader only after the connection's {@link Kind#BARRIER} is confirmed. */
@@ -124,7 +127,7 @@ final class QueuedRequest {
         return request != null || packed != null;
     }
 
-    /** Returns the request. This can be expensive, so callers keep the result. */
+    /** Returns the request, decoding it if necessary. This can be expensive, so callers should keep the result. */
     OpRequest request() {
         return packed == null
                 ? Verify.notNull(request, "a queued request must have a body")

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * than timed, so that a simulation makes the same decisions on every machine.
  */
 final class ReadScheduler {
-    /** The budget of a turn, in the unit of {@link ReplyBuilder#work}. The last read of a turn may exceed it. */
+    /** The work budget per turn, in the units of {@link ReplyBuilder#work}. The last read of a turn may exceed it. */
     static final long TURN_WORK_MAX = 16 << 20;
 
     private static final int READ_WORK = 256;
@@ -32,12 +32,12 @@ final class ReadScheduler {
     private final WatchManager watches;
     private final FairQueue<ClientConnection> readers = new FairQueue<>();
 
-    /** The connection that {@link #poll} has allowed to do one read. */
+    /** The connection that {@link #poll} has granted a single read. */
     private @Nullable ClientConnection permitted;
 
     private long turnWork;
 
-    /** Whether a read that waited for memory has continued in this turn. */
+    /** Whether a read that was waiting for memory has been resumed in this turn. */
     private boolean wokeInTurn;
 
     ReadScheduler(
@@ -59,7 +59,10 @@ final class ReadScheduler {
         access.forgetAnswers();
     }
 
-    /** Returns whether the next read of a connection may run now. If not, {@link #poll} returns it when it may. */
+    /**
+     * Returns whether a connection's next read may run now. If not, {@link #poll} returns the connection when its turn
+     * comes.
+     */
     boolean mayRead(ClientConnection connection, int requestBytes) {
         if (connection == permitted) {
             return true;
@@ -90,8 +93,8 @@ final class ReadScheduler {
         long before = workSoFar();
         boolean done = replies.read(connection, xid, request, who, sinceNanos, cannotWait);
         long work = workSoFar() - before;
-        // Don't charge reads that cannot wait to the turn's budget, or they could use it up in every turn and starve
-        // the queued reads.
+        // Don't count reads that cannot wait against the turn's budget, or they could use it up in every turn and
+        // starve the queued reads.
         turnWork += cannotWait ? 0 : workOf(requestBytes) + work;
         if (connection == permitted && !connection.readTicket.isWaiting()) {
             readers.charge(connection.readTicket, work);
@@ -130,12 +133,12 @@ final class ReadScheduler {
         }
     }
 
-    /** Returns the time at which {@link #poll} has work. Work that is left over needs a new turn immediately. */
+    /** Returns the time at which {@link #poll} next has work. Leftover work needs a new turn immediately. */
     long nextDeadlineNanos() {
         return readers.isEmpty() ? memory.nextDeadlineNanos() : context.nowNanos;
     }
 
-    /** Takes a connection whose next read may run in this turn. */
+    /** Returns a connection whose next read may run in this turn, or null. */
     @Nullable
     ClientConnection poll() {
         permitted = turnWork < TURN_WORK_MAX || !wokeInTurn ? memory.pollReady() : null;

@@ -25,15 +25,20 @@ final class Reaper {
     static final int STEP_ZNODES_MAX = 128;
 
     /**
-     * A step also stops after this many path characters for each deletion that it may propose, since checking a path
+     * The budget of path characters per deletion. A step also stops when it exceeds this budget, since checking a path
      * takes time proportional to its length.
      */
     private static final int CHARS_PER_ZNODE = 512;
 
-    /** A pass starts early once the znodes that may be due have grown by this much: about 17,000 empty containers. */
+    /**
+     * A pass starts early once the candidates for deletion have grown by this many bytes, or about 17,000 empty
+     * containers.
+     */
     private static final long EARLY_PASS_BYTES = 4 << 20;
 
-    /** Bounds early passes, to one a second by default. An operator who sets a long interval also gets few of them. */
+    /**
+     * Limits early passes to one per second at the default interval. A longer interval makes them proportionally rarer.
+     */
     private static final int PASSES_PER_INTERVAL_MAX = 60;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -41,7 +46,7 @@ final class Reaper {
     private static final long STEP_NANOS = 5 * NANOS_PER_MILLI;
     private static final long NEVER = Long.MAX_VALUE;
 
-    /** If the rate is limited, a step deletes at most as many znodes as the rate allows in this time. */
+    /** With a rate limit, the length of time whose allowance of deletions a single step may use. */
     private static final long BURST_NANOS = 100 * NANOS_PER_MILLI;
 
     private final ReaperPolicy policy;
@@ -55,26 +60,26 @@ final class Reaper {
     private final int inFlightMax;
     private final int inFlightCharsMax;
 
-    /** The paths and zxids of the deletions that are proposed but not applied, the oldest first. */
+    /** The paths and zxids of the deletions that are proposed but not yet applied, oldest first. */
     private final Map<String, Long> inFlight = new LinkedHashMap<>();
 
     private long inFlightChars;
 
-    /** The last seen {@link DataTree#reapableCreateCount}. */
+    /** The last observed value of {@link DataTree#reapableCreateCount}. */
     private long createCount;
 
-    /** The number of deletions that the pass may propose besides its timed steps. */
+    /** The number of deletions that the pass may propose in addition to its timed steps. */
     private int extraDeletions;
 
     /** The zxid of the last deletion. */
     private long lastZxid;
 
-    /** Whether the pass needs another search after the znodes in {@link #due}. */
+    /** Whether the pass must search again once the znodes in {@link #due} are processed. */
     private boolean moreDue;
 
     private int unreportedCount;
 
-    /** The time used to decide whether a znode is due. It is never ahead of the wall clock. */
+    /** The time used to decide whether a znode is due for deletion. It is never ahead of the wall clock. */
     private long reapMillis;
 
     private long reapMillisNanos;
@@ -120,7 +125,9 @@ final class Reaper {
         lowestBytes = context.tree.reapCandidateBytes();
     }
 
-    /** Adapts to the transactions that were just applied. Must be called before waiting writers are admitted. */
+    /**
+     * Adjusts the schedule after transactions have been applied. Must be called before waiting writers are admitted.
+     */
     void treeChanged() {
         if (nextPassNanos != NEVER) {
             startEarlyIfGrown();
@@ -129,8 +136,8 @@ final class Reaper {
     }
 
     /**
-     * Brings the next pass forward if containers and TTL nodes pile up. Those of a whole interval could fill the tree,
-     * and the server would then refuse writes although little of its data is live.
+     * Starts the next pass early if containers and TTL nodes pile up. A whole interval's worth could fill the tree, and
+     * the server would then reject writes even though little of its data is live.
      */
     private void startEarlyIfGrown() {
         long bytes = context.tree.reapCandidateBytes();
@@ -154,7 +161,7 @@ final class Reaper {
         }
     }
 
-    /** Stops when this server no longer leads. */
+    /** Stops reaping when this server is no longer the leader. */
     void stop() {
         due.clear();
         moreDue = false;
@@ -192,7 +199,7 @@ final class Reaper {
         }
     }
 
-    /** Proposes the next few deletions, and returns their number. */
+    /** Proposes the next few deletions, and returns how many it proposed. */
     private int step(int deletionsMax) {
         forgetApplied();
         if (due.isEmpty() && hasRoom()) {
@@ -283,7 +290,7 @@ final class Reaper {
         reapMillisNanos += passedMillis * NANOS_PER_MILLI;
     }
 
-    /** Reports once for each pass or interval. A line for each step would crowd everything else out of the log. */
+    /** Reports deletions once per pass or interval. One line per step would flood the log. */
     private void report() {
         int nodeCount = unreportedCount;
         unreportedCount = 0;

@@ -17,12 +17,12 @@ public record RemoteClient(IpAddress address, int port, List<AclId> transportIds
         transportIds = List.copyOf(transportIds);
     }
 
-    /** Returns a client without a certificate. */
+    /** Creates a remote client that has no certificate. */
     public static RemoteClient of(byte[] address, int port) {
         return new RemoteClient(IpAddress.of(address), port, List.of());
     }
 
-    /** Returns the form that four-letter words print: {@code /127.0.0.1:4711}. */
+    /** Returns the address as four-letter commands print it, for example {@code /127.0.0.1:4711}. */
     @Override
     public String toString() {
         return "/" + address + ":" + port;

@@ -26,10 +26,13 @@ final class ReplyMemory {
     /** Every connection may have this many bytes waiting, so that a client with small requests never waits for memory. */
     static final int FREE_BYTES = 16 << 10;
 
-    /** Sockets do not report every byte that they send, so the server polls them while a read is waiting. */
+    /**
+     * The interval for polling sockets while a read is waiting for memory, since they do not report every byte that
+     * they send.
+     */
     private static final long POLL_NANOS = 5_000_000;
 
-    /** A cached list that nobody reads is removed after one to two of these intervals. */
+    /** A cached child list that is not read is evicted after one to two of these intervals. */
     private static final long SWEEP_NANOS = 30_000_000_000L;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -39,7 +42,7 @@ final class ReplyMemory {
         final ArrayDeque<ClientConnection> waiting = new ArrayDeque<>();
         long max;
 
-        /** An upper bound: clients may have read some of these bytes since the last update. */
+        /** An upper bound on the memory in use: clients may have read some of these bytes since the last update. */
         long used;
 
         boolean fits(long bytes) {
@@ -53,7 +56,7 @@ final class ReplyMemory {
     private final Pool ordinary = new Pool();
     private long cacheBytesMax;
 
-    /** The channels that exceed the free allowance. A closed channel stays here while it is flushing. */
+    /** The channels whose unsent bytes exceed the free allowance. A closed channel stays here while it is flushing. */
     private final Set<ClientChannel> holders = new LinkedHashSet<>();
 
     /** The connection that {@link #pollReady} has taken from the front of a queue. */
@@ -74,7 +77,10 @@ final class ReplyMemory {
         return context.limits.memory().replyBytesAllowed(context.tree.heapBytes() + watches.sizeBytes());
     }
 
-    /** Adapts the memory for large replies to the tree and the watches, and closes connections that hold too much. */
+    /**
+     * Resizes the pool for large replies to make room for the tree and the watches, and closes connections that hold
+     * too much.
+     */
     void resize() {
         long bytesMax = replyBytesMax();
         if (bytesMax == large.max + cacheBytesMax) {
@@ -100,7 +106,10 @@ final class ReplyMemory {
         return bytes > context.limits.outboundBytesSoft();
     }
 
-    /** Returns whether a reply may be built now. If not, {@link #pollReady} returns the connection when it may. */
+    /**
+     * Returns whether a reply may be built now. If not, {@link #pollReady} returns the connection once there is enough
+     * memory.
+     */
     boolean admit(ClientConnection connection, long bytes) {
         boolean first = connection == woken;
         woken = null;
@@ -175,7 +184,10 @@ final class ReplyMemory {
         }
     }
 
-    /** Releases what the client has read. Returns whether it has read anything since the last update. */
+    /**
+     * Releases the memory of the output that the client has read. Returns whether it has read anything since the last
+     * update.
+     */
     boolean update(ClientChannel channel) {
         return update(channel, 0, 0);
     }
@@ -221,7 +233,7 @@ final class ReplyMemory {
         ordinary.used += backlogOf(channel);
     }
 
-    /** Returns the bytes that wait for a client, not counting its large reply. */
+    /** Returns the number of unsent bytes for a client, excluding its large reply. */
     private static long backlogOf(ClientChannel channel) {
         return Math.max(0, channel.countedBytes - channel.largeBytes);
     }
@@ -230,7 +242,7 @@ final class ReplyMemory {
         return pollNanos;
     }
 
-    /** Takes a connection whose reply now fits. Closes the connections of stalled clients if that makes it fit. */
+    /** Returns a connection whose reply now fits, or null. Disconnects stalled clients if that frees enough memory. */
     @Nullable
     ClientConnection pollReady() {
         woken = null;

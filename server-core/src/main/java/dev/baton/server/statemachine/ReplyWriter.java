@@ -33,7 +33,7 @@ final class ReplyWriter implements ClientConnection.EventWriter {
     private boolean urgent;
     private long reservedBytes;
 
-    /** The work of all reads so far, in the unit of {@link ReplyBuilder#work}. */
+    /** The total work of all reads so far, in the units of {@link ReplyBuilder#work}. */
     private long work;
 
     ReplyWriter(ServerContext context, Handlers handlers, ReplyMemory memory) {
@@ -47,7 +47,7 @@ final class ReplyWriter implements ClientConnection.EventWriter {
         return work;
     }
 
-    /** Returns whether the server must not reply to reads now, because the client reads too slowly. */
+    /** Returns whether replies to reads must be held back because the client is consuming them too slowly. */
     boolean outboundFull(ClientConnection connection) {
         return connection.channel.outboundBytes() > context.limits.outboundBytesSoft();
     }

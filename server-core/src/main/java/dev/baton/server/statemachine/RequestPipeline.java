@@ -37,10 +37,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A read also waits for its turn in the {@link ReadScheduler}, and for {@link ReplyMemory}.
  */
 final class RequestPipeline {
-    /** A sync that waits for the core, which confirms syncs in the order of their requests. */
+    /** A sync awaiting confirmation by the ZAB core, which confirms syncs in request order. */
     private record PendingSync(PeerMessage.Request message, ClientConnection connection, QueuedRequest request) {}
 
-    /** The size of a connection's waiting requests at which the server stops reading from it. */
+    /** The total size of a connection's queued requests at which the server stops reading from it. */
     static final int REQUEST_BYTES_MAX = 256 << 10;
 
     private static final Sync.Request SYNC = new Sync.Request("/");
@@ -93,7 +93,7 @@ final class RequestPipeline {
         }
     }
 
-    /** Handles a SASL token or an auth packet with the result of the driver's check. */
+    /** Handles a SASL token or an auth packet that the driver has already checked. */
     void checked(ClientConnection connection, int xid, CheckedProof proof) {
         count(connection);
         if (accepts(connection, xid, null, OpCode.SASL.code(), 0, proof)) {
@@ -101,7 +101,7 @@ final class RequestPipeline {
         }
     }
 
-    /** Handles the requests that arrived during the handshake, if that is now complete. */
+    /** Handles the requests that arrived during the handshake, provided that the handshake has completed. */
     void admitDeferred(ClientConnection connection) {
         if (connection.state != ClientConnection.State.READY) {
             return;
@@ -191,7 +191,7 @@ final class RequestPipeline {
         processQueue(connection);
     }
 
-    /** Replies to the oldest sync, since everything that it waited for is applied. */
+    /** Replies to the oldest sync, once all the transactions that it waited for have been applied. */
     void confirmed(PeerMessage.Request message) {
         PendingSync sync = syncs.remove();
         Verify.that(sync.message().equals(message), "syncs must be confirmed in request order");
@@ -388,7 +388,7 @@ final class RequestPipeline {
         processQueue(connection);
     }
 
-    /** Sends all replies and proposals that are possible now. */
+    /** Sends every reply and proposes every write in the connection's queue that is ready. */
     void processQueue(ClientConnection connection) {
         sendReadyReplies(connection);
         while (proposer.proposeWaiting(connection)) {
@@ -416,7 +416,7 @@ final class RequestPipeline {
         }
     }
 
-    /** Returns false if the reply must wait for memory. */
+    /** Replies to the request at the head of the queue. Returns false if the reply must wait for memory. */
     private boolean replyToHead(ClientConnection connection, QueuedRequest head, boolean cannotWait) {
         boolean isRead = head.kind == QueuedRequest.Kind.READ || head.kind == QueuedRequest.Kind.SYNC;
         if (isRead

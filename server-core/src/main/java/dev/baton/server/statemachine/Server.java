@@ -52,7 +52,7 @@ public final class Server implements PeerListener {
     /** How long new connections wait for the next leader during a leadership transfer. */
     private static final long MOVE_NANOS_MAX = 1_000_000_000L;
 
-    /** The bytes of a znode in a snapshot, besides its path and its data. */
+    /** The size of a znode in a snapshot, excluding its path and data. */
     private static final int SNAPSHOT_BYTES_PER_ZNODE = 76;
 
     private static final int SNAPSHOT_BYTES_PER_SESSION = 12;
@@ -76,7 +76,7 @@ public final class Server implements PeerListener {
     /** Whether an empty tree stands in for the one that the storage is building. */
     private boolean treeEmptied;
 
-    /** The time at which this member begins to serve reads if there is still no leader. */
+    /** The time at which this member starts serving reads if there is still no leader. */
     private long readOnlyAtNanos = NEVER;
 
     /** @param state the state that the storage recovered. From now on, the server owns its tree. */
@@ -92,12 +92,15 @@ public final class Server implements PeerListener {
         publishedConfig = context.zabConfig.ensembleConfig();
     }
 
-    /** Returns the work that the driver must carry out after each turn. Each call returns the same object. */
+    /**
+     * Returns the outbox with the work that the driver must carry out after each turn. Each call returns the same
+     * object.
+     */
     public ServerOutbox out() {
         return context.out;
     }
 
-    /** Returns the queries for operators. Each call returns the same object. */
+    /** Returns the view that operators use to query this server. Each call returns the same object. */
     public ServerView view() {
         return view;
     }
@@ -117,7 +120,8 @@ public final class Server implements PeerListener {
         context.nowNanos = started ? Math.max(context.nowNanos, nowNanos) : nowNanos;
         context.wallMillis = wallMillis;
         zab.setTime(context.nowNanos);
-        // During a dispute, prefer a DIFF of any size: a snapshot would replace the data that can settle it.
+        // While members disagree about the data, prefer a DIFF of any size: a snapshot would overwrite the data that
+        // can settle the dispute.
         zab.setSnapshotBytes(context.digests.isDisputed() ? Long.MAX_VALUE : snapshotBytes());
         service.reads.beginTurn();
         if (!started) {
@@ -145,7 +149,10 @@ public final class Server implements PeerListener {
         takeResults();
     }
 
-    /** Returns the time at which the server needs {@link #deadline}, or {@link Long#MAX_VALUE}. Each event can change it. */
+    /**
+     * Returns the time at which {@link #deadline} must next be called, or {@link Long#MAX_VALUE}. Any event can change
+     * it.
+     */
     public long nextDeadlineNanos() {
         if (halted) {
             return NEVER;
@@ -157,7 +164,7 @@ public final class Server implements PeerListener {
         return Math.min(service.nextDeadlineNanos(), Math.max(context.nowNanos, memberDeadline));
     }
 
-    /** Does the work that is due. Calling it early is harmless. */
+    /** Runs the timed work that is due. Calling this early is harmless. */
     public void deadline() {
         boolean writesWaited = zab.isLeaderMoving() || context.digests.holdsWrites();
         zab.deadline();
@@ -201,7 +208,7 @@ public final class Server implements PeerListener {
         return more || treeSender.isReady();
     }
 
-    // ---- clients; events of a connection that the server has closed are ignored ----
+    // ---- clients; events from a connection that the server has closed are ignored ----
 
     /** Registers a client's connection, before the driver reads from it. */
     public void opened(ClientChannel channel) {
@@ -216,7 +223,7 @@ public final class Server implements PeerListener {
         }
     }
 
-    /** Handles a request that did not arrive in a frame. */
+    /** Handles a request that was created inside the server instead of arriving in a frame. */
     public void request(ClientChannel channel, int xid, OpRequest request) {
         WireWriter encoded = new WireWriter();
         request.writeTo(encoded);
@@ -250,8 +257,8 @@ public final class Server implements PeerListener {
     }
 
     /**
-     * Handles a SASL token or an auth packet that the driver has checked. A driver without SASL mechanisms and providers
-     * calls {@link #request} instead. The reply to a SASL token then only confirms it.
+     * Handles a SASL token or an auth packet that the driver has checked. A driver without SASL mechanisms and
+     * providers calls {@link #request} instead. A SASL token is then merely acknowledged.
      */
     public void checked(ClientChannel channel, int xid, CheckedProof proof) {
         if (channel.connection != null) {
@@ -260,7 +267,10 @@ public final class Server implements PeerListener {
         }
     }
 
-    /** Continues after {@link ClientChannel#outboundBytes()} has fallen. The driver may call this method at any time. */
+    /**
+     * Resumes a connection after {@link ClientChannel#outboundBytes()} has dropped. The driver may call this method at
+     * any time.
+     */
     public void drained(ClientChannel channel) {
         if (channel.connection != null) {
             service.requests.drained(channel.connection);
@@ -286,7 +296,7 @@ public final class Server implements PeerListener {
 
     // ---- storage ----
 
-    /** Continues after every storage operation up to the one with this token has become durable. */
+    /** Called when every storage operation up to and including the one with this token is durable. */
     public void persisted(long token) {
         Verify.that(
                 builtTreeToken == zab.requestedTreeToken() || token < zab.requestedTreeToken(),
@@ -299,7 +309,10 @@ public final class Server implements PeerListener {
         takeResultsAndResume();
     }
 
-    /** Takes the tree that the operation with this token has built. The driver calls this before {@link #persisted}. */
+    /**
+     * Accepts the tree rebuilt by the storage operation with this token. The driver calls this before
+     * {@link #persisted}.
+     */
     public void treeRebuilt(long token, DataTree tree) {
         Verify.that(
                 token > builtTreeToken && token <= zab.requestedTreeToken(),
@@ -319,12 +332,12 @@ public final class Server implements PeerListener {
         service.snapshots.done(zxid, ok);
     }
 
-    /** Records that the storage may have deleted log entries up to this zxid. A snapshot replaces them. */
+    /** Records that the storage may have purged the log entries up to this zxid, which a snapshot now covers. */
     public void purged(long zxid) {
         zab.purged(zxid);
     }
 
-    /** Records that the disk of a directory is low on space, or has enough again. */
+    /** Records that the disk holding a directory is low on space, or has recovered. */
     public void diskSpace(String directory, boolean low) {
         context.disks.space(directory, low);
     }
@@ -488,7 +501,8 @@ public final class Server implements PeerListener {
     // ---- operators ----
 
     /**
-     * Takes a sample for the {@link Trends}. The driver calls this method after {@link Trends#millisUntilSample}.
+     * Records a sample for the {@link Trends}. The driver calls this method once {@link Trends#millisUntilSample} has
+     * elapsed.
      *
      * @param syncMicros the 99th percentile of the recent disk syncs, or {@link PeerMessage.Sample#NONE}
      */
@@ -522,7 +536,7 @@ public final class Server implements PeerListener {
     }
 
     /**
-     * Moves the leadership to another member. {@link ServerEvents#leaderMoveEnded} reports the result.
+     * Transfers leadership to another member. {@link ServerEvents#leaderMoveEnded} reports the result.
      *
      * @param to the next leader; {@link ServerView#moveRefusal} says whether it can lead
      */
@@ -597,7 +611,10 @@ public final class Server implements PeerListener {
         return builtTreeToken != zab.requestedTreeToken() || zab.isTreeDropped();
     }
 
-    /** Frees the heap for the tree that the storage is building. A standalone server has loaded its next tree by now. */
+    /**
+     * Drops the current tree to free heap for the one that the storage is building. A standalone server has already
+     * loaded its next tree by now.
+     */
     private void emptyTree() {
         if (!treeEmptied && !zab.isStandalone()) {
             treeEmptied = true;
@@ -605,7 +622,10 @@ public final class Server implements PeerListener {
         }
     }
 
-    /** Passes a newly activated configuration to its znode. Without reconfiguration, the znode shows the member's file. */
+    /**
+     * Publishes a newly activated configuration in {@code /zookeeper/config}. With reconfiguration disabled, that znode
+     * shows the member's own file instead.
+     */
     private void publishConfiguration() {
         EnsembleConfig active = zab.ensembleConfig();
         if (context.config.features().reconfig() && !active.equals(publishedConfig)) {
@@ -653,7 +673,7 @@ public final class Server implements PeerListener {
             context.digests.beginLeading();
         }
         if (context.config.features().protectRoot()) {
-            // This proposes the root's new ACL, unless the digests must be compared first.
+            // Admitting writers also proposes the root's new ACL, unless the digests must be compared first.
             service.admitWriters();
         }
         // Don't report a standalone server's startup here: it is ready in its first turn, and the driver reports that

@@ -34,8 +34,8 @@ public record ServerConfig(
      * @param enforceQuota whether the server enforces hard quotas
      * @param reconfig whether clients may change the configuration of the ensemble
      * @param readOnlyMode whether a member without a leader serves reads to clients that accept read-only mode
-     * @param votersMin the fewest voters that a new configuration may have
-     * @param leaderServes whether a leader accepts clients although there are other members
+     * @param votersMin the minimum number of voters in a new configuration
+     * @param leaderServes whether a leader accepts clients when there are other members
      * @param multiAddress whether a reconfiguration may give a member several addresses
      * @param protectRoot whether a new leader removes the ADMIN permission that the root znode grants to everyone
      */
@@ -72,7 +72,7 @@ public record ServerConfig(
 
     public ServerConfig {
         if (serverId < 0 || serverId > SERVER_ID_MAX) {
-            throw new IllegalArgumentException("serverId must be 0 to 254, not " + serverId);
+            throw new IllegalArgumentException("serverId must be between 0 and 254, but is " + serverId);
         }
     }
 

@@ -47,7 +47,7 @@ final class ServerContext implements EnsembleView {
      */
     RoleChange role = RoleChange.START;
 
-    /** How this server serves clients. */
+    /** The mode in which this server is serving clients. */
     ServerView.Mode mode = ServerView.Mode.NOT_SERVING;
 
     /**
@@ -89,7 +89,7 @@ final class ServerContext implements EnsembleView {
         return mode != ServerView.Mode.NOT_SERVING && mode != ServerView.Mode.READ_ONLY;
     }
 
-    /** Returns whether this member has found its leader, and is receiving the data that it lacks. */
+    /** Returns whether this member has found its leader and is still catching up. */
     boolean isCatchingUp() {
         return role.phase() == ZabPhase.SYNCHRONIZATION && role.role() != PeerState.LEADING;
     }

@@ -6,7 +6,7 @@ import java.util.ArrayDeque;
 import java.util.EnumMap;
 import java.util.Map;
 
-/** Counters that the server's thread maintains. */
+/** Counters maintained by the server thread. */
 final class ServerCounters {
     private static final int DIGESTS_MAX = 1_024;
     private static final int DIGEST_INTERVAL_MASK = 127;
@@ -40,7 +40,7 @@ final class ServerCounters {
     long ensembleUncheckedCount;
     final SizeMeter proposalSizes = new SizeMeter();
 
-    /** The latencies since the last sample of {@link Trends}. */
+    /** The request latencies recorded since the last {@link Trends} sample. */
     final DurationSummary sampledReadMicros = new DurationSummary();
 
     final DurationSummary sampledWriteMicros = new DurationSummary();
@@ -59,7 +59,7 @@ final class ServerCounters {
     final DurationSummary quorumAckMillis = new DurationSummary();
     final DurationSummary snapshotMillis = new DurationSummary();
 
-    /** The number of watchers of each event, by its type. */
+    /** The number of watchers notified per event, by event type. */
     private final Map<WatchEventType, DurationSummary> watchers = new EnumMap<>(WatchEventType.class);
 
     void proposed(long bytes) {
@@ -143,7 +143,7 @@ final class ServerCounters {
                 ensembleUncheckedCount);
     }
 
-    /** Finds the last, smallest and largest of a series of sizes. */
+    /** Tracks the latest, minimum and maximum of a series of sizes. */
     static final class SizeMeter {
         private static final long NONE = -1;
 
@@ -168,7 +168,7 @@ final class ServerCounters {
         }
     }
 
-    /** Calculates the smallest, mean and largest of a series of durations. */
+    /** Tracks the minimum, mean and maximum of a series of durations. */
     static final class LatencyMeter {
         private long count;
         private long sumNanos;
@@ -195,7 +195,7 @@ final class ServerCounters {
         }
     }
 
-    /** Records the digest of every 128th state of the tree. */
+    /** Records the tree's digest at every 128th zxid. */
     void applied(long zxid, DataTree tree) {
         if ((zxid & DIGEST_INTERVAL_MASK) == 0) {
             if (digests.size() == DIGESTS_MAX) {

@@ -13,11 +13,11 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives the events of a server: one method for each event that is worth a log line or a metric. The log and the
- * metrics implement this interface, and each of them only the methods that it needs.
+ * A listener for server events, with one method for each event that is worth a log line or a metric. Logging and
+ * metrics both implement this interface, overriding only the methods that they need.
  *
- * <p>The server calls a listener on its event loop, after the outputs of the turn that caused the event. A listener must
- * not block and must not throw.
+ * <p>The server calls a listener on its event loop, after the outputs of the turn that caused the event. A listener
+ * must not block and must not throw.
  */
 public interface ServerEvents {
     /** A client has opened a session on this member. */
@@ -42,23 +42,28 @@ public interface ServerEvents {
     /**
      * This member has refused to resume a session.
      *
-     * @param known whether the session exists, so that the password was wrong
+     * @param known whether the session exists, in which case the password was wrong
      */
     default void resumeRefused(long sessionId, boolean known, ClientChannel channel) {}
 
     default void snapshotBegun(long zxid) {}
 
-    /** @param ok whether the snapshot is on the disk */
+    /**
+     * A snapshot has completed or failed.
+     *
+     * @param ok whether the snapshot was written to disk
+     */
     default void snapshotEnded(long zxid, boolean ok) {}
 
     /**
-     * The server has cancelled a snapshot, because clients modified more data during it than it may retain in memory.
+     * The server has canceled a snapshot, because clients modified more data while it was running than it can retain in
+     * memory.
      *
      * @param receiver the destination of the snapshot: the disk or a member
      */
     default void snapshotOvertaken(long zxid, String receiver) {}
 
-    /** The server has deleted containers and TTL nodes. */
+    /** The server has deleted empty containers and expired TTL nodes. */
     default void reaped(int nodeCount) {}
 
     /**
@@ -105,7 +110,7 @@ public interface ServerEvents {
     /**
      * How a leader has brought a member up to date.
      *
-     * @param missingCount transactions that the member lacked
+     * @param missingCount the number of transactions that the member was missing
      */
     record Synchronisation(SyncPlan.Action action, long missingCount, long millis) {}
 
@@ -132,10 +137,10 @@ public interface ServerEvents {
             @Nullable Synchronisation synchronisation,
             @Nullable Quorum quorum) {}
 
-    /** A member that this leader has not served yet is taking more than a moment to synchronize. */
+    /** A member that is joining this leader for the first time is taking a while to synchronize. */
     default void memberJoining(long member, String address) {}
 
-    /** The member of a {@link #memberJoining} event is now serving. */
+    /** A member previously reported by {@link #memberJoining} is now serving. */
     default void memberJoined(long member, String address) {}
 
     /**
@@ -163,18 +168,18 @@ public interface ServerEvents {
         }
     }
 
-    /** This member has had no leader for some time. The event repeats each minute while that lasts. */
+    /** This member has had no leader for some time. The event repeats every minute until it has one. */
     default void noLeader(NoLeader state) {}
 
     /**
-     * A write that took at least a second, with the milliseconds in each stage.
+     * A write that took at least a second, with the time spent in each stage in milliseconds.
      *
-     * @param path the znode; for a multi, that of the first operation
-     * @param queueMillis from the arrival until it was proposed or sent to the leader
-     * @param leaderMillis until this member had the transaction in its log; 0 on the leader
-     * @param logMillis until the disk of this member had it
-     * @param quorumMillis until a quorum had it and this member applied it
-     * @param behind on the leader: members that have not acknowledged the last transactions
+     * @param path the znode's path; for a multi, that of the first operation
+     * @param queueMillis the time from arrival until the write was proposed or forwarded to the leader
+     * @param leaderMillis the further time until the transaction was in this member's log; 0 on the leader
+     * @param logMillis the further time until it was on this member's disk
+     * @param quorumMillis the further time until a quorum had it and this member applied it
+     * @param behind on the leader, the members that have not acknowledged the latest transactions
      */
     record SlowWrite(
             OpCode op,
@@ -190,7 +195,7 @@ public interface ServerEvents {
     /** A write from one of this member's clients was slow. */
     default void slowWrite(SlowWrite write) {}
 
-    /** The disk with the transaction log is not responding. {@link #slowSync} follows when it does. */
+    /** The transaction log's disk is not responding. {@link #slowSync} follows once it responds again. */
     default void storageStalled(long millis) {}
 
     /**
@@ -253,7 +258,7 @@ public interface ServerEvents {
     default void authenticationFailed(long sessionId, ClientChannel channel, String scheme, String user) {}
 
     /**
-     * An operator command that changes something, or that was denied.
+     * An operator command that changed state or was denied.
      *
      * @param user the operator's name, or empty
      * @param parameters the command's parameters, for example {@code percentage=50}
@@ -273,7 +278,7 @@ public interface ServerEvents {
     /**
      * A client has reached a limit that protects the server. The server has refused a request or closed a connection.
      *
-     * @param channel null if the request may have come from another member
+     * @param channel the client's channel, or null if the request may have come from another member
      * @param problem what the server did, why, and how to avoid it; it can contain text that the client chose
      */
     default void limitReached(long sessionId, @Nullable ClientChannel channel, String problem) {}
@@ -281,6 +286,6 @@ public interface ServerEvents {
     /** A client's request failed with an internal error. The server rejected it without changing its state. */
     default void requestFailed(long sessionId, RuntimeException cause) {}
 
-    /** Something unusual has happened in the protocol between members. */
+    /** Something unusual has happened in the quorum protocol. */
     default void ensembleProblem(Severity severity, String text) {}
 }

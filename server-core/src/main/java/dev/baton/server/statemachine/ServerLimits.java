@@ -44,7 +44,7 @@ public record ServerLimits(
     private static final int DEFAULT_REQUEST_BYTES = 0xFFFFF;
     private static final long DEFAULT_HEAP_BYTES = 1L << 30;
 
-    /** The limits for a heap of 1 GiB and the default size of requests. */
+    /** The default limits, for a 1 GiB heap and the default maximum request size. */
     public static final ServerLimits DEFAULTS = of(DEFAULT_HEAP_BYTES, DEFAULT_REQUEST_BYTES, 1_024);
 
     /**
@@ -142,7 +142,7 @@ public record ServerLimits(
         }
     }
 
-    /** Creates limits with the memory limits for a heap of 1 GiB. */
+    /** Creates limits that use the default memory limits for a 1 GiB heap. */
     public ServerLimits(
             int inFlightMax,
             int outboundBytesSoft,
@@ -164,9 +164,9 @@ public record ServerLimits(
     }
 
     /**
-     * Returns the limits that suit a heap.
+     * Returns limits suitable for the given heap size.
      *
-     * @param requestBytesMax the size of the largest request
+     * @param requestBytesMax the maximum request size
      */
     public static ServerLimits of(long heapBytes, int requestBytesMax, int inFlightMax) {
         return new ServerLimits(
@@ -174,8 +174,8 @@ public record ServerLimits(
                 2 << 20,
                 Math.max(16 << 20, 2 * requestBytesMax),
                 4_096,
-                // Keep the proposal limit far below the disk backlog at which a member leaves its role, so that writers
-                // are throttled first.
+                // Keep the proposal limit far below the disk backlog at which a member steps down, so that writers are
+                // throttled first.
                 (int) Math.min(16 << 20, heapBytes / 32),
                 128,
                 65_536,
@@ -212,12 +212,12 @@ public record ServerLimits(
                 memory);
     }
 
-    /** Returns the number of waiting bytes at which the server reads from a paused connection again. */
+    /** Returns the number of unsent bytes at which the server resumes reading from a paused connection. */
     public int outboundBytesLow() {
         return outboundBytesSoft / 2;
     }
 
-    /** Returns the number of unanswered requests at which the server reads from a paused connection again. */
+    /** Returns the number of unanswered requests at which the server resumes reading from a paused connection. */
     public int inFlightLow() {
         return inFlightMax / 2;
     }

@@ -25,12 +25,12 @@ public final class ServerOutbox extends Ready {
     private boolean audited;
     private @Nullable String haltReason;
 
-    /** Returns the channels whose writers contain frames, each once. */
+    /** Returns the channels that have frames to send, without duplicates. */
     public List<ClientChannel> dirtyChannels() {
         return Collections.unmodifiableList(dirtyChannels);
     }
 
-    /** Returns the connections to close after this turn's frames. */
+    /** Returns the connections to close once this turn's frames have been handled. */
     public List<ClientClose> closes() {
         return Collections.unmodifiableList(closes);
     }
@@ -44,8 +44,8 @@ public final class ServerOutbox extends Ready {
     }
 
     /**
-     * Returns the channels from which the driver must read again. If a channel is in both lists, it was paused first,
-     * so reading continues.
+     * Returns the channels from which the driver must resume reading. If a channel is in both lists, it was paused
+     * first, so reading continues.
      */
     public List<ClientChannel> resumes() {
         return Collections.unmodifiableList(resumes);
@@ -56,7 +56,7 @@ public final class ServerOutbox extends Ready {
         return Collections.unmodifiableList(events);
     }
 
-    /** Returns why the driver must stop the server after this work, or null if the server continues. */
+    /** Returns the reason why the driver must halt the server after this turn, or null if the server keeps running. */
     public @Nullable String haltReason() {
         return haltReason;
     }
@@ -81,7 +81,7 @@ public final class ServerOutbox extends Ready {
                 && haltReason == null;
     }
 
-    /** Removes all outputs except the frames in the channels, which the driver clears. */
+    /** Clears the outbox, except for the frames in the channels, which the driver clears. */
     @Override
     public void clear() {
         super.clear();

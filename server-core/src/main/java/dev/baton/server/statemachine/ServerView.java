@@ -32,23 +32,23 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ServerView {
     /**
-     * Latency of requests from arrival to reply.
+     * The latency of requests, from arrival to reply, since the last reset.
      *
-     * @param minMillis smallest since the last reset, 0 if there was none
-     * @param avgMillis mean
-     * @param maxMillis largest
+     * @param minMillis the minimum, or 0 if there were no requests
+     * @param avgMillis the mean
+     * @param maxMillis the maximum
      */
     public record Latency(long minMillis, double avgMillis, long maxMillis) {}
 
     /**
-     * The statistics of the whole server.
+     * Server-wide statistics.
      *
-     * @param sessionCount sessions that this server tracks; on a learner, only those of its own clients
-     * @param localSessionCount those of them that only this member knows
-     * @param outstandingCount requests without a reply
-     * @param approximateDataBytes bytes of paths and data
-     * @param proposalBytes sizes of the proposals
-     * @param replyBytes sizes of the replies since the last reset
+     * @param sessionCount the number of sessions that this server tracks; on a learner, only those of its own clients
+     * @param localSessionCount how many of these are local sessions
+     * @param outstandingCount the number of unanswered requests
+     * @param approximateDataBytes the total size of all paths and data
+     * @param proposalBytes the proposal sizes
+     * @param replyBytes the reply sizes since the last reset
      */
     public record ServerStats(
             long lastZxid,
@@ -71,7 +71,7 @@ public final class ServerView {
     /**
      * A summary of durations in milliseconds since the last reset. All values are 0 if there were none.
      *
-     * @param p50 the median; the other percentiles follow
+     * @param p50 the median
      */
     public record Summary(long count, long sum, long min, long max, long p50, long p90, long p95, long p99, long p999) {
         public static final Summary NONE = new Summary(0, 0, 0, 0, 0, 0, 0, 0, 0);
@@ -87,15 +87,16 @@ public final class ServerView {
     }
 
     /**
-     * The durations of the steps of requests and snapshots.
+     * Summaries of request and snapshot durations.
      *
-     * @param read from the arrival of a read to its reply
-     * @param update from the arrival of a write to its reply, for clients of this server
-     * @param propagation from the proposal of a transaction to its effect on this server, by the wall clocks of both
-     * @param commitPropagation the same on a learner only
-     * @param quorumAck from a proposal of this leader to its commit
-     * @param snapshot from the beginning of a snapshot to its publication
-     * @param watchers the number of watchers that received an event, by the type of the event
+     * @param read the time from the arrival of a read to its reply
+     * @param update the time from the arrival of a write to its reply, for clients of this server
+     * @param propagation the time from when a transaction is proposed until this server applies it, by the two servers'
+     *     wall clocks
+     * @param commitPropagation like {@code propagation}, but recorded only on a learner
+     * @param quorumAck the time from when this leader proposes a transaction until it commits
+     * @param snapshot the time from the start of a snapshot until it is published
+     * @param watchers the number of watchers notified per event, by event type
      */
     public record Summaries(
             Summary read,
@@ -107,13 +108,13 @@ public final class ServerView {
             Map<WatchEventType, Summary> watchers) {}
 
     /**
-     * The stages of the writes of this server's clients, in microseconds since the start. They add up to the time from
-     * the arrival of a write to its reply.
+     * The time that writes from this server's clients have spent in each stage since startup, in microseconds. The
+     * stages add up to the time from the arrival of a write to its reply.
      *
-     * @param queue until it was proposed or sent to the leader
-     * @param leader until this member had the transaction in its log; about 0 on the leader
-     * @param log until the disk of this member had it
-     * @param quorum until a quorum had it and this member applied it
+     * @param queue the time until the write was proposed or forwarded to the leader
+     * @param leader the further time until the transaction was in this member's log; about 0 on the leader
+     * @param log the further time until it was on this member's disk
+     * @param quorum the further time until a quorum had it and this member applied it
      */
     public record StageTimes(Summary queue, Summary leader, Summary log, Summary quorum) {}
 
@@ -147,15 +148,16 @@ public final class ServerView {
     }
 
     /**
-     * How long the steps of the protocol took on a member.
+     * The durations of the protocol steps on a member.
      *
-     * @param election from starting to look for a leader until leading or following
+     * @param election the time from starting to look for a leader until leading or following
      * @param unavailable the time without a leader that serves a quorum
-     * @param leaderUnavailable the same, if this member became the leader
-     * @param followerSync from receiving the leader's epoch until this follower has the leader's data
-     * @param observerSync the same for an observer
-     * @param proposal from the proposal of a transaction to its arrival at this follower, by their two wall clocks
-     * @param acks on the leader: from a proposal to its acknowledgement, by voter ID
+     * @param leaderUnavailable like {@code unavailable}, but recorded only if this member became the leader
+     * @param followerSync the time from receiving the leader's epoch until this follower has caught up
+     * @param observerSync like {@code followerSync}, for an observer
+     * @param proposal the time from when a transaction is proposed until it reaches this follower, by the two members'
+     *     wall clocks
+     * @param acks on the leader, the time from a proposal to its acknowledgment, by voter ID
      */
     public record MemberTimes(
             Summary election,
@@ -183,7 +185,7 @@ public final class ServerView {
      * @param problem a short reason why the member is not known to be available, or null if it is
      * @param sinceMillis how long it has been in this state
      * @param lagCount the number of transactions that the member has not acknowledged, or {@link #NO_LAG}
-     * @param lagMillis how long an acknowledgement has been outstanding, or {@link #NO_LAG}
+     * @param lagMillis how long an acknowledgment has been outstanding, or {@link #NO_LAG}
      * @param lastProblem the most recent problem since startup, even if resolved, or null if there was none
      */
     public record MemberStatus(
@@ -197,10 +199,10 @@ public final class ServerView {
             long lagCount,
             long lagMillis,
             @Nullable String lastProblem) {
-        /** The lag of a member that is not a learner of this one, which is unknown. */
+        /** Indicates that a member's lag is unknown, because it is not a learner of this member. */
         public static final long NO_LAG = -1;
 
-        /** Returns whether the member answers, or null if that is unknown. */
+        /** Returns whether the member is reachable, or null if that is unknown. */
         public @Nullable Boolean reachable() {
             return presence == Presence.UNKNOWN ? null : Boolean.valueOf(presence != Presence.MISSING);
         }
@@ -211,21 +213,21 @@ public final class ServerView {
     }
 
     /**
-     * Totals since the start. No reset changes them.
+     * Totals since startup, which are never reset.
      *
-     * @param listHitCount long child lists that were sent from the cache
-     * @param listMissCount long child lists that had to be encoded
-     * @param connectionCount accepted connections
-     * @param sessionRequestCount connections that requested a session
-     * @param resumeRequestCount those of them that resumed one
-     * @param revalidationCount sessions that learners asked this leader to resume
-     * @param notServedCount connections that requested a session while the server did not serve
-     * @param replyBytes bytes of all replies, without the lengths of the frames
-     * @param watchEventBytes bytes of all watch events, counted in the same way
-     * @param ensembleNamedCount auth packets that named this ensemble
-     * @param ensembleRefusedCount auth packets that named another ensemble
-     * @param ensembleUncheckedCount auth packets of the scheme {@code ensemble} that the server had no name to compare
-     *     with, or that had none
+     * @param listHitCount the long child lists that were sent from the cache
+     * @param listMissCount the long child lists that had to be encoded
+     * @param connectionCount the accepted connections
+     * @param sessionRequestCount the connections that requested a session
+     * @param resumeRequestCount how many of these asked to resume an existing session
+     * @param revalidationCount the sessions that learners asked this leader to resume
+     * @param notServedCount the connections that requested a session while the server was not serving
+     * @param replyBytes the total size of all replies, excluding their length prefixes
+     * @param watchEventBytes the total size of all watch events, excluding their length prefixes
+     * @param ensembleNamedCount the auth packets that named this ensemble
+     * @param ensembleRefusedCount the auth packets that named another ensemble
+     * @param ensembleUncheckedCount the {@code ensemble} auth packets that were not checked, because either the server
+     *     or the packet had no ensemble name
      */
     public record Counters(
             long readCount,
@@ -253,7 +255,7 @@ public final class ServerView {
             long ensembleRefusedCount,
             long ensembleUncheckedCount) {}
 
-    /** The last, smallest and largest of a series of sizes in bytes; -1 before the first. */
+    /** The latest, minimum and maximum of a series of sizes in bytes. All are -1 until the first size is recorded. */
     public record Sizes(long last, long min, long max) {}
 
     /** The role of a server. */
@@ -264,7 +266,7 @@ public final class ServerView {
         OBSERVER,
         /** There is no leader, and the server serves reads to clients that accept read-only mode. */
         READ_ONLY,
-        /** The server looks for a leader or synchronizes with it. */
+        /** The server is looking for a leader or synchronizing with it. */
         NOT_SERVING
     }
 
@@ -303,8 +305,8 @@ public final class ServerView {
     /**
      * The statistics of one connection.
      *
-     * @param lastOperation short name of the last operation answered, or "NA"
-     * @param sessionId 0 before the handshake
+     * @param lastOperation the abbreviated name of the last operation answered, or "NA"
+     * @param sessionId the session ID, or 0 before the handshake
      */
     public record ConnectionStats(
             ClientChannel channel,
@@ -321,7 +323,7 @@ public final class ServerView {
             long lastLatencyMillis,
             Latency latency) {}
 
-    /** The sessions that expire at the same time if their clients stay silent. Sorted by id. */
+    /** The sessions that expire at the same time if their clients stay silent. Sorted by session ID. */
     public record ExpiryBucket(long expiresAtMillis, List<Long> sessionIds) {}
 
     /** The ephemeral znodes of a session, sorted. */
@@ -395,13 +397,14 @@ public final class ServerView {
 
     private boolean hasQuorum() {
         if (zab.isStandalone()) {
-            // Its own disk is the quorum. Unlike a member, it keeps its role when the disk hangs.
+            // A standalone server's own disk is its quorum. Unlike an ensemble member, it keeps its role when the disk
+            // hangs.
             return !context.isDiskHung();
         }
         return context.mode != Mode.LEADER || zab.isQuorumSynced(QuorumVerifier.of(zab.ensembleConfig()));
     }
 
-    /** Returns whether this member has found its leader, and is receiving the data that it lacks. */
+    /** Returns whether this member has found its leader and is still catching up. */
     public boolean isCatchingUp() {
         return context.isCatchingUp();
     }
@@ -432,8 +435,8 @@ public final class ServerView {
     }
 
     /**
-     * Returns the schemes of which a client must use at least one before sending requests, or an empty list if none is
-     * required.
+     * Returns the schemes that a client must authenticate with (any one suffices) before sending requests, or an empty
+     * list if authentication is optional.
      */
     public List<String> requiredSchemes() {
         return context.config.auth().requiredSchemes().stream().sorted().toList();
@@ -449,7 +452,7 @@ public final class ServerView {
         return monitor.view();
     }
 
-    /** Returns the health of the ensemble, as far as this member has evidence of it. */
+    /** Returns the health of the ensemble, as far as this member can tell. */
     public Verdict verdict() {
         return monitor.verdict();
     }
@@ -474,12 +477,12 @@ public final class ServerView {
         return context.refusesClients();
     }
 
-    /** Returns why this server cannot move the leadership to another member now, or null if it can. */
+    /** Returns why this server cannot transfer leadership to another member now, or null if it can. */
     public @Nullable String moveRefusal(long member) {
         return zab.moveRefusal(member);
     }
 
-    /** Returns the follower that can take over the leadership with the least delay, or -1 if there is none. */
+    /** Returns the follower that can take over as leader with the least delay, or -1 if there is none. */
     public long bestFollower() {
         return zab.bestFollower();
     }
@@ -489,7 +492,7 @@ public final class ServerView {
         return zab.relaysAdminCommands(peer);
     }
 
-    /** Returns whether a learner of this member has too much unread data. */
+    /** Returns whether the connection to one of this member's learners is congested. */
     public boolean isCongested(long peer) {
         return zab.isCongested(peer);
     }
@@ -617,7 +620,7 @@ public final class ServerView {
         return List.copyOf(counters.digests);
     }
 
-    /** Returns the zxid of the last published snapshot, or null if none was published since the start. */
+    /** Returns the zxid of the last published snapshot, or null if none was published since startup. */
     public @Nullable Long lastSnapshotZxid() {
         return service.snapshots.lastZxid();
     }

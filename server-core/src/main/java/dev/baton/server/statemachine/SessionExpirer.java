@@ -20,7 +20,8 @@ final class SessionExpirer {
     private final LocalSessions locals;
 
     /**
-     * The deadline that the server noticed too late. Until {@link #graceEndNanos}, no session expires because of it.
+     * A deadline that the server noticed too late. Sessions that were due then do not expire before
+     * {@link #graceEndNanos}.
      */
     private long lateDeadlineNanos = Long.MAX_VALUE;
 
@@ -87,7 +88,10 @@ final class SessionExpirer {
         return !context.isLeading() || proposer.hasReserveCapacity();
     }
 
-    /** Returns all sessions that this server knows, by the time at which they expire if their clients stay silent. */
+    /**
+     * Returns all sessions that this server knows, grouped by the time at which they expire if their clients stay
+     * silent.
+     */
     List<ServerView.ExpiryBucket> buckets() {
         TreeMap<Long, TreeSet<Long>> byDeadline = new TreeMap<>();
         for (Session<ClientConnection> session : context.sessions.all()) {

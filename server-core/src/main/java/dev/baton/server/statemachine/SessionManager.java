@@ -36,7 +36,7 @@ final class SessionManager {
 
     private static final long NO_OBSERVER = -1;
 
-    /** A connection or an observer that waits for the leader's reply about a session. */
+    /** A connection or an observer waiting for the leader to revalidate a session. */
     private static final class PendingRevalidation {
         final PeerMessage.Revalidate request;
         final @Nullable ClientConnection connection;
@@ -58,7 +58,7 @@ final class SessionManager {
 
     private final ArrayDeque<PendingRevalidation> awaitingRevalidation = new ArrayDeque<>();
 
-    /** Handshakes that wait for the next leader, in the order in which they arrived. */
+    /** Handshakes waiting for the next leader, in arrival order. */
     private final ArrayDeque<DelayedHandshake> delayedHandshakes = new ArrayDeque<>();
 
     private @Nullable SessionIds ids;
@@ -82,7 +82,7 @@ final class SessionManager {
                 .forEach((id, timeoutMillis) -> context.sessions.open(id, timeoutMillis, context.nowNanos));
     }
 
-    /** Starts to serve clients as a learner. */
+    /** Starts serving clients as a learner. */
     void beginLearning() {
         context.sessions.resetAndCollectTouches();
     }
@@ -159,7 +159,7 @@ final class SessionManager {
     }
 
     private boolean admits(ConnectRequest request) {
-        // A leader that cannot propose could not create the session, so the client is better off at another server.
+        // A leader that cannot propose cannot create the session, so the client is better off on another server.
         return context.isReadOnly()
                 ? Boolean.TRUE.equals(request.readOnly())
                 : context.isServing() && (!context.isLeading() || context.takesProposals());
@@ -244,7 +244,7 @@ final class SessionManager {
         context.sessions.renegotiate(session, timeoutMillis, context.nowNanos);
     }
 
-    /** Asks the leader about a session that a client resumes at an observer of this follower. */
+    /** Asks the leader to revalidate a session that a client is resuming on one of this follower's observers. */
     void relay(long observer, PeerMessage.Revalidate message) {
         if (awaitingRevalidation.size() < REVALIDATIONS_MAX) {
             revalidateWithLeader(new PendingRevalidation(message, null, observer));
@@ -254,10 +254,10 @@ final class SessionManager {
     }
 
     /**
-     * Takes a session away from its previous connection, here or at an observer, and asks the leader about it. The
-     * leader may have rejected some writes of that connection, or answered reads at another member since. It would
-     * accept the remaining writes once this revalidation makes this member the owner again, even if the client has
-     * abandoned this attempt by then.
+     * Detaches a session from its previous connection, here or on an observer, and asks the leader to revalidate it.
+     * The leader may have rejected some of that connection's writes, or another member may have answered reads since.
+     * The leader would accept the remaining writes once this revalidation makes this member the owner again, even if
+     * the client has abandoned this attempt by then.
      */
     private void revalidateWithLeader(PendingRevalidation pending) {
         long id = pending.request.sessionId();
@@ -384,10 +384,12 @@ final class SessionManager {
     }
 
     private void create(ClientConnection connection) {
-        // The tree lacks local and proposed sessions, and a learner's tracker lacks those of other members.
+        // Neither count is complete: the tree omits local and proposed sessions, and a learner's tracker omits those of
+        // other members.
         int count = Math.max(context.sessions.count(), context.tree.sessions().size() + context.sessions.localCount());
         if (count >= context.limits.memory().sessionsMax() && !connection.channel.isInternal()) {
-            // The handshake has no error code. "Expired" would be wrong, and would make some clients give up for good.
+            // Just close the connection: the handshake reply has no error code, and "expired" would be wrong and would
+            // make some clients give up for good.
             context.reportLimit(
                     0,
                     connection.channel,

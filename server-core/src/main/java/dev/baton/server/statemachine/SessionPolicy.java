@@ -1,11 +1,11 @@
 package dev.baton.server.statemachine;
 
 /**
- * Settings for the timeouts of sessions, and for local sessions.
+ * Settings for session timeouts and local sessions.
  *
- * @param tickMillis width of an expiry bucket
- * @param timeoutMillisMin smallest timeout that the server grants
- * @param timeoutMillisMax largest timeout that the server grants
+ * @param tickMillis the width of an expiry bucket
+ * @param timeoutMillisMin the minimum session timeout that the server grants
+ * @param timeoutMillisMax the maximum session timeout that the server grants
  * @param local whether new sessions are local to their member; all members of an ensemble must agree
  */
 public record SessionPolicy(int tickMillis, int timeoutMillisMin, int timeoutMillisMax, Local local) {
@@ -14,9 +14,9 @@ public record SessionPolicy(int tickMillis, int timeoutMillisMin, int timeoutMil
      * without transactions, but they do not outlive that member.
      */
     public enum Local {
-        /** All sessions belong to the ensemble. */
+        /** All sessions are global. */
         NONE,
-        /** New sessions are local and stay local. They cannot have ephemeral znodes. */
+        /** New sessions are local and stay local. They cannot own ephemeral znodes. */
         FIXED,
         /** New sessions are local until they create their first ephemeral znode. */
         UPGRADED
@@ -40,7 +40,7 @@ public record SessionPolicy(int tickMillis, int timeoutMillisMin, int timeoutMil
         return new SessionPolicy(tickMillis, 2 * tickMillis, 20 * tickMillis);
     }
 
-    /** Returns the same policy with this kind of local sessions. */
+    /** Returns a copy with the given mode for local sessions. */
     public SessionPolicy withLocal(Local kind) {
         return new SessionPolicy(tickMillis, timeoutMillisMin, timeoutMillisMax, kind);
     }
@@ -50,7 +50,7 @@ public record SessionPolicy(int tickMillis, int timeoutMillisMin, int timeoutMil
         return local != Local.NONE;
     }
 
-    /** Returns the timeout for a client that requests {@code wantedMillis}. */
+    /** Returns the session timeout to grant a client that requests {@code wantedMillis}. */
     public int negotiate(int wantedMillis) {
         return Math.max(timeoutMillisMin, Math.min(timeoutMillisMax, wantedMillis));
     }

@@ -35,7 +35,7 @@ public record SnapshotPolicy(
 
     public static final SnapshotPolicy DEFAULTS = new SnapshotPolicy(0, 0, 3, 0);
 
-    /** Creates settings for a heap of half a gigabyte. */
+    /** Creates settings suitable for a 512 MB heap. */
     public SnapshotPolicy(int txnCount, long logBytes, int retainCount, long purgeIntervalMillis) {
         this(txnCount, logBytes, retainCount, purgeIntervalMillis, OLD_STATE_BYTES_MAX);
     }
@@ -61,7 +61,7 @@ public record SnapshotPolicy(
     /**
      * Returns whether the log since the last snapshot has reached a threshold.
      *
-     * @param share the part of each threshold that counts, from 0.5 to 1
+     * @param share the factor applied to each threshold, from 0.5 to 1
      */
     boolean isDue(long txns, long bytes, DataTree tree, double share) {
         long treeCost = Math.max(treeCostMin, tree.nodeCount() * ZNODE_COST + tree.dataSizeBytes());

@@ -29,16 +29,16 @@ final class SnapshotScheduler {
     /** The random fraction of the policy's thresholds at which the next snapshot is due. */
     private double share;
 
-    /** Whether the disk has no snapshot that recovery can begin with, or the last attempt failed. */
+    /** Whether the disk has no snapshot to recover from, or the last snapshot attempt failed. */
     private boolean missing;
 
-    /** Whether an operator waits for a snapshot. */
+    /** Whether an operator is waiting for a snapshot. */
     private boolean requested;
 
     /** Whether the storage has yet to report the result of the last snapshot. */
     private boolean open;
 
-    /** The snapshot that has more slices to write. */
+    /** The snapshot in progress, if it still has slices to write. */
     private @Nullable TreeSnapshotter running;
 
     private @Nullable Long lastZxid;
@@ -58,7 +58,7 @@ final class SnapshotScheduler {
         drawShare();
     }
 
-    /** Schedules the first purge for the first turn, so that a restart frees a full disk. */
+    /** Schedules the first purge for the first turn, so that restarting the server frees space on a full disk. */
     void start() {
         if (policy.purgeIntervalMillis() > 0) {
             nextPurgeNanos = context.nowNanos;
@@ -118,10 +118,10 @@ final class SnapshotScheduler {
     }
 
     /**
-     * Writes a slice of the running snapshot.
+     * Writes the next slice of the running snapshot.
      *
-     * @param diskAccepts whether the storage takes more bytes now
-     * @return whether there is more
+     * @param diskAccepts whether the storage can accept more bytes now
+     * @return whether more slices remain
      */
     boolean slice(boolean diskAccepts) {
         TreeSnapshotter snapshotter = running;
@@ -163,7 +163,7 @@ final class SnapshotScheduler {
         bytesSince = 0;
     }
 
-    /** Records that the snapshot is on the disk, or that it failed. */
+    /** Records that the snapshot was written to disk, or that it failed. */
     void done(long zxid, boolean ok) {
         open = false;
         if (ok) {
@@ -181,7 +181,7 @@ final class SnapshotScheduler {
         return lastZxid;
     }
 
-    /** Throws if the running snapshots keep more old state than they may. */
+    /** Throws if the running snapshots retain more old state than the limit allows. */
     void verify() {
         long bytes = context.tree.oldStateBytes();
         Verify.that(

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the tree to learners that need all of it, in slices between transactions. Each learner has a separate snapshot,
- * and the learners take turns, so a slow learner delays no other. Transactions that are committed meanwhile stay in the
- * leader's window and follow the snapshot.
+ * and the learners take turns, so a slow learner does not delay the others. Transactions that are committed meanwhile
+ * stay in the leader's window and follow the snapshot.
  */
 final class TreeSender {
     private final ServerOutbox out;
@@ -25,14 +25,14 @@ final class TreeSender {
     /** The learner that received the last slice. */
     private long lastServed = Long.MIN_VALUE;
 
-    /** @param oldStateBytesMax see {@link SnapshotPolicy} */
+    /** @param oldStateBytesMax the maximum bytes of old state that snapshots may retain; see {@link SnapshotPolicy} */
     TreeSender(ServerOutbox out, DataTree tree, long oldStateBytesMax) {
         this.out = out;
         this.tree = tree;
         this.oldStateBytesMax = oldStateBytesMax;
     }
 
-    /** Records that a learner needs the tree. */
+    /** Records that a learner needs a full snapshot. */
     void want(long learner) {
         wanted.add(learner);
     }
@@ -64,8 +64,7 @@ final class TreeSender {
     }
 
     /**
-     * Begins the snapshots of learners that were added since the last call. The server calls this method between
-     * transactions.
+     * Starts snapshots for the learners added since the last call. The server calls this method between transactions.
      */
     void begin() {
         for (long learner : wanted) {
@@ -81,7 +80,7 @@ final class TreeSender {
         return next() != null;
     }
 
-    /** Returns the learner whose turn it is, or null if no connection accepts data. */
+    /** Returns the next learner to receive a slice, or null if no connection can accept data. */
     private @Nullable Long next() {
         Long first = null;
         for (SortedMap.Entry<Long, TreeSnapshotter> each : running.entrySet()) {
@@ -99,7 +98,7 @@ final class TreeSender {
     /**
      * Writes a slice for the next learner.
      *
-     * @return the end of its snapshot, or null if the learner needs more slices
+     * @return the outcome if its snapshot has finished, or null if the learner needs more slices
      */
     @Nullable
     End slice() {
@@ -125,9 +124,9 @@ final class TreeSender {
     }
 
     /**
-     * The end of a snapshot.
+     * The outcome of sending a snapshot to a learner.
      *
-     * @param complete whether the learner gets all of it; if not, it must connect again
+     * @param complete whether the whole snapshot was sent; if not, the learner must reconnect
      */
     record End(long learner, long zxid, boolean complete) {}
 }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>This class only observes; no protocol decision depends on it.
  */
 public final class Trends {
-    /** The time between two samples. All members take them when their wall clocks show a multiple of it. */
+    /** The sampling interval. All members take their samples when the wall clock reaches a multiple of it. */
     public static final long INTERVAL_MILLIS = 10_000;
 
     /** The number of samples kept per member. */
@@ -36,7 +36,7 @@ public final class Trends {
 
     private static final int CHANGES_MAX = 64;
 
-    /** The timer of a sample may fire this much before the wall clock has reached its time. */
+    /** How early the sampling timer may fire, as measured by the wall clock. */
     private static final long EARLY_MILLIS_MAX = 500;
 
     /** How far in the future an entry's timestamp may be. Entries from a faster clock would displace correct ones. */
@@ -44,10 +44,10 @@ public final class Trends {
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    /** The samples and the changes of one member, oldest first. */
+    /** One member's samples and state changes, oldest first. */
     public record Member(long id, List<Sample> samples, List<StateChange> changes) {}
 
-    /** The entries about one member. */
+    /** The samples and state changes recorded for one member. */
     private static final class Entries {
         private final @Nullable Sample[] ring = new Sample[SAMPLE_COUNT];
         private final NavigableMap<Long, StateChange> changes = new TreeMap<>();
@@ -57,7 +57,7 @@ public final class Trends {
     private final ZabMachine zab;
     private final SortedMap<Long, Entries> members = new TreeMap<>();
 
-    /** The peers whose current connection has received the older entries. */
+    /** The peers that have been sent the existing history on their current connection. */
     private final SortedSet<Long> informed = new TreeSet<>();
 
     private @Nullable State state;
@@ -80,7 +80,7 @@ public final class Trends {
 
     // ---- entries of this member ----
 
-    /** Takes the sample of the interval that ends now. */
+    /** Records the sample for the interval that has just ended. */
     void sample(long syncMicros) {
         ServerView.Summary reads = context.counters.sampledReadMicros.view();
         ServerView.Summary writes = context.counters.sampledWriteMicros.view();
@@ -107,7 +107,7 @@ public final class Trends {
         }
     }
 
-    /** Records the new role of this member. All its quorum connections are new after such a change. */
+    /** Records this member's new role. A role change replaces all of its quorum connections. */
     void roleChanged(RoleChange role) {
         State next = switch (role.phase()) {
             case ELECTION -> State.ELECTION;
@@ -122,7 +122,7 @@ public final class Trends {
     }
 
     /**
-     * Records that this member has lost another one, or reaches it again. Only a leader tells the others, because a
+     * Records that this member has lost or regained contact with another one. Only a leader tells the others, because a
      * learner that loses its leader may itself be the cause.
      */
     void observed(long member, State observed, long agoNanos) {
@@ -135,7 +135,7 @@ public final class Trends {
 
     // ---- exchange ----
 
-    /** Sends the older entries to a peer, once for each connection. */
+    /** Sends the existing history to a peer, once per connection. */
     void inform(long peer) {
         if (informed.contains(peer) || !zab.takesTrends(peer)) {
             return;
@@ -150,12 +150,12 @@ public final class Trends {
         }
     }
 
-    /** Forgets a connection that has closed. */
+    /** Forgets a peer whose connection has closed, so that it is sent the history again when it reconnects. */
     void forget(long peer) {
         informed.remove(peer);
     }
 
-    /** Keeps an entry from a peer and passes it on, if it is new. */
+    /** Stores and forwards a peer's sample or state change, unless it is already known. */
     void received(long from, PeerMessage entry) {
         if (entry instanceof Sample sample ? add(sample) : add((StateChange) entry)) {
             pass(entry, from);
@@ -221,7 +221,7 @@ public final class Trends {
         return last;
     }
 
-    /** Returns the members for which there are entries, ordered by server ID. */
+    /** Returns the members that have samples or state changes, ordered by server ID. */
     public List<Member> view() {
         List<Member> all = new ArrayList<>();
         members.forEach((id, entries) -> {

@@ -16,7 +16,7 @@ import java.util.List;
  * far it is durable, so individual writes need no timestamps after they are proposed.
  */
 final class WriteStages {
-    /** A write that takes at least this time is slow. */
+    /** The latency at which a write counts as slow. */
     static final long SLOW_NANOS = 1_000_000_000L;
 
     private static final int PATH_CHARS_MAX = 1_024;
@@ -114,7 +114,7 @@ final class WriteStages {
         context.out.report(events -> events.slowWrite(slow));
     }
 
-    /** Returns the durations of all stages since the start. */
+    /** Returns the time that writes have spent in each stage since startup. */
     ServerView.StageTimes times() {
         return new ServerView.StageTimes(
                 queueMicros.view(), leaderMicros.view(), logMicros.view(), quorumMicros.view());

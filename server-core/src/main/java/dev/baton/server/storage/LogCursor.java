@@ -3,13 +3,13 @@ package dev.baton.server.storage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a part of the log for a learner. The peer driver that opened the cursor owns it. Only one thread at a time may
- * use it, and never the event loop, because every call may block. The storage continues to work meanwhile. If it
- * deletes entries that the cursor needs, {@link #next()} throws an exception.
+ * Reads a range of the transaction log for a learner. The cursor is owned by the peer driver that opened it. Only one
+ * thread at a time may use it, and never the event loop, because any call may block. The storage keeps running
+ * meanwhile, and {@link #next()} throws if it has deleted entries that the cursor needs.
  */
 public interface LogCursor extends AutoCloseable {
     /**
-     * Returns the next entry. Each entry directly follows the one before.
+     * Returns the next entry. There are no gaps between entries.
      *
      * @return the encoded {@link dev.baton.server.txn.TxnEntry} of {@link #zxid()}, or null after the last one
      * @throws StorageException if the entry is damaged, deleted or missing

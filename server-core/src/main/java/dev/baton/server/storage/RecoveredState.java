@@ -12,8 +12,8 @@ import dev.baton.server.zab.log.ZxidRanges;
  * @param tree the state at {@code lastZxid}, which the caller now owns
  * @param lastZxid the last transaction on disk, or 0 for an empty database
  * @param snapshotZxid the zxid of the loaded snapshot, or -1 if there was none
- * @param logBytesSinceSnapshot the size of the log after that snapshot, which counts towards the next one
- * @param logTxnsSinceSnapshot the number of transactions after that snapshot, which also counts towards the next one
+ * @param logBytesSinceSnapshot the size of the log after that snapshot, which counts toward the next one
+ * @param logTxnsSinceSnapshot the number of transactions after that snapshot, which also counts toward the next one
  * @param digestMismatches the number of transactions whose recorded digest differs from that of the resulting tree
  * @param acceptedEpoch the highest epoch promised to a leader
  * @param currentEpoch the epoch of the history, which may be older than that of {@code lastZxid}
@@ -59,7 +59,7 @@ public record RecoveredState(
                 EnsembleRecord.NONE);
     }
 
-    /** Creates a state without stored epochs. Both are the epoch of the last transaction. */
+    /** Creates a state without stored epochs. Both epochs default to that of the last transaction. */
     public RecoveredState(
             DataTree tree,
             long lastZxid,

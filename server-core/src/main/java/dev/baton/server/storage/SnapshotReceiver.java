@@ -8,10 +8,10 @@ import dev.baton.server.zab.StorageOp;
  * file, so a failed transfer changes nothing (ZOOKEEPER-2872, 3642).
  */
 public interface SnapshotReceiver {
-    /** Returns the zxid that the sender named. */
+    /** Returns the snapshot's zxid, as announced by the sender. */
     long zxid();
 
-    /** Appends bytes to the body. The method copies them before it returns. */
+    /** Appends bytes to the snapshot body. They are copied before this method returns. */
     void write(byte[] bytes, int offset, int length);
 
     /**

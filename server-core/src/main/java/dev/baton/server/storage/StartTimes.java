@@ -9,6 +9,6 @@ package dev.baton.server.storage;
  * @param txnCount the number of transactions replayed
  */
 public record StartTimes(long totalMillis, long snapshotMillis, long logMillis, long txnCount) {
-    /** The value before startup. */
+    /** All zeros, for a server that has not loaded its data yet. */
     public static final StartTimes NONE = new StartTimes(0, 0, 0, 0);
 }

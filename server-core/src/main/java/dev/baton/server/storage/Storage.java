@@ -31,24 +31,25 @@ public interface Storage extends AutoCloseable {
     void submit(StorageOp op);
 
     /**
-     * Appends several operations in their order, for example all of one step. The caller may reuse the list afterwards.
+     * Appends several operations to the queue in order, such as all those from one turn. The caller may reuse the list
+     * afterwards.
      */
     default void submitAll(List<StorageOp> ops) {
         ops.forEach(this::submit);
     }
 
     /**
-     * Begins to receive a snapshot from another member. Only one transfer is possible at a time. This call aborts an
-     * earlier unfinished one.
+     * Starts receiving a snapshot from another member. Only one transfer can run at a time, so this aborts any
+     * unfinished one.
      */
     SnapshotReceiver receiveSnapshot(long zxid);
 
     /**
-     * Opens the log for a learner. Any thread except the event loop may call this method, since it may block.
+     * Opens a cursor over the log for a learner. This method may block, so it must not be called on the event loop.
      *
-     * @param afterZxid the zxid before the first entry. It is in the log, or the log begins after it
-     * @param upToZxid last entry wanted, which is already durable
-     * @throws StorageException if the log no longer goes back to {@code afterZxid}, or is not readable
+     * @param afterZxid the zxid that precedes the first entry to read; it must be in the log, or immediately precede it
+     * @param upToZxid the zxid of the last entry to read, which must already be durable
+     * @throws StorageException if the log no longer goes back to {@code afterZxid}, or cannot be read
      */
     LogCursor read(long afterZxid, long upToZxid);
 

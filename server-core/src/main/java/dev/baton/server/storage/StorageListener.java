@@ -9,15 +9,15 @@ import dev.baton.server.zab.StorageOp;
  */
 public interface StorageListener {
     /**
-     * Reports that all operations up to this token are durable. One call can cover several operations. The tokens
-     * ascend.
+     * Reports that all operations up to this token are durable. One call can cover several operations. Tokens are
+     * reported in ascending order.
      */
     void persisted(long token);
 
     /**
-     * Reports the end of a snapshot, once for each {@link StorageOp.SnapshotBegin}.
+     * Reports the outcome of a snapshot, once for each {@link StorageOp.SnapshotBegin}.
      *
-     * @param zxid the zxid with which the snapshot began
+     * @param zxid the zxid at which the snapshot began
      * @param ok whether the snapshot is durable and visible under its name; if not, nothing of it remains
      */
     void snapshotDone(long zxid, boolean ok);
@@ -27,15 +27,15 @@ public interface StorageListener {
      * belongs to the server. This call comes before {@link #persisted} reports the token or a higher one. The event
      * loop must receive both in this order, even if it combines several reports of {@link #persisted}.
      *
-     * @param token of the operation
-     * @param tree its last zxid is the operation's
+     * @param token the operation's token
+     * @param tree the new tree, whose last zxid is that of the operation
      */
     void treeRebuilt(long token, DataTree tree);
 
     /**
      * Reports the result of {@link SnapshotReceiver#finish()}.
      *
-     * @param receiver the transfer
+     * @param receiver the receiver that finished
      * @param ok whether the snapshot is complete, was loaded, and is ready for {@link StorageOp.InstallSnapshot}
      */
     void snapshotReceived(SnapshotReceiver receiver, boolean ok);
@@ -55,12 +55,12 @@ public interface StorageListener {
      */
     void diskSpace(String directory, int freePercent, boolean low, long fullInSeconds);
 
-    /** Reports that log entries up to this zxid may be deleted. A snapshot contains their transactions. */
+    /** Reports that log entries up to this zxid may have been purged, since a snapshot covers them. */
     void purged(long zxid);
 
     /**
-     * Reports that the storage has failed, so the server must stop. The storage calls this at most once, and nothing
-     * afterwards.
+     * Reports that the storage has failed, so the server must stop. This is called at most once, and no further
+     * callbacks follow.
      */
     void failed(Throwable cause);
 }

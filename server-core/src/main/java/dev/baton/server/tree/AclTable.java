@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * everything.
  */
 public final class AclTable {
-    /** The reference of a znode without an ACL. */
+    /** The ACL reference of a znode that has no ACL. */
     public static final int OPEN_REFERENCE = -1;
 
     private static final int LIST_HEAP_BYTES = 96;
@@ -30,17 +30,18 @@ public final class AclTable {
 
     private long heapBytes;
 
-    /** The index is the reference. An entry is null if the reference is free. */
+    /** The interned ACLs, indexed by reference. Unused references have a null entry. */
     private final List<@Nullable List<Acl>> lists = new ArrayList<>();
 
     private final Map<List<Acl>, Integer> references = new TreeMap<>(AclOrder::compareLists);
     private int[] uses = new int[16];
-    /** A stack of free references. */
+    /** A stack of unused ACL references. */
     private int[] free = new int[16];
 
     private int freeCount;
     /**
-     * The reference that was used last. Most creates in a row use the same list, and comparing is cheaper than a lookup.
+     * The most recently used reference. Consecutive creates usually share an ACL, and one comparison is cheaper than a
+     * lookup.
      */
     private int latest = OPEN_REFERENCE;
 
@@ -49,7 +50,7 @@ public final class AclTable {
     }
 
     /**
-     * Returns the list of a reference; {@link Acl#OPEN} for {@link #OPEN_REFERENCE}.
+     * Returns the ACL with the given reference, or {@link Acl#OPEN} for {@link #OPEN_REFERENCE}.
      *
      * @throws IllegalArgumentException if the reference is not in use
      */
@@ -64,7 +65,7 @@ public final class AclTable {
         return list;
     }
 
-    /** Returns the number of distinct lists in use. */
+    /** Returns the number of distinct ACLs in use. */
     public int size() {
         return references.size();
     }
@@ -126,7 +127,7 @@ public final class AclTable {
         return reference;
     }
 
-    /** Frees the references that were defined and never used. */
+    /** Frees the ACL references that were defined but never used. */
     void dropUnused() {
         for (int reference = lists.size() - 1; reference > 0; reference--) {
             if (lists.get(reference) != null && uses[reference] == 0) {
@@ -135,7 +136,7 @@ public final class AclTable {
         }
     }
 
-    /** Appends the table in the format of snapshots. */
+    /** Writes the table in snapshot format. */
     void write(WireWriter out) {
         out.writeInt(references.size());
         for (int reference = 1; reference < lists.size(); reference++) {
@@ -147,12 +148,12 @@ public final class AclTable {
         }
     }
 
-    /** Returns how many znodes use a reference. */
+    /** Returns how many znodes use an ACL reference. */
     int uses(int reference) {
         return uses[reference];
     }
 
-    /** Estimates the heap that the lists take. */
+    /** Estimates the heap used by the interned ACLs. */
     long heapBytes() {
         return heapBytes;
     }

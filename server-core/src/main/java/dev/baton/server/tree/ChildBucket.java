@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
  * Stores up to a few thousand children of a znode.
  *
  * <p>A plain array holds the first few. Beyond that, the bucket uses an open-addressed table with linear probing. A
- * separate array contains 16 bits of each name's hash. A search reads a znode only if these bits agree, and neither
+ * separate array contains 16 bits of each name's hash. A search reads a znode only if these bits match, and neither
  * growing nor removing reads any znode.
  *
  * <p>The position of an entry is proportional to these bits. The capacity therefore need not be a power of two, and
- * little of it stays unused.
+ * little space is wasted.
  */
 final class ChildBucket implements Children {
     /**
@@ -67,7 +67,7 @@ final class ChildBucket implements Children {
                 : findHashed(tags, bytes, offset, length, hashing.of(bytes, offset, length));
     }
 
-    /** Does the same as {@link #find(byte[], int, int, NameHash)} with a known hash. */
+    /** Like {@link #find(byte[], int, int, NameHash)}, but with a precomputed hash. */
     @Nullable
     Znode find(byte[] bytes, int offset, int length, int hash) {
         return tags == null ? findFlat(bytes, offset, length) : findHashed(tags, bytes, offset, length, hash);
@@ -113,7 +113,7 @@ final class ChildBucket implements Children {
         return this;
     }
 
-    /** Does the same as {@link #add(Znode, NameHash)} without a limit of size. */
+    /** Like {@link #add(Znode, NameHash)}, but without a size limit. */
     void insert(Znode child, int hash, NameHash hashing) {
         if (tags == null && size < FLAT_MAX) {
             addFlat(child);
@@ -142,7 +142,7 @@ final class ChildBucket implements Children {
         return size == 0 ? null : this;
     }
 
-    /** Does the same as {@link #remove(Znode, NameHash)}, but can leave an empty bucket. */
+    /** Like {@link #remove(Znode, NameHash)}, but may leave the bucket empty. */
     void extract(Znode child, int hash) {
         short[] table = tags;
         if (table == null) {
@@ -258,7 +258,7 @@ final class ChildBucket implements Children {
         return (int) ((tag & 0xFFFFL) * capacity >>> Short.SIZE);
     }
 
-    /** Returns the number of children for a capacity: four fifths of the positions. */
+    /** Returns how many children a table of this capacity may hold, at a load factor of 0.8. */
     private static int sizeFor(int capacity) {
         return capacity - capacity / 5;
     }

@@ -5,18 +5,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores very many children with extendible hashing. The upper bits of a name's hash select a {@link ChildBucket}, and
- * a full bucket is split in two. A single create therefore never moves all children.
+ * Stores a large number of children using extendible hashing. The upper bits of a name's hash select a
+ * {@link ChildBucket}, and a full bucket is split in two. A single create therefore never moves all children.
  */
 final class ChildDirectory implements Children {
     /** The maximum number of hash bits used to select a bucket. The buckets use the remaining bits. */
     private static final int DEPTH_MAX = 16;
-    /** With fewer children, a single bucket replaces the directory. */
+    /** The size below which the directory is replaced with a single bucket. */
     private static final int SIZE_MIN = ChildBucket.SIZE_MAX / 4;
 
-    /** The upper {@link #depth} bits are the index. Neighbouring entries share a bucket that uses fewer bits. */
+    /**
+     * The buckets, indexed by the upper {@link #depth} bits of the hash. A bucket that uses fewer bits is shared by
+     * adjacent entries.
+     */
     private ChildBucket[] segments;
-    /** The number of bits that each entry's bucket uses. */
+    /** The number of hash bits that each entry's bucket uses. */
     private byte[] depths;
 
     private int depth;
@@ -118,7 +121,7 @@ final class ChildDirectory implements Children {
         depth++;
     }
 
-    /** Returns the number of neighbouring entries that share the bucket of this entry. */
+    /** Returns the number of adjacent entries that share this entry's bucket. */
     private int span(int index) {
         return 1 << depth - depths[index];
     }

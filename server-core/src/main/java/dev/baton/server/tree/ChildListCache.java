@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * removed. The cache is part of the tree's content, and is discarded when that is replaced.
  */
 public final class ChildListCache {
-    /** The memory overhead of an entry. */
+    /** The memory overhead of a cache entry. */
     private static final int ENTRY_BYTES = 160;
 
     private static final class Entry {
@@ -26,7 +26,7 @@ public final class ChildListCache {
         }
     }
 
-    /** The least recently used entry is the first. */
+    /** The cached lists, least recently used first. */
     private final LinkedHashMap<Znode, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
 
     private long bytes;
@@ -34,7 +34,7 @@ public final class ChildListCache {
 
     ChildListCache() {}
 
-    /** Returns the current list of a znode, or null if it is not cached. */
+    /** Returns a znode's cached child list, or null if there is none. */
     public @Nullable EncodedChildren find(Znode parent) {
         Entry entry = entries.get(parent);
         if (entry == null) {
@@ -44,7 +44,7 @@ public final class ChildListCache {
         return entry.list;
     }
 
-    /** Encodes the list of a znode, and caches it unless it exceeds the limit by itself. */
+    /** Encodes a znode's child list, and caches it unless it alone exceeds the cache limit. */
     public EncodedChildren encode(Znode parent) {
         EncodedChildren list = EncodedChildren.of(parent);
         invalidate(parent);
@@ -56,7 +56,7 @@ public final class ChildListCache {
         return list;
     }
 
-    /** Removes the list of a znode whose children have changed. */
+    /** Evicts the cached list of a znode whose children have changed. */
     void invalidate(Znode parent) {
         Entry removed = entries.isEmpty() ? null : entries.remove(parent);
         if (removed != null) {
@@ -64,7 +64,7 @@ public final class ChildListCache {
         }
     }
 
-    /** Sets the memory that the cache may use, initially none, and evicts the lists that no longer fit. */
+    /** Sets the cache's memory limit, which is initially 0, and evicts the lists that no longer fit. */
     public void limitTo(long max) {
         bytesMax = Math.max(0, max);
         evict();
@@ -76,7 +76,7 @@ public final class ChildListCache {
         }
     }
 
-    /** Removes the lists that nobody has asked for since the previous call. */
+    /** Evicts the lists that have not been requested since the previous call. */
     public void removeUnused() {
         for (Iterator<Entry> all = entries.values().iterator(); all.hasNext(); ) {
             Entry entry = all.next();
@@ -88,7 +88,7 @@ public final class ChildListCache {
         }
     }
 
-    /** Returns the memory of all cached lists. */
+    /** Returns the memory used by all cached lists. */
     public long sizeBytes() {
         return bytes;
     }

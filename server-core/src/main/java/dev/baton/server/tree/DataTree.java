@@ -24,13 +24,16 @@ public final class DataTree {
     /** The znode that contains the configuration of the ensemble. */
     public static final String CONFIG_PATH = ReservedZnodes.CONFIG;
 
-    /** Bounds the result of {@link #reapable}: many small znodes can share a parent with a very long path. */
+    /**
+     * The maximum total path length in a result of {@link #reapable}. Many small znodes can share a very long parent
+     * path.
+     */
     public static final int REAPABLE_CHARS_MAX = 4 << 20;
 
     private static final int CONFIG_DATA_VERSION = -1;
 
     /**
-     * The result of a search for containers and TTL nodes that are due.
+     * The result of a search for containers and TTL nodes that are due for deletion.
      *
      * @param complete false if the search stopped at a limit, so that another one may find more
      */
@@ -60,9 +63,9 @@ public final class DataTree {
     }
 
     /**
-     * Takes over the content of another tree, which the caller must not use any more. References to this tree see the
-     * new content from now on. Callers must drop references to parts of the old content, such as znodes and tables.
-     * They must first cancel all running snapshots.
+     * Takes over the content of another tree, which must not be used afterwards. Existing references to this tree see
+     * the new content. Callers must first cancel all running snapshots, and must drop any references to the old
+     * content, such as znodes and tables.
      */
     public void become(DataTree other) {
         store = other.store;
@@ -86,7 +89,7 @@ public final class DataTree {
         return node == null || PathBytes.isLossless(name, bytes) ? node : null;
     }
 
-    /** Returns the seeded hash of this tree, for other tables whose keys clients choose. */
+    /** Returns this tree's seeded hash function, for use by other tables with client-chosen keys. */
     public NameHash hashing() {
         return store.hashing;
     }
@@ -100,7 +103,9 @@ public final class DataTree {
         return store.lastZxid;
     }
 
-    /** Returns the digest of all znodes, version {@link dev.baton.server.txn.TxnDigest#VERSION}. */
+    /**
+     * Returns the digest of all znodes, computed with digest version {@link dev.baton.server.txn.TxnDigest#VERSION}.
+     */
     public long digest() {
         return store.digest();
     }
@@ -113,7 +118,7 @@ public final class DataTree {
         return store.znodes.size();
     }
 
-    /** Returns the bytes of all paths and all data. */
+    /** Returns the total size of all paths and data, in bytes. */
     public long dataSizeBytes() {
         return store.dataSizeBytes();
     }
@@ -136,7 +141,10 @@ public final class DataTree {
         return store.sessions;
     }
 
-    /** Returns the encoded child lists. The caller must not keep the result, because {@link #become} replaces it. */
+    /**
+     * Returns the cache of encoded child lists. The caller must not keep the result, because {@link #become} replaces
+     * it.
+     */
     public ChildListCache childLists() {
         return store.childLists;
     }
@@ -170,8 +178,9 @@ public final class DataTree {
     }
 
     /**
-     * Closes all sessions and deletes all ephemeral znodes, for a restore. A client that resumed its session on restored
-     * data would keep locks that the data does not show, and would block those that it has released since.
+     * Closes all sessions and deletes all ephemeral znodes, for a restore. A client that resumed its session on
+     * restored data would keep locks that the data does not show, and locks that it has since released would stay
+     * blocked.
      *
      * @param zxid the zxid of the restored state, which is higher than all zxids in this tree
      */
@@ -221,7 +230,7 @@ public final class DataTree {
         return store.ephemerals.count();
     }
 
-    /** Returns the sessions that own ephemeral znodes, in the order in which they created their first. */
+    /** Returns the sessions that own ephemeral znodes, ordered by when each created its first one. */
     public List<Long> ephemeralOwners() {
         return store.ephemerals.sessions();
     }
@@ -231,20 +240,20 @@ public final class DataTree {
      * on the number of znodes that are not due.
      *
      * <ul>
-     *   <li>A container without children is due if it had a child once. If requested, it is also due if it never had
+     *   <li>A container without children is due if it ever had a child. If requested, it is also due if it never had
      *       one and is old enough.
      *   <li>A TTL node without children is due if it has not changed for its time to live.
      * </ul>
      *
-     * @param wallMillis time by the leader's clock
-     * @param neverUsedMillis age at which a container that never had a child is due; 0 for never
-     * @param max the most paths to return; the list also ends once it has {@link #REAPABLE_CHARS_MAX} characters
+     * @param wallMillis the current time on the leader's clock
+     * @param neverUsedMillis the age at which a container that never had a child is due, or 0 for never
+     * @param max the maximum number of paths; the list is also limited to {@link #REAPABLE_CHARS_MAX} characters
      */
     public Reapable reapable(long wallMillis, long neverUsedMillis, int max) {
         return store.reaping.due(wallMillis, neverUsedMillis, max);
     }
 
-    /** Estimates the heap of the containers and TTL nodes without children, whether or not they are due. */
+    /** Estimates the heap used by childless containers and TTL nodes, whether or not they are due for deletion. */
     public long reapCandidateBytes() {
         return store.reaping.heapBytes();
     }
@@ -254,7 +263,10 @@ public final class DataTree {
         return store.reaping.createCount();
     }
 
-    /** Starts a snapshot of a tree that does not change meanwhile, or has enough memory for all old state. */
+    /**
+     * Starts a snapshot with no limit on retained old state, for a tree that will not change meanwhile or that has
+     * enough memory.
+     */
     public TreeSnapshotter beginSnapshot() {
         return beginSnapshot(Long.MAX_VALUE);
     }
@@ -264,7 +276,7 @@ public final class DataTree {
      * learner that needs it.
      *
      * @param oldStateBytesMax the maximum bytes of old state that all running snapshots together may retain in memory.
-     *     Beyond that, the newest snapshot is cancelled
+     *     Beyond that, the newest snapshot is canceled
      */
     public TreeSnapshotter beginSnapshot(long oldStateBytesMax) {
         return store.beginSnapshot(oldStateBytesMax);

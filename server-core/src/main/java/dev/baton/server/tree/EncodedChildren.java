@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The bytes of {@link Znode#writeChildNames} at one point in time. Any number of replies can share them. */
+/**
+ * A znode's child list as encoded by {@link Znode#writeChildNames} at one point in time. Any number of replies can
+ * share it.
+ */
 public final class EncodedChildren {
     private final List<byte[]> pieces;
     private final long length;
@@ -23,7 +26,7 @@ public final class EncodedChildren {
         return new EncodedChildren(encoder.finish(), length);
     }
 
-    /** Returns the number of bytes. */
+    /** Returns the encoded length in bytes. */
     public long length() {
         return length;
     }
@@ -33,7 +36,7 @@ public final class EncodedChildren {
         pieces.forEach(visitor);
     }
 
-    /** Writes names directly into arrays of their final size. */
+    /** Encodes child names directly into arrays of their final size. */
     private static final class Encoder implements Consumer<Znode> {
         /**
          * The size of each array. It is small enough to fit a fragmented heap, and lets the pieces that a slow client

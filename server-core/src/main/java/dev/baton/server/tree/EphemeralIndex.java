@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 
 /** The ephemeral znodes of each session, in the order of their creation. */
 final class EphemeralIndex {
-    /** A set that never had more znodes than this is too small to be worth shrinking. */
+    /** A set that has never held more znodes than this is too small to be worth shrinking. */
     private static final int SHRINK_COUNT_MIN = 1_024;
 
     private static final class Owned {
@@ -40,13 +40,13 @@ final class EphemeralIndex {
         if (owned.nodes.isEmpty()) {
             bySession.remove(node.owner);
         } else if (owned.peakCount > SHRINK_COUNT_MIN && owned.nodes.size() < owned.peakCount / 16) {
-            // A hash set never shrinks, and a session can outlive a burst by months.
+            // Copy the set to free memory: a hash set never shrinks, and a session can outlive a burst by months.
             owned.nodes = new LinkedHashSet<>(owned.nodes);
             owned.peakCount = owned.nodes.size();
         }
     }
 
-    /** Returns a copy, so that the caller can delete the znodes while it uses the list. */
+    /** Returns a copy of a session's ephemeral znodes, so that the caller can delete them while iterating. */
     List<Znode> of(long sessionId) {
         Owned owned = bySession.get(sessionId);
         return owned == null ? List.of() : new ArrayList<>(owned.nodes);

@@ -5,8 +5,8 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * Hashes names with a seed. Clients choose the names. If they knew the seed, a client could make the hashes of all
- * children of a znode, or of all watched paths, collide.
+ * A seeded hash function for znode names. Clients choose the names, so a client that knew the seed could make all
+ * children of a znode, or all watched paths, collide.
  */
 public final class NameHash {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -45,17 +45,17 @@ public final class NameHash {
         return seed;
     }
 
-    /** Returns the state after one more character. */
+    /** Feeds one more character into an incremental hash, and returns the new state. */
     public long next(long state, char c) {
         return mix(state ^ c, multiplier);
     }
 
-    /** Returns the hash of the characters that led to this state. */
+    /** Finishes an incremental hash, and returns the hash of the characters fed in so far. */
     public int end(long state) {
         return (int) (mix(state ^ TAIL_MULTIPLIER, MULTIPLIER) >>> Integer.SIZE);
     }
 
-    /** Returns the hash of all characters of a text. */
+    /** Returns the hash of a string. */
     public int of(String text) {
         long state = begin();
         for (int i = 0; i < text.length(); i++) {

@@ -2,7 +2,7 @@ package dev.baton.server.tree;
 
 import java.nio.charset.StandardCharsets;
 
-/** Converts paths into the form that the tree uses: UTF-8, with an empty root. */
+/** Converts paths to the tree's internal form: UTF-8 bytes, where the root is the empty array. */
 final class PathBytes {
     private static final byte[] BELOW_ZOOKEEPER = "/zookeeper/".getBytes(StandardCharsets.UTF_8);
     private static final byte[] BELOW_QUOTA = "/zookeeper/quota/".getBytes(StandardCharsets.UTF_8);

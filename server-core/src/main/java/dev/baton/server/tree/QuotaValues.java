@@ -4,23 +4,24 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The numbers in the limits node or the statistics node of a quota. The server only reports a change that exceeds a
- * soft limit. It can refuse a change that exceeds a hard limit.
+ * The values in a quota's limits node or statistics node. The server only reports a change that exceeds a soft limit,
+ * but can reject one that exceeds a hard limit.
  *
- * @param count znodes, including the root of the quota: their number or their soft limit; -1 for unlimited
- * @param bytes bytes of data: their number or their soft limit; -1 for unlimited
- * @param countHard the hard limit for znodes; -1 for unlimited
- * @param bytesHard the hard limit for bytes of data; -1 for unlimited
+ * @param count the number of znodes including the quota's root, or the soft limit for it; -1 for unlimited
+ * @param bytes the total data size, or the soft limit for it; -1 for unlimited
+ * @param countHard the hard limit for the number of znodes; -1 for unlimited
+ * @param bytesHard the hard limit for the total data size; -1 for unlimited
  */
 public record QuotaValues(long count, long bytes, long countHard, long bytesHard) {
-    /** The limits of a quota that limits nothing. */
+    /** The values of a quota without any limits. */
     public static final QuotaValues UNLIMITED = new QuotaValues(-1, -1, -1, -1);
 
     /** The statistics of an empty subtree. */
     public static final QuotaValues NONE = new QuotaValues(0, 0, -1, -1);
 
     /**
-     * Parses a text like {@code count=5,bytes=-1=;byteHardLimit=100;countHardLimit=-1}. Keys may be missing or unknown.
+     * Parses text such as {@code count=5,bytes=-1=;byteHardLimit=100;countHardLimit=-1}. Keys may be missing or
+     * unknown.
      *
      * @return null if the text is invalid
      */
@@ -50,13 +51,13 @@ public record QuotaValues(long count, long bytes, long countHard, long bytesHard
                 case "bytes" -> bytes = value;
                 case "countHardLimit" -> countHard = value;
                 case "byteHardLimit" -> bytesHard = value;
-                default -> {} // a key of a later version
+                default -> {} // ignore keys added by later versions
             }
         }
         return new QuotaValues(count, bytes, countHard, bytesHard);
     }
 
-    /** Returns the text of a statistics node. */
+    /** Returns the content of a statistics node with the given usage. */
     static byte[] usedText(long count, long bytes) {
         return ("count=" + count + ",bytes=" + bytes).getBytes(StandardCharsets.UTF_8);
     }

@@ -4,12 +4,12 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Updates the statistics below {@code /zookeeper/quota} ({@code client-wire.md} section 7). Only the nearest quota at
- * or above a znode counts it. To find it, this class walks down the quota subtree along the path, so it stores no
- * definition twice. Without any quota, a change costs one comparison.
+ * Updates the statistics below {@code /zookeeper/quota} ({@code client-wire.md} section 7). A znode counts only toward
+ * the nearest quota at or above it. To find that quota, this class walks down the quota subtree along the path, so it
+ * stores no definition twice. Without any quota, a change costs one comparison.
  *
- * <p>No transaction contains statistics. This class counts the whole subtree when the statistics node of a quota is
- * created, and again after a snapshot was loaded.
+ * <p>Transactions do not carry statistics. This class counts the whole subtree when the statistics node of a quota is
+ * created, and again after a snapshot is loaded.
  */
 public final class Quotas {
     /** The znode below which clients define quotas. */
@@ -22,20 +22,20 @@ public final class Quotas {
     private static final byte[] STATS = STATS_NAME.substring(1).getBytes(StandardCharsets.UTF_8);
 
     private final TreeStore store;
-    /** Number of quotas with a limits node. */
+    /** The number of quotas that have a limits node. */
     private int quotaCount;
 
     Quotas(TreeStore store) {
         this.store = store;
     }
 
-    /** Returns the number of quotas with a limits node. */
+    /** Returns the number of quotas that have a limits node. */
     public int size() {
         return quotaCount;
     }
 
     /**
-     * Returns the nearest quota at or above a path, or null. The path need not exist. Invalid limits limit nothing, and
+     * Returns the nearest quota at or above a path, or null. The path need not exist. Invalid limits are ignored, and
      * invalid statistics count as 0.
      */
     public @Nullable Quota enclosing(String path) {
@@ -57,19 +57,19 @@ public final class Quotas {
                 stats != null && used == null ? QuotaValues.NONE : used);
     }
 
-    /** Returns the path of the znode with the limits of a quota. */
+    /** Returns the path of a quota's limits node. */
     public static String limitsPath(String quotaPath) {
         return ROOT + quotaPath + LIMITS_NAME;
     }
 
-    /** Returns the path of the znode with the statistics of a quota. */
+    /** Returns the path of a quota's statistics node. */
     public static String statisticsPath(String quotaPath) {
         return ROOT + quotaPath + STATS_NAME;
     }
 
     /**
-     * Returns the path of the quota whose statistics are in this znode. Returns null if the znode contains no
-     * statistics.
+     * Returns the path of the quota that a statistics node belongs to, or null if the path is not that of a statistics
+     * node.
      */
     public static @Nullable String ofStatistics(String path) {
         int end = path.length() - STATS_NAME.length();
@@ -81,7 +81,7 @@ public final class Quotas {
         return count(PathBytes.of(top), 0);
     }
 
-    /** Counts a new znode. */
+    /** Adds a new znode to its quota's statistics. */
     void added(Znode node, byte[] path, int length) {
         int dataLength = node.dataLength();
         if (isPart(node, path, length, LIMITS)) {
@@ -92,7 +92,7 @@ public final class Quotas {
         adjust(path, length, dataLength, 1);
     }
 
-    /** Subtracts a deleted znode. */
+    /** Subtracts a deleted znode from its quota's statistics. */
     void removed(Znode node, byte[] path, int length) {
         if (isPart(node, path, length, LIMITS)) {
             quotaCount--;
@@ -100,14 +100,14 @@ public final class Quotas {
         adjust(path, length, -node.dataLength(), -1);
     }
 
-    /** Counts a change of a znode's data by {@code growth} bytes. */
+    /** Updates the quota statistics after a znode's data has grown by {@code growth} bytes. */
     void dataChanged(byte[] path, int length, int growth) {
         if (growth != 0) {
             adjust(path, length, growth, 0);
         }
     }
 
-    /** Counts all quotas again after a snapshot was loaded. */
+    /** Recomputes the statistics of all quotas after a snapshot is loaded. */
     void rebuild() {
         quotaCount = 0;
         Znode top = store.walk(QUOTA_ROOT, 0, QUOTA_ROOT.length);
@@ -160,7 +160,7 @@ public final class Quotas {
         write(stats, found.count(), found.bytes());
     }
 
-    /** Counts the subtree whose path begins at an offset. */
+    /** Counts the znodes and bytes of the subtree whose path starts at the given offset. */
     private QuotaValues count(byte[] path, int from) {
         Znode top = store.walk(path, from, path.length);
         long count = 0;
@@ -180,7 +180,7 @@ public final class Quotas {
         store.replaceData(stats, QuotaValues.usedText(count, bytes), stats.mtime);
     }
 
-    /** Returns the nearest definition for a path: the deepest znode on the way down that has limits. */
+    /** Returns the nearest quota definition for a path: the deepest znode along it that has a limits node. */
     private @Nullable Znode nearest(byte[] path, int length) {
         if (quotaCount == 0 || length == 0 || path[0] != '/') {
             return null;

@@ -12,14 +12,15 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
- * Finds the containers and TTL nodes that are due. The index contains those without children, sorted so that a search
- * visits only the ones that it returns. Sorted sets also never pause to resize, and keep no memory after a burst.
+ * Finds the containers and TTL nodes that are due for deletion. The index contains the childless ones, sorted so that a
+ * search visits only the ones that it returns. Sorted sets also never pause to resize, and keep no memory after a
+ * burst.
  *
  * <p>The order depends on a znode's mtime, so the caller must remove a znode before it changes the data, and add it
  * again afterwards.
  */
 final class ReapIndex {
-    /** The rest of a set, and the condition that its due znodes meet. */
+    /** An iterator over the remainder of one sorted set, and the test for whether its znodes are due for deletion. */
     private record Cursor(Iterator<Znode> nodes, Predicate<Znode> isDue) {}
 
     private final Set<Znode> usedContainers = sortedBy(Znode::czxid);
@@ -28,13 +29,13 @@ final class ReapIndex {
     private long heapBytes;
     private long createCount;
 
-    /** Adds a new znode if it is a container or a TTL node. */
+    /** Adds a newly created znode to the index if it is a container or a TTL node. */
     void created(Znode node) {
         createCount += isCandidate(node) ? 1 : 0;
         add(node);
     }
 
-    /** Adds a znode if it is a container or a TTL node without children. */
+    /** Adds a znode to the index if it is a childless container or TTL node. */
     void add(Znode node) {
         if (!isCandidate(node)) {
             return;
@@ -47,7 +48,7 @@ final class ReapIndex {
         heapBytes += TreeStore.heapBytesOf(node);
     }
 
-    /** Removes a znode before it gets its first child, its data changes, or it is deleted. */
+    /** Removes a znode from the index before it gets its first child, its data changes, or it is deleted. */
     void remove(Znode node) {
         if (!isCandidate(node)) {
             return;
@@ -100,7 +101,7 @@ final class ReapIndex {
         return new DataTree.Reapable(paths, true);
     }
 
-    /** Returns the last millisecond at which a TTL node is not due yet. */
+    /** Returns the last millisecond before a TTL node expires. */
     private static long expiryMillis(Znode node) {
         long expiry = node.mtime + ZnodeLifetime.ttlMillis(node.owner);
         return expiry < node.mtime ? Long.MAX_VALUE : expiry;
@@ -110,7 +111,7 @@ final class ReapIndex {
         return new TreeSet<>(Comparator.comparingLong(key).thenComparing(ReapIndex::compareIdentity));
     }
 
-    /** Orders znodes by their creation. Those of one multi share a zxid, and differ in their name or their parent. */
+    /** Orders znodes by creation. Znodes created by the same multi share a zxid, and are ordered by name and parent. */
     private static int compareIdentity(Znode first, Znode second) {
         Znode a = first;
         Znode b = second;

@@ -22,7 +22,7 @@ final class ReservedZnodes {
         return store;
     }
 
-    /** Adds the reserved znodes that are missing. Snapshots of old servers lack some. */
+    /** Adds any missing reserved znodes. Snapshots from old servers lack some of them. */
     static void addMissing(TreeStore store) {
         add(store, ZOOKEEPER);
         add(store, QUOTA);

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 /**
  * The counter from which a parent numbers its sequential children. It counts all children that were ever created.
  *
- * <p>The protocol has no request that sets the counter, but a tool that brings back old children must advance it past
+ * <p>The protocol has no request that sets the counter, but a tool that restores old children must advance it past
  * their numbers. It does so by creating and deleting a <em>marker</em> child in one transaction. On any server, that
  * advances the counter by one. A Baton leader advances it to the value in the marker's name, if the client has the
  * admin permission on the parent.
@@ -52,7 +52,7 @@ public final class SequenceCounter {
         return ZnodePath.child(parent, MARKER_PREFIX + value + MARKER_SUFFIX);
     }
 
-    /** Returns the value that a marker asks for, or 0 if the path is not that of a marker. */
+    /** Returns the counter value that a marker znode requests, or 0 if the path is not that of a marker. */
     public static int requestedBy(String path) {
         if (!path.endsWith(MARKER_SUFFIX)) {
             return 0;

@@ -6,7 +6,7 @@ import java.util.Map;
 
 /** The sessions that exist after the transactions applied so far, in the order of their creation. */
 public final class SessionTable {
-    /** Receives one session per call. */
+    /** A visitor that is called once for each session. */
     @FunctionalInterface
     public interface Visitor {
         void session(long sessionId, int timeoutMillis);
@@ -42,7 +42,7 @@ public final class SessionTable {
         timeouts.remove(sessionId);
     }
 
-    /** Appends the table in the format of snapshots. */
+    /** Writes the table in snapshot format. */
     void write(WireWriter out) {
         out.writeInt(timeouts.size());
         timeouts.forEach((id, timeout) -> {

@@ -18,37 +18,38 @@ import org.jspecify.annotations.Nullable;
  * @protocol storage.md#51-body-also-the-snap-stream-between-servers
  */
 public final class SnapshotParser {
-    /** Length of the longest string or buffer in a snapshot. All usual frame limits are far smaller. */
+    /** The maximum length of a string or buffer in a snapshot. All usual frame limits are far smaller. */
     public static final int LENGTH_MAX = 128 << 20;
 
-    /** The reference to the ACL and the stat follow the data of a znode. */
+    /** The size of the ACL reference and the stat, which follow a znode's data. */
     private static final int AFTER_DATA_BYTES = Long.BYTES + StoredStat.BYTES;
 
-    /** Receives the content of a snapshot in its order. */
+    /** Receives the content of a snapshot in the order in which it is stored. */
     public interface Visitor {
-        /** Ignores the content. With it, the parser only finds the end of the body. */
+        /** A visitor that ignores the content, for when the parser only has to find the end of the body. */
         Visitor NONE = new Visitor() {};
 
         default void session(long id, int timeoutMillis) {}
 
-        /** @param acl null if it allows everything */
+        /** @param acl the ACL, or null if it allows everything */
         default void acl(long reference, @Nullable List<Acl> acl) {}
 
         /**
-         * Begins a znode. The root has the empty path. The parser does not change the path until the znode ends.
+         * Called at the start of a znode. The root has the empty path, and {@code path} stays valid until the end of
+         * the znode.
          *
-         * @param dataLength -1 if the znode has no data
-         * @return the array into whose last bytes the parser copies the data, or null to skip the znode
+         * @param dataLength the length of the data, or -1 if the znode has none
+         * @return an array whose trailing bytes the parser fills with the data, or null to skip the znode
          */
         default byte @Nullable [] beginZnode(byte[] path, int pathLength, int dataLength) {
             return null;
         }
 
         /**
-         * Ends a znode that the parser did not skip, and returns whether the parser continues.
+         * Called at the end of a znode that was not skipped. Returns whether the parser should continue.
          *
-         * @param content the array from {@link #beginZnode}
-         * @param stat has an encoded {@link StoredStat} at the offset, and is valid only during the call
+         * @param content the array returned by {@link #beginZnode}
+         * @param stat an array with an encoded {@link StoredStat} at the given offset, valid only during the call
          */
         default boolean endZnode(byte[] content, long aclReference, ByteBuffer stat, int offset) {
             return true;
@@ -56,7 +57,8 @@ public final class SnapshotParser {
     }
 
     /**
-     * The fields of a body, in order. Consecutive numbers are combined into one field, because each field has overhead.
+     * The fields of a snapshot body, in order. Consecutive numbers are combined into one field, because each field has
+     * overhead.
      */
     private enum Field {
         SESSION_COUNT,
@@ -79,7 +81,9 @@ public final class SnapshotParser {
     private final int lengthMax;
     private final ByteBuffer numbers = ByteBuffer.allocate(AFTER_DATA_BYTES + Integer.BYTES);
 
-    /** The field that arrives next, and the part of an array that it still has to fill. Null skips the field. */
+    /**
+     * The next field to parse, and the array range that it has yet to fill. If the array is null, the field is skipped.
+     */
     private Field field = Field.SESSION_COUNT;
 
     private byte @Nullable [] target = numbers.array();
@@ -95,7 +99,7 @@ public final class SnapshotParser {
     private int perms;
     private String scheme = "";
 
-    /** A string of an ACL, with its length in front. */
+    /** The ACL string being read, including its length prefix. */
     private byte[] string = {};
 
     private byte[] path = new byte[256];
@@ -116,7 +120,8 @@ public final class SnapshotParser {
     /**
      * Parses the next bytes.
      *
-     * @return the number of bytes that belong to the body, which is less than {@code length} only at its end
+     * @return the number of bytes that belong to the body, which is less than {@code length} only at the end of the
+     *     body
      * @throws MalformedRecordException if the bytes are not a valid body
      */
     public int parse(byte[] bytes, int offset, int length) {

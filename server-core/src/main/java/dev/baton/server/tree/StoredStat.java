@@ -20,7 +20,7 @@ public record StoredStat(
         long ephemeralOwner,
         long pzxid)
         implements WireRecord {
-    /** Size of the encoding in bytes. */
+    /** The encoded size in bytes. */
     public static final int BYTES = 60;
 
     static final int CTIME_OFFSET = 16;

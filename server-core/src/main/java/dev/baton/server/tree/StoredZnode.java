@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A znode in a snapshot.
  *
- * @param data null if the znode has none
+ * @param data the znode's data, or null if it has none
  */
-@SuppressWarnings("ArrayRecordComponent") // no one compares stored znodes
+@SuppressWarnings("ArrayRecordComponent") // stored znodes are never compared
 public record StoredZnode(byte @Nullable [] data, List<Acl> acl, StoredStat stat) {
     /** Looks for one znode in a snapshot, and stops the parser there. It needs no memory for the other znodes. */
     public static final class Finder implements SnapshotParser.Visitor {
@@ -29,7 +29,10 @@ public record StoredZnode(byte @Nullable [] data, List<Acl> acl, StoredStat stat
             acls.put((long) AclTable.OPEN_REFERENCE, Acl.OPEN);
         }
 
-        /** Returns the znode after the parser has ended, or null if the snapshot does not contain it. */
+        /**
+         * Returns the znode that was found, or null if the snapshot does not contain it. Call this once parsing has
+         * finished.
+         */
         public @Nullable StoredZnode found() {
             return found;
         }

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * a batch. The task from {@link #takeBatch} then adds them to the tree.
  */
 public final class TreeLoader implements SnapshotParser.Visitor {
-    /** The ACL of a znode whose reference is not in the table. */
+    /** The ACL for a znode whose ACL reference is missing from the snapshot's table. It grants nothing. */
     static final List<Acl> CLOSED = List.of(new Acl(0, AclId.ANYONE));
 
     private final NameHash hashing;
@@ -52,7 +52,7 @@ public final class TreeLoader implements SnapshotParser.Visitor {
 
     // The remaining fields are used only by the second step, which adds the znodes to the tree.
 
-    /** Null until the root is added. */
+    /** The tree's store, or null until the root has been added. */
     private @Nullable TreeStore store;
 
     /**
@@ -72,15 +72,18 @@ public final class TreeLoader implements SnapshotParser.Visitor {
     private @Nullable Znode previous;
     private int previousLength;
 
-    /** Znodes waiting for the second step. The loader alternates between two batches. */
+    /** A batch of parsed znodes waiting to be added to the tree. The loader alternates between two batches. */
     private static final class Batch {
         final List<byte[]> contents = new ArrayList<>();
 
-        /** For each znode: the path with its length, the ACL reference, the digest and the {@link StoredStat}. */
+        /**
+         * The encoded fields of each znode: the length-prefixed path, the ACL reference, the digest and the
+         * {@link StoredStat}.
+         */
         final WireWriter fields = new WireWriter();
     }
 
-    /** @param hashSeed see {@link DataTree#DataTree(long)} */
+    /** @param hashSeed the seed for hashing znode names; see {@link DataTree#DataTree(long)} */
     public TreeLoader(long hashSeed) {
         this.hashing = new NameHash(hashSeed);
     }
@@ -98,7 +101,7 @@ public final class TreeLoader implements SnapshotParser.Visitor {
     }
 
     /**
-     * Adds the remaining znodes and returns the tree, after the parser has ended.
+     * Adds the remaining znodes and returns the tree. Call this once parsing has finished.
      *
      * @param zxid the zxid in the name of the snapshot, which becomes the tree's last zxid
      * @throws MalformedRecordException if the snapshot has no znodes, or one does not fit into the tree
@@ -142,7 +145,8 @@ public final class TreeLoader implements SnapshotParser.Visitor {
             throw withoutRoot();
         }
         if (hasRoot && (name == 0 || name == pathLength)) {
-            throw new MalformedRecordException("a znode in a snapshot has the path '" + text(path, pathLength) + "'");
+            throw new MalformedRecordException(
+                    "a znode in a snapshot has the invalid path '" + text(path, pathLength) + "'");
         }
         hasRoot = true;
         return ZnodeContent.allocate(path, name, pathLength - name, Math.max(0, dataLength), dataLength < 0);

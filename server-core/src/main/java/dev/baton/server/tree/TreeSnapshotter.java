@@ -29,7 +29,10 @@ import java.util.function.Consumer;
 public final class TreeSnapshotter {
     private static final String TERMINATOR = "/";
 
-    /** A slice ends after the znode with which it reaches this size. Copying it takes well below a millisecond. */
+    /**
+     * The target size of a slice, which ends with the znode that reaches it. Copying a slice takes well under a
+     * millisecond.
+     */
     static final int SLICE_BYTES = 1 << 19;
 
     private static final int SLICE_ZNODES = 512;
@@ -42,12 +45,12 @@ public final class TreeSnapshotter {
     /** Full slices of znodes that were encoded early because they were about to change, waiting to be emitted. */
     private final ArrayDeque<byte[]> ahead = new ArrayDeque<>();
 
-    /** The old state that does not fill a slice yet. */
+    /** The most recently saved old state, which does not fill a slice yet. */
     private final WireWriter latest = new WireWriter();
 
     private long oldStateBytes;
 
-    /** The number of leading bytes of the pending old state that do not count towards the limit. */
+    /** The number of leading bytes of the pending old state that do not count toward the limit. */
     private long uncountedBytes;
 
     private final WireWriter slice = new WireWriter(0);
@@ -55,7 +58,7 @@ public final class TreeSnapshotter {
     /** The slots whose znodes have been written or are excluded from the snapshot. */
     private final BitSet done = new BitSet();
 
-    /** All znodes before this slot are done. */
+    /** The first slot that may still need to be written. All znodes before it are done. */
     private int cursor;
 
     private byte[] path = new byte[256];
@@ -72,7 +75,7 @@ public final class TreeSnapshotter {
     /**
      * Captures the sessions and ACLs. The store calls this once, after registering this snapshot.
      *
-     * @param alone whether no other snapshot is running. If so, these bytes do not count towards the limit; otherwise a
+     * @param alone whether no other snapshot is running. If so, these bytes do not count toward the limit; otherwise a
      *     tree with many sessions or ACLs could never be snapshotted
      */
     void begin(boolean alone) {
@@ -85,12 +88,12 @@ public final class TreeSnapshotter {
         }
     }
 
-    /** Returns the tree's last zxid at the beginning. */
+    /** Returns the tree's last zxid at the start of the snapshot. */
     public long zxid() {
         return zxid;
     }
 
-    /** Returns the tree's digest at the beginning. */
+    /** Returns the tree's digest at the start of the snapshot. */
     public long digest() {
         return digest;
     }
@@ -99,8 +102,8 @@ public final class TreeSnapshotter {
      * Passes one turn's slices to the receiver: a quarter of the pending old state, plus one more slice. With only one
      * slice per turn, old state would pile up whenever a turn changed more than that, even for a fast receiver.
      *
-     * @return whether there is more; after false, the body is complete and this object is done
-     * @throws IllegalStateException if it {@linkplain #hasEnded() has ended}
+     * @return whether more remains; if false, the body is complete and this object must not be used again
+     * @throws IllegalStateException if the snapshot {@linkplain #hasEnded() has ended}
      */
     public boolean emitTurn(Consumer<byte[]> receiver) {
         for (int left = ahead.size() / 4; left > 0; left--) {
@@ -115,11 +118,11 @@ public final class TreeSnapshotter {
     }
 
     /**
-     * Appends the next part of the body: first the old state that waits, then up to {@code znodesMax} more znodes. There
-     * are fewer if the part reaches {@link #SLICE_BYTES}.
+     * Appends the next part of the body: first any pending old state, then up to {@code znodesMax} more znodes,
+     * stopping early at {@link #SLICE_BYTES}.
      *
-     * @return whether there is more; after false, the body is complete and this object is done
-     * @throws IllegalStateException if it {@linkplain #hasEnded() has ended}
+     * @return whether more remains; if false, the body is complete and this object must not be used again
+     * @throws IllegalStateException if the snapshot {@linkplain #hasEnded() has ended}
      */
     public boolean emitSlice(int znodesMax, WireWriter out) {
         if (ended) {
@@ -151,8 +154,8 @@ public final class TreeSnapshotter {
     }
 
     /**
-     * Returns whether the body is complete, or the snapshot was cancelled. A change of the tree cancels it if there is
-     * too much old state.
+     * Returns whether the snapshot is complete or was canceled. A change to the tree cancels it if too much old state
+     * has piled up.
      */
     public boolean hasEnded() {
         return ended;
@@ -163,7 +166,7 @@ public final class TreeSnapshotter {
         return nodesWritten;
     }
 
-    /** Cancels the snapshot, which then ignores changes of the tree. Has no effect when the snapshot has ended. */
+    /** Cancels the snapshot, which then ignores changes to the tree. Does nothing if the snapshot has already ended. */
     public void cancel() {
         if (!ended) {
             ended = true;
@@ -174,7 +177,7 @@ public final class TreeSnapshotter {
         }
     }
 
-    /** Prepares for a change or the deletion of a znode. This can cancel the newest snapshot of the tree. */
+    /** Saves a znode's old state before it is changed or deleted. This can cancel the tree's newest snapshot. */
     void changing(Znode node) {
         while (!done.get(node.slot) && !ended) {
             int before = latest.size();
@@ -188,7 +191,7 @@ public final class TreeSnapshotter {
         }
     }
 
-    /** Excludes a new znode, which already has its slot. */
+    /** Excludes a newly created znode from the snapshot. The znode must already have a slot. */
     void created(Znode node) {
         done.set(node.slot);
     }
@@ -216,7 +219,7 @@ public final class TreeSnapshotter {
         store.releaseOldState(counted);
     }
 
-    /** Returns the znode, or its highest ancestor that is not done. */
+    /** Returns the highest ancestor of a znode that has not been written yet, or the znode itself if there is none. */
     private Znode firstToWrite(Znode node) {
         Znode first = node;
         for (Znode up = node.parent; up != null && !done.get(up.slot); up = up.parent) {

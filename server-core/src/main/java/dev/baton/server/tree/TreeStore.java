@@ -13,7 +13,7 @@ final class TreeStore {
     /** The heap used by a znode object and by its entries in its parent and in the znode table. */
     private static final int ZNODE_HEAP_BYTES = 160;
 
-    /** The entry of an ephemeral znode, container or TTL node in its index. */
+    /** The heap used by the index entry of an ephemeral znode, container or TTL node. */
     private static final int INDEX_HEAP_BYTES = 64;
 
     /**
@@ -34,7 +34,7 @@ final class TreeStore {
     long lastZxid;
     private final ZnodeDigest digests = new ZnodeDigest();
 
-    /** The running snapshots, the oldest first. */
+    /** The running snapshots, oldest first. */
     private final List<TreeSnapshotter> snapshotters = new ArrayList<>(1);
 
     private long oldStateBytes;
@@ -72,7 +72,7 @@ final class TreeStore {
         if (bytes < REGION_BYTES / 16) {
             return bytes;
         }
-        // Include the unusable rest of a region: for example, only two arrays of 350 KB fit into one.
+        // Include the unusable remainder of a G1 region: for example, only two arrays of 350 KB fit into one.
         return bytes < REGION_BYTES
                 ? REGION_BYTES / (REGION_BYTES / bytes)
                 : (bytes + REGION_BYTES - 1) / REGION_BYTES * REGION_BYTES;
@@ -111,18 +111,18 @@ final class TreeStore {
         return children == null ? null : children.find(name, offset, length, hashing);
     }
 
-    /** Adds a complete znode under its parent. The use of its ACL reference is already counted. */
+    /** Adds a fully initialized znode under its parent. Its ACL reference must already be acquired. */
     void attach(Znode node, byte[] path, int length) {
         link(node, path, length);
         quotas.added(node, path, length);
     }
 
-    /** Does the same as {@link #attach}, without quotas. */
+    /** Like {@link #attach}, but does not update quotas. */
     void link(Znode node, byte[] path, int length) {
         link(node, length, digests.of(path, length, node));
     }
 
-    /** Does the same as {@link #attach}, without quotas, for a znode whose digest is known. */
+    /** Like {@link #attach}, but takes a precomputed digest and does not update quotas. */
     void link(Znode node, int length, int nodeDigest) {
         Znode parent = parentOf(node);
         if (parent.children == null) {
@@ -191,7 +191,7 @@ final class TreeStore {
         quotas.removed(node, path, length);
     }
 
-    /** Prepares for a change. The caller must call this method before it changes a znode. */
+    /** Lets running snapshots save a znode's old state. Must be called before the znode is changed. */
     void touch(Znode node) {
         // This can cancel a snapshot, but only the last one in the list, so the loop skips none.
         for (int i = 0; i < snapshotters.size(); i++) {
@@ -199,7 +199,7 @@ final class TreeStore {
         }
     }
 
-    /** Updates the digest. The caller must call this method after it changed something that the digest contains. */
+    /** Updates the digest. Must be called after any change to a field that the digest covers. */
     void refreshDigest(Znode node, byte[] path, int length) {
         digest -= node.digest();
         node.digest = digests.of(path, length, node);
@@ -240,7 +240,7 @@ final class TreeStore {
         return growth;
     }
 
-    /** Replaces the ACL of a znode after {@link #touch}. The use of the new reference is already counted. */
+    /** Replaces the ACL of a znode after {@link #touch}. The new reference must already be acquired. */
     void replaceAcl(Znode node, int acquired) {
         int old = node.aclRef;
         node.aclRef = acquired;

@@ -35,9 +35,9 @@ public final class Znode {
     int cversion;
     int aversion;
     int aclRef;
-    /** The znode's part of the tree's digest. */
+    /** The znode's contribution to the tree's digest. */
     int digest;
-    /** Index in the {@link ZnodeTable}. */
+    /** This znode's index in the {@link ZnodeTable}. */
     int slot = NO_SLOT;
 
     Znode(@Nullable Znode parent, byte[] content, long czxid, long ctime, long owner) {
@@ -106,8 +106,8 @@ public final class Znode {
     }
 
     /**
-     * Returns the number of children created so far, which is the next sequence number. Clients receive another number
-     * in {@link #stat()}.
+     * Returns the number of children created so far, which is the next sequence number. This differs from the cversion
+     * that clients see in {@link #stat()}.
      */
     public int cversion() {
         return cversion;
@@ -117,7 +117,7 @@ public final class Znode {
         return aversion;
     }
 
-    /** Returns the raw owner, see {@link ZnodeLifetime}. */
+    /** Returns the raw value of the owner field; see {@link ZnodeLifetime}. */
     public long ephemeralOwner() {
         return owner;
     }
@@ -134,7 +134,7 @@ public final class Znode {
         return children == null ? 0 : children.size();
     }
 
-    /** Returns the reference into the tree's {@link AclTable}. */
+    /** Returns this znode's ACL reference in the tree's {@link AclTable}. */
     public int aclRef() {
         return aclRef;
     }
@@ -177,7 +177,7 @@ public final class Znode {
                 pzxid);
     }
 
-    /** Appends the {@link Stat#BYTES} bytes of {@link #stat()}. */
+    /** Appends the encoded {@link #stat()}, which is {@link Stat#BYTES} bytes long. */
     public void writeStat(WireWriter out) {
         out.writeLong(czxid);
         out.writeLong(mzxid);
@@ -193,8 +193,8 @@ public final class Znode {
     }
 
     /**
-     * Returns the number of creations plus deletions of children. The number of deletions is that of creations minus
-     * the existing children.
+     * Returns the cversion that clients see: the number of child creations plus deletions, where the deletions are the
+     * creations minus the current children.
      */
     private int clientCversion() {
         return 2 * cversion - childCount();
@@ -204,24 +204,27 @@ public final class Znode {
         return ZnodeLifetime.of(owner) == ZnodeLifetime.EPHEMERAL ? owner : 0;
     }
 
-    /** Returns the znode's part of the tree's digest. */
+    /** Returns the znode's contribution to the tree's digest. */
     public long digest() {
         return Integer.toUnsignedLong(digest);
     }
 
-    /** Visits the names of all children, in an order that is reproducible but has no meaning. */
+    /** Visits the names of all children, in an arbitrary but reproducible order. */
     public void forEachChildName(Consumer<String> visitor) {
         forEachChild(child -> visitor.accept(child.name()));
     }
 
-    /** Visits all children, in the same order. The caller must not add or remove children meanwhile. */
+    /**
+     * Visits all children, in the same order as {@link #forEachChildName}. The caller must not add or remove children
+     * meanwhile.
+     */
     public void forEachChild(Consumer<? super Znode> visitor) {
         if (children != null) {
             children.forEach(visitor);
         }
     }
 
-    /** Appends the children's names as a vector of strings, in the same order, without creating strings. */
+    /** Appends the children's names as a vector of strings, without allocating any strings. */
     public void writeChildNames(WireWriter out) {
         writeChildNames(out, () -> {});
     }
@@ -269,7 +272,7 @@ public final class Znode {
         return length;
     }
 
-    /** Returns whether the first {@code length} bytes are the full path. */
+    /** Returns whether the first {@code length} bytes of {@code path} equal this znode's full path. */
     boolean pathEquals(byte[] path, int length) {
         int end = length;
         for (Znode node = this; node.parent != null; node = node.parent) {

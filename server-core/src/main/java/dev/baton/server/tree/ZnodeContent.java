@@ -14,7 +14,7 @@ final class ZnodeContent {
 
     private ZnodeContent() {}
 
-    /** Returns an array for a name and data of this length, with the name filled in. */
+    /** Allocates the content array for a name and data of the given lengths, with the name already filled in. */
     static byte[] allocate(byte[] nameSource, int nameOffset, int nameLength, int dataLength, boolean noData) {
         int head = nameLength << 1 | (noData ? 1 : 0);
         byte[] content = new byte[headBytes(head) + nameLength + dataLength];

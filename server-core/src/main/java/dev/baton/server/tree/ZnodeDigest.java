@@ -34,7 +34,10 @@ public final class ZnodeDigest {
         return endWith(stat);
     }
 
-    /** Returns the digest of a znode after a change of its stat alone. The time does not depend on its data. */
+    /**
+     * Returns a znode's digest after a change that affects only its stat. Takes constant time, regardless of the size
+     * of the data.
+     */
     public long withStat(String path, long digest, StoredStat before, StoredStat after) {
         byte[] bytes = PathBytes.of(path);
         return withStat(bytes, bytes.length, digest, before, after);

@@ -18,15 +18,15 @@ public enum ZnodeLifetime {
     CONTAINER,
     TTL;
 
-    /** The owner field of containers. */
+    /** The value of the owner field that marks a container. */
     public static final long CONTAINER_OWNER = Long.MIN_VALUE;
 
-    /** The largest time to live in milliseconds. */
+    /** The maximum TTL in milliseconds. */
     public static final long TTL_MILLIS_MAX = (1L << 40) - 1;
 
     private static final long TTL_MARK = 0xFFL << 56;
 
-    /** Returns the lifetime for an owner field. */
+    /** Returns the lifetime that an owner field encodes. */
     public static ZnodeLifetime of(long owner) {
         if (owner == 0) {
             return PERSISTENT;
@@ -37,7 +37,7 @@ public enum ZnodeLifetime {
         return (owner & ~TTL_MILLIS_MAX) == TTL_MARK ? TTL : EPHEMERAL;
     }
 
-    /** Returns the owner field of a TTL node. */
+    /** Encodes a TTL as the value of the owner field. */
     public static long ttlOwner(long ttlMillis) {
         return TTL_MARK | ttlMillis & TTL_MILLIS_MAX;
     }

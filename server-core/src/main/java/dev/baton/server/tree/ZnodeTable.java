@@ -4,8 +4,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All znodes in a sequence without gaps. A snapshot can walk over them while znodes are created and deleted. The table
- * uses pages instead of one array, so that growing costs the same at every size.
+ * A dense array of all znodes, which a snapshot can iterate while znodes are created and deleted. It is stored in
+ * pages, so that the cost of growing does not depend on its size.
  */
 final class ZnodeTable {
     private static final int PAGE_BITS = 12;
@@ -28,7 +28,7 @@ final class ZnodeTable {
         return node;
     }
 
-    /** Adds a znode in the slot after the last. */
+    /** Appends a znode to the table. */
     void add(Znode node) {
         int page = size >> PAGE_BITS;
         if (page == pageCount) {

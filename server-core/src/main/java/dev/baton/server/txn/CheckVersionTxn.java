@@ -4,9 +4,9 @@ import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireWriter;
 
 /**
- * Checks the version of a znode. Part of a multi, changes nothing.
+ * Checks the version of a znode as part of a multi, without changing anything.
  *
- * @param version the version checked plus one
+ * @param version the checked version plus one
  */
 public record CheckVersionTxn(String path, int version) implements Txn {
     static CheckVersionTxn read(WireReader in) {

@@ -21,8 +21,8 @@ public record CloseSessionTxn(@Nullable List<String> paths) implements Txn {
     }
 
     /**
-     * Returns whether nothing is left, or only a digest. A decoder could confuse a record with a digest only if it
-     * listed two empty paths, and no session owns such znodes.
+     * Returns whether the record is absent, that is, nothing or only a digest is left to read. A record could be
+     * mistaken for a digest only if it listed two empty paths, which no session can own.
      */
     private static boolean isAbsent(WireReader in) {
         return in.remaining() == 0 || in.remaining() == TxnDigest.BYTES && in.peekInt() == TxnDigest.VERSION;

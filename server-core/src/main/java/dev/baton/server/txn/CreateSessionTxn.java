@@ -3,7 +3,7 @@ package dev.baton.server.txn;
 import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireWriter;
 
-/** Creates the session in the header, with its negotiated timeout. */
+/** Creates the session named in the transaction header, with its negotiated timeout. */
 public record CreateSessionTxn(int timeoutMillis) implements Txn {
     static CreateSessionTxn read(WireReader in) {
         return new CreateSessionTxn(in.readInt());

@@ -7,7 +7,7 @@ import dev.baton.wire.io.WireWriter;
 
 /** One operation of a multi. Its record has its own length prefix. */
 public record SubTxn(TxnType type, Txn body) implements WireRecord {
-    /** The size of the smallest encoding in bytes: type and length. */
+    /** The minimum encoded size in bytes, which covers the type and the length. */
     static final int MIN_BYTES = 8;
 
     public SubTxn {
@@ -20,11 +20,11 @@ public record SubTxn(TxnType type, Txn body) implements WireRecord {
     static SubTxn read(WireReader in) {
         TxnType type = TxnType.of(in.readInt());
         if (!type.allowedInMulti()) {
-            throw new MalformedRecordException("a transaction of type " + type + " inside a multi");
+            throw new MalformedRecordException("a transaction of type " + type + " is not allowed inside a multi");
         }
         byte[] record = in.readNullableBuffer();
         if (record == null) {
-            throw new MalformedRecordException("an operation of type " + type + " without a record inside a multi");
+            throw new MalformedRecordException("an operation of type " + type + " inside a multi has no record");
         }
         WireReader inner = new WireReader(record);
         Txn body = type.read(inner);

@@ -18,7 +18,7 @@ public sealed interface Txn extends WireRecord
                 CloseSessionTxn,
                 ErrorTxn,
                 MultiTxn {
-    /** One constant per implementation, for switch statements. */
+    /** The kinds of transaction body, one per implementation, for use in switch statements. */
     enum Kind {
         CREATE,
         CREATE_CONTAINER,
@@ -33,6 +33,6 @@ public sealed interface Txn extends WireRecord
         MULTI
     }
 
-    /** Returns the constant for this implementation. */
+    /** Returns which kind of transaction body this is. */
     Kind kind();
 }

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  * The entry of a log record: header, body and expected digest. A proposal contains the same bytes. The leader encodes
  * them once, and all members use them unchanged.
  *
- * @param digest null if the leader did not add one; errors outside of a multi never have one
+ * @param digest the expected digest, or null if the leader did not add one, as is always the case for an error outside
+ *     a multi
  */
 public record TxnEntry(TxnHeader header, Txn txn, @Nullable TxnDigest digest) {
     public TxnEntry {
@@ -18,12 +19,12 @@ public record TxnEntry(TxnHeader header, Txn txn, @Nullable TxnDigest digest) {
         }
     }
 
-    /** Returns the position in the total order. */
+    /** Returns the transaction's zxid, which is its position in the total order. */
     public long zxid() {
         return header.zxid();
     }
 
-    /** Appends the entry. */
+    /** Writes the encoded entry to {@code out}. */
     public void encode(WireWriter out) {
         header.writeTo(out);
         txn.writeTo(out);

@@ -15,7 +15,7 @@ import java.nio.ByteBuffer;
  * @param timeMillis the leader's wall clock time when it prepared the transaction, in milliseconds since the Unix epoch
  */
 public record TxnHeader(long clientId, int cxid, long zxid, long timeMillis, TxnType type) implements WireRecord {
-    /** Size of the encoding in bytes. */
+    /** The encoded size in bytes. */
     public static final int BYTES = 32;
 
     private static final int TIME_OFFSET = Long.BYTES + Integer.BYTES + Long.BYTES;

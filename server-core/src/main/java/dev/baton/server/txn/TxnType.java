@@ -5,11 +5,11 @@ import dev.baton.wire.io.WireReader;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The types of transactions in a header, with the body that follows each. */
+/** The transaction types that can appear in a header, each with the kind of body that follows it. */
 public enum TxnType {
     CREATE_SESSION(-10, Txn.Kind.CREATE_SESSION, false, CreateSessionTxn::read),
     CLOSE_SESSION(-11, Txn.Kind.CLOSE_SESSION, false, CloseSessionTxn::read),
-    /** The request failed. It still uses a zxid. */
+    /** The request failed, but still consumes a zxid. */
     ERROR(-1, Txn.Kind.ERROR, true, ErrorTxn::read),
     CREATE(1, Txn.Kind.CREATE, true, CreateTxn::read),
     DELETE(2, Txn.Kind.DELETE, true, DeleteTxn::read),
@@ -43,7 +43,10 @@ public enum TxnType {
         this.decoder = decoder;
     }
 
-    /** Returns the number in the header. It equals the number of the client operation, if there is one. */
+    /**
+     * Returns the type code used in the header. It equals the code of the corresponding client operation, if there is
+     * one.
+     */
     public int code() {
         return code;
     }
@@ -53,15 +56,15 @@ public enum TxnType {
         return kind;
     }
 
-    /** Returns whether a {@link MultiTxn} may contain it. */
+    /** Returns whether this type may appear in a {@link MultiTxn}. */
     public boolean allowedInMulti() {
         return allowedInMulti;
     }
 
     /**
-     * Returns the type with a number from the wire.
+     * Returns the type with the given wire code.
      *
-     * @throws UnknownTxnTypeException if there is none
+     * @throws UnknownTxnTypeException if the code is unknown
      */
     public static TxnType of(int code) {
         TxnType type = BY_CODE.get(code);

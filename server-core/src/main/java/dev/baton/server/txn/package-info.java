@@ -2,7 +2,7 @@
  * Transactions in the form in which a leader proposes them and all members log and apply them. A transaction contains
  * all results of its preparation: versions, sequence names, times and owners. Applying it needs only the tree.
  *
- * <p>This package implements the bytes of {@code storage.md} section 3. It knows neither the tree nor files.
+ * <p>This package implements the format in {@code storage.md} section 3. It knows nothing about the tree or files.
  *
  * <ul>
  *   <li>{@link dev.baton.server.txn.TxnEntry} is the entry of a log record.

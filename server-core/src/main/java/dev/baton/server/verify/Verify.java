@@ -18,7 +18,7 @@ public final class Verify {
         }
     }
 
-    /** Throws an exception if an invariant does not hold. The message contains the two numbers. */
+    /** Throws an exception if an invariant does not hold. The two numbers are included in the message. */
     public static void that(boolean holds, String invariant, long first, long second) {
         if (!holds) {
             throw new InvariantViolationException(
@@ -26,7 +26,7 @@ public final class Verify {
         }
     }
 
-    /** Returns a reference, or throws an exception if it is null. */
+    /** Returns the value, or throws an exception if it is null. */
     public static <T> T notNull(@Nullable T value, String invariant) {
         if (value == null) {
             throw new InvariantViolationException(invariant);

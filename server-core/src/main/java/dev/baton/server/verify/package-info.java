@@ -1,4 +1,4 @@
-/** Checks of invariants. They also run in production. */
+/** Invariant checks, which also run in production. */
 @NullMarked
 package dev.baton.server.verify;
 

@@ -16,13 +16,13 @@ final class PackedIntMap {
         return size;
     }
 
-    /** Returns the bits of a key, 0 if it is absent. */
+    /** Returns the mode bits for a key, or 0 if the key is absent. */
     int get(int key) {
         int cell = cells[indexOf(key)];
         return cell & WatchModes.ANY;
     }
 
-    /** Sets the bits of a key; 0 removes it. */
+    /** Sets the mode bits for a key. Setting them to 0 removes the key. */
     void put(int key, int bits) {
         int index = indexOf(key);
         if (bits == 0) {
@@ -41,7 +41,7 @@ final class PackedIntMap {
         cells[index] = key << WatchModes.BITS | bits;
     }
 
-    /** Copies all packed entries into {@code target}, which must be large enough. Returns their number. */
+    /** Copies all packed entries into {@code target}, which must be large enough. Returns the number of entries. */
     int copyTo(int[] target) {
         int count = 0;
         for (int cell : cells) {

@@ -32,7 +32,7 @@ public final class WatchManager implements TreeListener {
     /** The zxid in events about changes that happened before a reconnection. */
     private static final long NO_ZXID = -1;
 
-    /** Receives the number of watchers for each event that has any. */
+    /** Receives the number of watchers notified of each event, if there are any. */
     @FunctionalInterface
     public interface EventCounter {
         void fired(WatchEventType type, int watcherCount);
@@ -55,7 +55,7 @@ public final class WatchManager implements TreeListener {
         this.table = new WatchTable(hashing);
     }
 
-    /** Adds a connection. */
+    /** Registers a connection, and returns its watcher. */
     public Watcher open(Watcher.Sink sink) {
         return table.addWatcher(sink);
     }
@@ -144,14 +144,14 @@ public final class WatchManager implements TreeListener {
     public void deleted(String path, List<Acl> acl, List<Acl> parentAcl, long zxid) {
         change++;
         fire(WatchModes.DATA_TABLE, WatchEventType.NODE_DELETED, path, acl, zxid);
-        // The child watches fire as part of the same change, so a watcher that also has a data watch gets the deletion
-        // only once.
+        // Fire the child watches as part of the same change, so that a watcher that also has a data watch gets the
+        // deletion only once.
         fire(WatchModes.CHILD_TABLE, WatchEventType.NODE_DELETED, path, acl, zxid);
         change++;
         fire(WatchModes.CHILD_TABLE, WatchEventType.NODE_CHILDREN_CHANGED, ZnodePath.parent(path), parentAcl, zxid);
     }
 
-    /** Returns the number of registrations in both tables. */
+    /** Returns the total number of data and child watch registrations. */
     public int count() {
         return table.dataCount() + table.childCount();
     }
@@ -169,7 +169,7 @@ public final class WatchManager implements TreeListener {
     /** The number of distinct watchers and paths with registrations for data events. */
     public record Extent(int watcherCount, int pathCount) {}
 
-    /** Counts the watchers and the paths with registrations for data events. For operators. */
+    /** Counts the distinct watchers and paths that have data watches, for operators. */
     public Extent dataExtent() {
         BitSet watchers = new BitSet();
         BitSet paths = new BitSet();
@@ -182,7 +182,7 @@ public final class WatchManager implements TreeListener {
         return new Extent(watchers.cardinality(), paths.cardinality());
     }
 
-    /** Returns, for each path, the sessions that receive its data events. For operators. */
+    /** Returns the sessions that receive each path's data events, for operators. */
     public Map<String, TreeSet<Long>> sessionsByPath() {
         Map<String, TreeSet<Long>> byPath = new TreeMap<>();
         table.forEach((path, entry, watcher, bits) -> {
@@ -251,7 +251,7 @@ public final class WatchManager implements TreeListener {
         }
     }
 
-    /** Sends an event to the recursive registrations at the ancestors. */
+    /** Sends an event to the recursive watches on the path's ancestors. */
     private void fireAbove(WatchEventType type, String path, List<Acl> acl, long zxid) {
         long state = hashing.begin();
         int last = path.length() - 1;

@@ -2,23 +2,23 @@ package dev.baton.server.watch;
 
 /** The modes of a connection's registration at a path, as bits. They are independent of each other. */
 final class WatchModes {
-    /** One event about the znode itself. */
+    /** A one-shot watch on the znode itself. */
     static final int DATA = 1;
-    /** One event about the znode's children. */
+    /** A one-shot watch on the znode's children. */
     static final int CHILD = 1 << 1;
-    /** Every event about the znode and about its children. */
+    /** A persistent watch on the znode and its list of children. */
     static final int PERSISTENT = 1 << 2;
-    /** Every event about the znode itself or one below it. */
+    /** A persistent watch on the znode and all its descendants. */
     static final int RECURSIVE = 1 << 3;
 
     static final int ANY = DATA | CHILD | PERSISTENT | RECURSIVE;
 
-    /** Number of mode bits in a packed registration. */
+    /** The number of mode bits in a packed registration. */
     static final int BITS = 4;
 
-    /** The modes in the table for data events. */
+    /** The modes that receive data events. */
     static final int DATA_TABLE = DATA | PERSISTENT | RECURSIVE;
-    /** The modes in the table for child events. */
+    /** The modes that receive child events. */
     static final int CHILD_TABLE = CHILD | PERSISTENT;
 
     private WatchModes() {}

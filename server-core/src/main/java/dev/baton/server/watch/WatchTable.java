@@ -10,26 +10,26 @@ import org.jspecify.annotations.Nullable;
  * Stores registrations: path, watcher and mode bits. The table suits many paths with few watchers each. A path with one
  * watcher costs its string and about 28 bytes in arrays. Several watchers of a path share a {@link PackedIntMap}.
  *
- * <p>Paths are entries of arrays, and keep their numbers until another entry is removed. An index with open addressing finds them.
- * Its hash is seeded, because clients choose the paths, and incremental, so that it can find a prefix of a path without
- * creating a string.
+ * <p>Each path is an entry in parallel arrays, whose entry number is stable until another entry is removed. An
+ * open-addressing index maps paths to entries. Its hash is seeded, because clients choose the paths, and incremental,
+ * so that it can find a prefix of a path without creating a string.
  */
 final class WatchTable {
     private static final int CAPACITY_MIN = 16;
 
-    /** Smaller tables are not worth shrinking. */
+    /** The capacity below which the table is not worth shrinking. */
     private static final int SHRINK_CAPACITY_MIN = 256;
 
     private static final int NONE = -1;
 
-    /** The heap that a path takes apart from its characters. */
+    /** The heap used by a path, excluding its characters. */
     private static final int PATH_BYTES = 64;
 
     private static final int REGISTRATION_BYTES = 16;
 
     private final NameHash hashing;
 
-    /** The path of an entry, null if the entry is free. */
+    /** The path of each entry, or null if the entry is free. */
     private @Nullable String[] paths = new @Nullable String[CAPACITY_MIN];
 
     /**
@@ -44,7 +44,7 @@ final class WatchTable {
     private int firstFree = NONE;
     private int pathCount;
 
-    /** The entry number plus one, 0 if free. */
+    /** The hash index. Each cell holds an entry number plus one, or 0 if it is free. */
     private int[] index = new int[2 * CAPACITY_MIN];
 
     private List<PackedIntMap> groups = new ArrayList<>();
@@ -131,7 +131,7 @@ final class WatchTable {
         setBits(entry, watcher, bitsAt(entry, watcher.slot) | bits);
     }
 
-    /** Removes mode bits from a watcher. Returns those that it had. */
+    /** Clears mode bits from a watcher's registration at a path. Returns which of them were set. */
     int remove(String path, Watcher watcher, int bits) {
         int entry = find(path);
         int present = entry == NONE ? 0 : bitsAt(entry, watcher.slot);
@@ -166,7 +166,7 @@ final class WatchTable {
 
     /**
      * Returns all registrations of an entry, packed as {@code slot << BITS | bits}. The array is valid until the next
-     * call. A 0 follows the last registration.
+     * call. The last registration is followed by a 0.
      */
     int[] registrations(int entry) {
         int value = values[entry];
@@ -226,7 +226,7 @@ final class WatchTable {
         }
     }
 
-    /** Visits all registrations. For operators. */
+    /** Visits all watch registrations, for operators. */
     void forEach(Visitor visitor) {
         for (int entry = 0; entry < entriesUsed; entry++) {
             String path = paths[entry];
@@ -239,7 +239,7 @@ final class WatchTable {
         }
     }
 
-    /** Receives one registration per call. */
+    /** A visitor that is called once for each watch registration. */
     interface Visitor {
         void registration(String path, int entry, Watcher watcher, int bits);
     }

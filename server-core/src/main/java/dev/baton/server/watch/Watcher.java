@@ -3,26 +3,26 @@ package dev.baton.server.watch;
 import dev.baton.server.auth.Identities;
 import dev.baton.wire.io.WireWriter;
 
-/** A connection that watches paths: the receiver of its events, and the paths at which it is registered. */
+/** A connection's watch state: the receiver of its events, and the paths that it watches. */
 public final class Watcher {
     /** Receives the events of a connection. */
     public interface Sink {
         /** Returns the connection's current identities, which determine the events that it may receive. */
         Identities identities();
 
-        /** Returns the session of the connection. For operators. */
+        /** Returns the connection's session ID, for display to operators. */
         long sessionId();
 
-        /** Receives a complete frame. The caller reuses the writer after the call. */
+        /** Receives a complete event frame. The caller reuses the writer after the call. */
         void event(WireWriter frame);
     }
 
     private final Sink sink;
 
-    /** An index that is unique among the current watchers. */
+    /** This watcher's slot number, which is unique among the current watchers. */
     final int slot;
 
-    /** The entries of the table that contain this watcher. The bits are always {@link WatchModes#ANY}. */
+    /** The watch table entries that contain this watcher. The mode bits are always {@link WatchModes#ANY}. */
     final PackedIntMap entries = new PackedIntMap();
 
     /** The last change that the manager has checked for this watcher, so that the watcher receives each change once. */

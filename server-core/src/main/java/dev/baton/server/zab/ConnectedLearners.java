@@ -19,7 +19,7 @@ final class ConnectedLearners {
     private final ZabContext context;
     private final SortedMap<Long, LearnerProgress> byId = new TreeMap<>();
 
-    /** The time of the last call of {@link #overdue}. */
+    /** When {@link #overdue} was last called. */
     private long checkedAt = Long.MIN_VALUE;
 
     ConnectedLearners(ZabContext context) {
@@ -38,7 +38,7 @@ final class ConnectedLearners {
     /**
      * Removes a learner. Returns whether it was connected.
      *
-     * @param reason why this member closes the connection, or null if the other side or the network did
+     * @param reason why this member is closing the connection, or null if the peer or the network closed it
      */
     boolean remove(long id, @Nullable TransitionReason reason) {
         LearnerProgress learner = byId.remove(id);
@@ -111,7 +111,7 @@ final class ConnectedLearners {
         return learner.stage == LearnerProgress.Stage.SERVING;
     }
 
-    /** Returns whether {@code id} is connected, and not as an observer. */
+    /** Returns whether member {@code id} is connected as a follower rather than an observer. */
     boolean isVoting(long id) {
         LearnerProgress learner = byId.get(id);
         return learner != null && !learner.observer;
@@ -133,7 +133,7 @@ final class ConnectedLearners {
 
     /**
      * Confirms the ensemble identity once a quorum has it on disk, and then tells the serving learners. Only members
-     * that store identities count towards this quorum.
+     * that store identities count toward this quorum.
      *
      * @param syncedVoters the voters that have acknowledged this epoch's history, and with it the identity
      */
@@ -154,7 +154,7 @@ final class ConnectedLearners {
         reportConfirmed(epoch, guard.id());
     }
 
-    /** Sends the confirmed identity to the serving learners that do not have it yet. */
+    /** Sends the confirmed ensemble identity to the serving learners that do not have it yet. */
     void reportConfirmed(long epoch, EnsembleId confirmed) {
         for (LearnerProgress learner : byId.values()) {
             if (!learner.ensembleConfirmed
@@ -192,7 +192,7 @@ final class ConnectedLearners {
         }
     }
 
-    /** Returns the learners that have been silent, or have owed an acknowledgement, for too long. */
+    /** Returns the learners that have been silent, or have had an acknowledgment outstanding, for too long. */
     List<LearnerProgress> overdue(long nowNanos) {
         checkedAt = nowNanos;
         return byId.values().stream()
@@ -201,8 +201,8 @@ final class ConnectedLearners {
     }
 
     /**
-     * Returns the voters that only send PROGRESS instead of answering, if there is no quorum without them. Otherwise
-     * returns an empty list.
+     * Returns the voters that send only PROGRESS instead of replying, if the quorum depends on them. Otherwise returns
+     * an empty list.
      */
     List<LearnerProgress> lateForQuorum(long nowNanos) {
         List<LearnerProgress> late = byId.values().stream()
@@ -224,13 +224,13 @@ final class ConnectedLearners {
         return false;
     }
 
-    /** Returns the time at which the next learner is overdue, or stops counting for the quorum. */
+    /** Returns the next time at which a learner becomes overdue or stops counting toward the quorum. */
     long deadlineNanos() {
         long first = Long.MAX_VALUE;
         for (LearnerProgress learner : byId.values()) {
             long inQuorumUntil = learner.inQuorumUntil(context.config);
-            // A learner that has stopped counting may stay connected. Don't keep returning that past deadline, or the
-            // event loop would spin.
+            // A learner that no longer counts toward the quorum may stay connected. Don't keep returning its past
+            // deadline, or the event loop would spin.
             first = Math.min(first, inQuorumUntil > checkedAt ? inQuorumUntil : learner.disconnectAt(context.config));
         }
         return first;

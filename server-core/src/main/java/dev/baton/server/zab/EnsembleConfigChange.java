@@ -4,7 +4,7 @@ import dev.baton.server.ensemble.EnsembleConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A committed or proposed change of the ensemble configuration.
+ * A committed or proposed change to the ensemble configuration.
  *
  * @param active the active configuration
  * @param pending a later, proposed configuration, or null if there is none

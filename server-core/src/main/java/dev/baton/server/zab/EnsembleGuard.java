@@ -47,7 +47,7 @@ final class EnsembleGuard {
         this.ensemble = found;
     }
 
-    /** Returns the record that was in the data directory at startup. */
+    /** Returns the ensemble record that was in the data directory at startup. */
     EnsembleRecord found() {
         return found;
     }
@@ -152,13 +152,13 @@ final class EnsembleGuard {
         return ensemble.hasStandaloneData() && own.isKnown() ? new EnsembleId(own.value(), epoch) : own;
     }
 
-    /** Records that a quorum has the history of this leader. */
+    /** Records that a quorum has adopted this leader's history. */
     void established(long epoch) {
         ensemble = ensemble.withId(idForLearners(epoch)).shared();
         save();
     }
 
-    /** Records that a quorum has the identity on disk. */
+    /** Records that a quorum has the ensemble identity on disk. */
     void confirm(EnsembleId id) {
         ensemble = ensemble.withId(id.confirmed());
         save();
@@ -216,8 +216,8 @@ final class EnsembleGuard {
     }
 
     /**
-     * Returns whether the list came from a reconfiguration transaction, as opposed to being proposed by a leader along
-     * with its epoch.
+     * Returns whether a member list came from a reconfiguration transaction, as opposed to being proposed by a leader
+     * along with its epoch.
      */
     private static boolean isInHistory(EnsembleConfig list) {
         return Zxid.counter(list.version()) != 0;

@@ -35,14 +35,14 @@ final class EpochDiscovery {
                 histories::suffice);
     }
 
-    /** Returns the epoch, or 0 before the leader has chosen it. */
+    /** Returns the new epoch, or 0 if the leader has not chosen it yet. */
     long epoch() {
         return epoch;
     }
 
     /**
-     * Adds a connected learner to the agreement. A learner that has already promised a later epoch cannot promise this
-     * one. It joins without a vote until the next election.
+     * Adds a connected learner to the epoch agreement. A learner that has already promised a later epoch cannot promise
+     * this one, so it joins without a vote until the next election.
      */
     void onLearner(LearnerProgress learner, long acceptedEpoch) {
         if (epoch == 0) {
@@ -125,7 +125,7 @@ final class EpochDiscovery {
                 != EpochAgreement.Outcome.AHEAD;
     }
 
-    /** Counts this member's own promise once it is durable. */
+    /** Counts this member's own promise of the new epoch once it is durable. */
     void onPersisted() {
         if (epoch != 0 && context.isDurable(acceptedToken)) {
             agreement.onSelfDurable();

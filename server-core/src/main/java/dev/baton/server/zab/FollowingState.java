@@ -49,7 +49,9 @@ final class FollowingState implements RoleState {
     private static final int SYNCS_MAX = 100_000;
 
     /**
-     * The first interval of {@link #probeLeader}. It is well above Apache ZooKeeper's finalize wait of 200 ms, which every notification restarts, so that the probes cannot keep that member from finishing its election.
+     * The initial interval for {@link #probeLeader}. It is well above Apache ZooKeeper's finalize wait of 200 ms, which
+     * restarts on every notification, so that the probes cannot keep an Apache ZooKeeper member from finishing its
+     * election.
      */
     private static final long PROBE_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
 
@@ -72,7 +74,7 @@ final class FollowingState implements RoleState {
     private final Map<Long, SessionTouch> touched = new LinkedHashMap<>();
     private final ArrayDeque<PendingSync> pendingSyncs = new ArrayDeque<>();
 
-    /** Serves observers while this member serves as a follower. Null without {@code observerMasterPort}. */
+    /** Serves observers while this member is a serving follower. Null unless {@code observerMasterPort} is set. */
     private @Nullable ObserverMaster observerMaster;
 
     private Stage stage = Stage.CONNECTING;
@@ -104,7 +106,9 @@ final class FollowingState implements RoleState {
     private long retryAt = Election.NEVER;
     private long timeoutAt;
 
-    /** When this member may next check that a leader that has not accepted it still intends to lead. */
+    /**
+     * When this member may next probe whether the elected member, which has not accepted it yet, still intends to lead.
+     */
     private long probeAt;
 
     private long probeIntervalNanos = PROBE_NANOS_MIN;
@@ -112,7 +116,7 @@ final class FollowingState implements RoleState {
     /** Whether the master has opened a new election connection, and has sent nothing on the quorum connection since. */
     private boolean masterReconnected;
 
-    /** The start of the synchronization, and the time of the next {@link PeerMessage.Progress}. */
+    /** When synchronization started, and when the next {@link PeerMessage.Progress} is due. */
     private long syncSince;
 
     private long progressAt = Election.NEVER;
@@ -120,7 +124,7 @@ final class FollowingState implements RoleState {
     /** When this member last began serving, answered a ping, or sent PROGRESS instead. */
     private long answeredAt;
 
-    /** The token of the operation that stores the leader's epoch. */
+    /** The token of the storage operation that persists the leader's epoch. */
     private long adoptedToken;
 
     /**
@@ -133,7 +137,7 @@ final class FollowingState implements RoleState {
 
     private boolean readingPaused;
 
-    /** @param entryReason why this member follows the leader */
+    /** @param entryReason why this member became a learner */
     FollowingState(ZabContext context, ElectionResult result, TransitionReason entryReason) {
         this.context = context;
         this.entryReason = entryReason;
@@ -367,8 +371,8 @@ final class FollowingState implements RoleState {
 
     private boolean onMasterMessage(long nowNanos, PeerMessage message) {
         if (stage == Stage.INTRODUCED && message instanceof PeerMessage.LearnerInfo) {
-            // Delayed votes made the two members elect each other, and one accepted the other's connection between
-            // two attempts of its own.
+            // Delayed votes made the two members elect each other, and one accepted the other's connection between two
+            // of its own connection attempts.
             context.leave(TransitionReason.LEADER_LOST);
             return false;
         }
@@ -453,8 +457,8 @@ final class FollowingState implements RoleState {
     }
 
     /**
-     * Leaves a leader that would overwrite transactions that this member has and the leader does not know. This is not
-     * reported as an error for an observer master, which may just be lagging behind the leader.
+     * Leaves a leader that would overwrite transactions that only this member has. This is not reported as an error for
+     * an observer master, which may just be lagging behind the leader.
      */
     private boolean leaveAndKeepData(String leaderDescription) {
         if (master == leader) {
@@ -576,7 +580,7 @@ final class FollowingState implements RoleState {
         }
         long bytesMax = context.config.window().syncBytesMax();
         if (canAppend() && buffer.committedBytes() > bytesMax) {
-            // The identity of the ensemble must reach the disk before its entries do.
+            // The ensemble identity must reach the disk before that ensemble's entries do.
             context.guard.follow(ensemble);
             buffer.takeCommitted().forEach(context::append);
             overflowed = true;
@@ -624,7 +628,7 @@ final class FollowingState implements RoleState {
      *   <li>The entries are submitted to the storage thread first, so that a crash cannot leave the epoch without them
      *       (ZOOKEEPER-4643, 4646, 4785).
      *   <li>The epoch follows.
-     *   <li>The acknowledgement is held back until both are durable (ZOOKEEPER-3911).
+     *   <li>The acknowledgment is held back until both are durable (ZOOKEEPER-3911).
      * </ol>
      *
      * <p>Entries without a COMMIT stay in the buffer, because they are not part of the epoch's initial history
@@ -856,7 +860,7 @@ final class FollowingState implements RoleState {
         }
     }
 
-    /** Records sessions for the next reply to a ping. */
+    /** Records active sessions, to be reported in the next reply to a ping. */
     void touch(List<SessionTouch> sessions) {
         sessions.forEach(touch -> touched.put(touch.sessionId(), touch));
     }

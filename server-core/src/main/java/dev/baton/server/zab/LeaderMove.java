@@ -7,7 +7,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transfers the leadership to a follower without an election, at an operator's request:
+ * Transfers leadership to a follower without an election, at an operator's request:
  *
  * <ol>
  *   <li>The leader stops accepting proposals, and waits until everything is committed and the follower has all of it.
@@ -34,11 +34,11 @@ final class LeaderMove {
     private enum Stage {
         /** No transfer is in progress. */
         NONE,
-        /** The follower is still catching up. */
+        /** The leader is waiting for the successor to catch up. */
         WAITING,
-        /** The follower knows that it is the next leader. */
+        /** The successor has been told that it is the next leader. */
         NAMED,
-        /** The follower has disconnected in order to lead. */
+        /** The successor has disconnected in order to lead. */
         TAKEN
     }
 
@@ -48,7 +48,7 @@ final class LeaderMove {
     private long next = ZabContext.NOBODY;
     private long deadline = Long.MAX_VALUE;
 
-    /** The learners that have been told the successor and have not disconnected yet. */
+    /** The learners that have been told who the successor is and have not disconnected yet. */
     private final SortedSet<Long> leaving = new TreeSet<>();
 
     LeaderMove(ZabContext context, ConnectedLearners learners) {
@@ -61,7 +61,7 @@ final class LeaderMove {
         return stage != Stage.NONE;
     }
 
-    /** Returns why this leader cannot move the leadership to a member now, or null if it can. */
+    /** Returns why this leader cannot transfer leadership to a member now, or null if it can. */
     @Nullable
     String refusal(long member, long nowNanos) {
         if (isRunning()) {
@@ -181,7 +181,7 @@ final class LeaderMove {
         return stage == Stage.TAKEN && leaving.isEmpty();
     }
 
-    /** Returns the next leader if it has taken over, else -1. */
+    /** Returns the successor if it has taken over, or -1 otherwise. */
     long successor() {
         return stage == Stage.TAKEN ? next : ZabContext.NOBODY;
     }

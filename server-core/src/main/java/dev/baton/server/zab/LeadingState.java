@@ -44,15 +44,15 @@ final class LeadingState implements RoleState {
     private long pingAt = Election.NEVER;
 
     /**
-     * The next leader, if this one has activated a configuration that designates another. From then on, this leader
-     * commits nothing.
+     * The next leader, if this one has activated a configuration that designates another member. From then on, this
+     * leader commits nothing.
      */
     private long successor = ZabContext.NOBODY;
 
     /** Whether the epoch has run out of zxids. A new epoch must begin once everything is committed. */
     private boolean exhausted;
 
-    /** @param entryReason why this member leads */
+    /** @param entryReason why this member became the leader */
     LeadingState(ZabContext context, TransitionReason entryReason) {
         this.context = context;
         this.entryReason = entryReason;
@@ -226,7 +226,7 @@ final class LeadingState implements RoleState {
         return allowed && isForServer(message);
     }
 
-    /** Returns whether the server must act on a valid message of a learner. */
+    /** Returns whether a valid message from a learner must be passed on to the server. */
     static boolean isForServer(PeerMessage message) {
         return switch (message.kind()) {
             case ADMIN_CALL, ADMIN_REPLY -> true;
@@ -348,7 +348,7 @@ final class LeadingState implements RoleState {
     /**
      * Starts synchronizing a learner that is waiting for it. One that cannot be elected waits until this leader's epoch
      * is durable. Otherwise a crash could leave it ahead of all candidates, and no leader could get its promise, which
-     * a change of the members may need.
+     * a membership change may need.
      */
     private void synchronize(LearnerProgress learner, long nowNanos) {
         if (learner.stage == LearnerProgress.Stage.EPOCH_ACKED
@@ -379,8 +379,9 @@ final class LeadingState implements RoleState {
             context.activate(pending);
         }
         if (pending != null && context.lists.isChangeWaiting(context.active())) {
-            // This epoch activated a list that an earlier leader left pending. The list from the file needs an epoch of
-            // its own, and a healthy ensemble would never start one. The others learn the active list from the votes.
+            // This epoch activated a member list that an earlier leader left pending. The list in the file needs an
+            // epoch of its own, which a healthy ensemble would never start, so force an election. The other members
+            // learn the active list from the votes.
             context.trace("completed an earlier membership change, and starting an election to apply the member list"
                     + " in this member's file");
             context.leave(TransitionReason.RECONFIGURED);
@@ -479,7 +480,7 @@ final class LeadingState implements RoleState {
     }
 
     private void commit(long nowNanos) {
-        // Like any other voter, the leader counts towards the quorum only with what is on its disk.
+        // Like any other voter, the leader counts toward the quorum only with what is on its disk.
         acks.onAck(context.self(), context.log.persisted());
         long committable = successor == ZabContext.NOBODY ? acks.committed() : QuorumVerifier.NOTHING;
         EnsembleConfig pending = context.pending();
@@ -617,7 +618,10 @@ final class LeadingState implements RoleState {
         learners.synced().forEach(waiting -> context.send(waiting.id, new PeerMessage.Ping(context.log.last())));
     }
 
-    /** Continues after a snapshot or a log segment, up to {@code zxid}, has been written to a learner's connection. */
+    /**
+     * Resumes synchronizing a learner after a snapshot or a log segment, up to {@code zxid}, has been written to its
+     * connection.
+     */
     void onTransferEnded(long nowNanos, long peer, long zxid, boolean ok) {
         LearnerProgress learner = learners.find(peer);
         if (learner == null || learner.stage != LearnerProgress.Stage.TRANSFERRING) {
@@ -648,7 +652,7 @@ final class LeadingState implements RoleState {
             leaveWithoutQuorum(TransitionReason.LEADER_MOVED);
         } else if (phase == ZabPhase.BROADCAST) {
             learners.overdue(nowNanos).forEach(learner -> drop(learner.id, TransitionReason.LEARNER_SILENT));
-            // PROGRESS keeps a learner connected, but does not count towards this leader's quorum.
+            // PROGRESS keeps a learner connected, but does not count toward this leader's quorum.
             learners.lateForQuorum(nowNanos).forEach(learner -> drop(learner.id, TransitionReason.QUORUM_SILENT));
             if (!learners.isQuorum()) {
                 leaveWithoutQuorum(TransitionReason.QUORUM_SILENT);

@@ -18,7 +18,7 @@ final class LearnerProgress {
         INTRODUCED,
         /** The leader has sent the epoch. */
         EPOCH_PROPOSED,
-        /** The learner has replied to the epoch and is waiting for synchronization to begin. */
+        /** The learner has acknowledged the epoch and is waiting for synchronization to begin. */
         EPOCH_ACKED,
         /** The driver is sending a snapshot or a log segment from storage. */
         TRANSFERRING,
@@ -37,7 +37,7 @@ final class LearnerProgress {
     final int features;
     Stage stage = Stage.INTRODUCED;
 
-    /** The end of the learner's history, from its ACKEPOCH. */
+    /** The last zxid in the learner's history, as reported in its ACKEPOCH. */
     long lastZxid = Zxid.NONE;
 
     /** The last entry that the leader has sent, or that the learner already had. */
@@ -46,7 +46,7 @@ final class LearnerProgress {
     /** The last entry whose commit the leader has sent. */
     long committedSent;
 
-    /** The leader sends NEWLEADER once it has sent everything up to this entry. */
+    /** The zxid up to which the leader must send entries before it sends NEWLEADER. */
     long target;
 
     /** The last entry of the history that the learner confirms with its ACK of NEWLEADER. */
@@ -55,7 +55,7 @@ final class LearnerProgress {
     /** The last entry that the learner has acknowledged, or is known to have. */
     long acked;
 
-    /** Whether the learner knows that the identity of the ensemble is confirmed. */
+    /** Whether the learner has been told that the ensemble identity is confirmed. */
     boolean ensembleConfirmed;
 
     /** The ensemble to which the learner's history belonged when it connected. */
@@ -66,7 +66,7 @@ final class LearnerProgress {
     /** Whether entries were left unsent at the end of the last turn. */
     boolean hasMore;
 
-    /** The time at which the transfer of the history began. */
+    /** When the leader started transferring its history to the learner. */
     long transferSince;
 
     /** The end of the log segment that the driver was last asked to send. */
@@ -89,16 +89,19 @@ final class LearnerProgress {
     private final long connectedAt;
     private long servedAt;
 
-    /** How the leader brings the learner up to date. */
+    /** How the leader synchronizes the learner: with a DIFF, TRUNC or SNAP. */
     SyncPlan.@Nullable Action sync;
 
     /** The number of transactions that the learner lacked when it connected. */
     long missingCount;
 
-    /** The time since which the learner has owed an acknowledgement. */
+    /** Since when an acknowledgment from the learner has been outstanding. */
     long unackedSince;
 
-    /** The zxids after whose commit the learner must be sent a SYNC, in ascending order. */
+    /**
+     * The zxids, in ascending order, at which the learner is owed a SYNC reply. Each reply follows the commit of its
+     * zxid.
+     */
     final ArrayDeque<Long> syncsOwed = new ArrayDeque<>();
 
     LearnerProgress(PeerMessage.LearnerInfo info, int features, long nowNanos) {
@@ -134,14 +137,18 @@ final class LearnerProgress {
         return progressAt > answeredAt;
     }
 
-    /** Records a regular ping. */
+    /** Records that a periodic ping was sent to the learner. */
     void pinged(long nowNanos) {
         if (answeredAt > pingedAt) {
             pingedAt = nowNanos;
         }
     }
 
-    /** @param history the leader's history */
+    /**
+     * Returns the learner's status for operators.
+     *
+     * @param history the leader's history
+     */
     LearnerStatus status(ZxidRanges history, long nowNanos) {
         boolean serving = stage == Stage.SERVING;
         return new LearnerStatus(
@@ -197,7 +204,7 @@ final class LearnerProgress {
     }
 
     /**
-     * Returns when the learner stops counting towards the leader's quorum. Progress on a backlog does not extend this
+     * Returns when the learner stops counting toward the leader's quorum. Progress on a backlog does not extend this
      * deadline, because such a learner cannot help the leader commit.
      */
     long inQuorumUntil(ZabConfig config) {

@@ -86,7 +86,10 @@ final class LearnerStream {
         }
     }
 
-    /** Returns whether the entries of a plan are larger than a snapshot, too large for the learner, or unreadable. */
+    /**
+     * Returns whether to send a snapshot instead, because the plan's entries are larger than one, too large for the
+     * learner, or unreadable.
+     */
     private boolean prefersSnapshot(LearnerProgress learner, SyncPlan plan) {
         long bytes = context.log.history().bytesBetween(plan.from(), committed());
         return bytes > Math.max(context.snapshotBytes, context.config.window().smallDiffBytes())
@@ -122,8 +125,8 @@ final class LearnerStream {
     }
 
     /**
-     * Continues from memory after the driver has brought the learner to {@code zxid}. If the window has moved on, the
-     * driver reads the log again.
+     * Resumes sending from the in-memory log window after the driver has brought the learner up to {@code zxid}. If the
+     * window has moved on, the driver reads from the log again.
      */
     void onLoaded(LearnerProgress learner, long zxid, long nowNanos) {
         learner.heardAt = nowNanos;

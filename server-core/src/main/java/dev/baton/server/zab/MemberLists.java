@@ -36,12 +36,15 @@ final class MemberLists {
         reconfiguration = all != null && all.isByFiles() ? all : null;
     }
 
-    /** Returns whether each member reads its list from its own file. */
+    /** Returns whether each member reads the member list from its own file. */
     boolean areStatic() {
         return reconfiguration != null;
     }
 
-    /** Returns whether the operator has decided to continue without members that are permanently lost. */
+    /**
+     * Returns whether the operator has forced the member list, in order to continue without members that are
+     * permanently lost.
+     */
     boolean areForced() {
         return reconfiguration != null && reconfiguration.source() == Reconfiguration.Source.FILES_FORCED;
     }
@@ -96,7 +99,7 @@ final class MemberLists {
         return reconfiguration == null || known ? quorum : new JointQuorum(quorum, QuorumVerifier.of(file));
     }
 
-    /** Returns the list that a new leader activates with its epoch, or null if that list is already active. */
+    /** Returns the member list that a new leader activates with its epoch, or null if that list is already active. */
     @Nullable
     EnsembleConfig toPropose(EnsembleConfig active, @Nullable EnsembleConfig pending, long epoch) {
         if (reconfiguration == null || pending == null && active.version() != 0 && haveSameVoters(active, file)) {
@@ -107,7 +110,7 @@ final class MemberLists {
         return (pending == null ? file : pending).withVersion(Zxid.start(epoch));
     }
 
-    /** Returns whether this member's file asks for other voters than the active list has. */
+    /** Returns whether the voters in this member's file differ from those in the active list. */
     boolean isChangeWaiting(EnsembleConfig active) {
         return reconfiguration != null && !haveSameVoters(active, file);
     }
@@ -117,14 +120,14 @@ final class MemberLists {
         return reconfiguration == null ? vote : vote.withLists(file.text(), active.version() == 0 ? "" : active.text());
     }
 
-    /** Returns the list to send to a learner. A learner that does not store lists gets the one from the file. */
+    /** Returns the member list to send to a learner. A learner that does not store lists gets the one from the file. */
     String listFor(LearnerProgress learner, EnsembleConfig list) {
         boolean storesLists = PeerFeatures.has(learner.features, PeerFeatures.MEMBER_LISTS);
         return reconfiguration == null || storesLists ? list.text() : file.text();
     }
 
     /**
-     * Returns the list under which a leader commits, or null if that list is already active here.
+     * Returns the member list under which a leader commits, or null if that list is already active here.
      *
      * @param leaderFeatures the leader's features. A leader that does not store lists uses the unversioned list from
      *     its file

@@ -25,7 +25,7 @@ final class ObserverMaster {
     private final ConnectedLearners observers;
     private final LearnerStream stream;
 
-    /** The identity that the leader has sent. */
+    /** The ensemble identity received from the leader. */
     private EnsembleId ensemble;
 
     private long pingAt;
@@ -119,7 +119,7 @@ final class ObserverMaster {
         return true;
     }
 
-    /** Records that a quorum has the identity of the ensemble on disk. */
+    /** Records that a quorum has the ensemble identity on disk. */
     void onConfirmed(EnsembleId confirmed) {
         ensemble = confirmed;
     }
@@ -143,8 +143,9 @@ final class ObserverMaster {
     }
 
     /**
-     * Returns whether an observer has entries of this epoch, from a faster member, whose commits have not reached this
-     * follower yet. The observer has to wait for those commits, because a TRUNC would remove committed entries.
+     * Returns whether an observer has received entries of this epoch from a faster member, and their commits have not
+     * reached this follower yet. The observer has to wait for those commits, because a TRUNC would remove committed
+     * entries.
      */
     private boolean isAhead(LearnerProgress observer) {
         return observer.lastZxid > Math.max(Zxid.start(epoch), context.log.committed());
@@ -163,7 +164,8 @@ final class ObserverMaster {
     }
 
     /**
-     * Continues after a snapshot or a log segment, up to {@code zxid}, has been written to an observer's connection.
+     * Resumes synchronizing an observer after a snapshot or a log segment, up to {@code zxid}, has been written to its
+     * connection.
      */
     void onTransferEnded(long nowNanos, long peer, long zxid, boolean ok) {
         LearnerProgress observer = observers.find(peer);

@@ -5,7 +5,7 @@ package dev.baton.server.zab;
  * drops those for a closed connection.
  */
 public sealed interface PeerCommand {
-    /** One constant per variant, for switch statements. */
+    /** The kinds of command, one per implementation, for use in switch statements. */
     enum Kind {
         SEND,
         CONNECT,
@@ -19,7 +19,7 @@ public sealed interface PeerCommand {
 
     Kind kind();
 
-    /** Returns the member that the command concerns. */
+    /** Returns the server ID of the peer that the command applies to. */
     long peer();
 
     /**
@@ -40,7 +40,7 @@ public sealed interface PeerCommand {
      * @param port the member's observer master port, or 0 for its configured quorum port
      */
     record Connect(long peer, int port) implements PeerCommand {
-        /** Connects to the quorum port. */
+        /** Creates a command that connects to the member's quorum port. */
         public Connect(long peer) {
             this(peer, 0);
         }

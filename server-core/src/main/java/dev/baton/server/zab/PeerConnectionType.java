@@ -4,6 +4,6 @@ package dev.baton.server.zab;
 public enum PeerConnectionType {
     /** Carries votes. Opened by the member with the higher ID. Messages may be lost or duplicated. */
     ELECTION,
-    /** Carries everything else between a learner and its leader, in order. The learner opens it. */
+    /** Carries all messages other than votes between a learner and its leader, in order. Opened by the learner. */
     QUORUM
 }

@@ -5,7 +5,7 @@ package dev.baton.server.zab;
  * records, which Apache ZooKeeper members ignore and never send.
  */
 public final class PeerFeatures {
-    /** A member that supports only the ZooKeeper protocol. */
+    /** No extensions: the member supports only the ZooKeeper protocol. */
     public static final int NONE = 0;
 
     /** A COMMIT, and the ACK of a proposal, also cover all earlier proposals. */
@@ -18,7 +18,7 @@ public final class PeerFeatures {
     public static final int SNAPSHOT_ON_DEMAND = 2;
 
     /**
-     * The member sends the identity of the ensemble to which its history belongs, and stores the identity that the
+     * The member sends the identity of the ensemble that its history belongs to, and stores the identity that the
      * leader sends.
      */
     public static final int ENSEMBLE_ID = 4;
@@ -41,12 +41,12 @@ public final class PeerFeatures {
     /** The member exchanges {@link PeerMessage.Sample} and {@link PeerMessage.StateChange} while it serves. */
     public static final int TRENDS = 64;
 
-    /** The learner can continue its connection on another socket. Only the transport uses this feature. */
+    /** The learner can resume its connection on another socket. Only the transport uses this feature. */
     public static final int RESUMABLE = 256;
 
     /**
-     * The learner sends {@link PeerMessage.Progress} during its synchronization, and writes a long DIFF to its disk as
-     * it arrives.
+     * The learner sends {@link PeerMessage.Progress} during synchronization, and writes a long DIFF to disk as it
+     * arrives.
      */
     public static final int PROGRESS = 1024;
 
@@ -54,8 +54,8 @@ public final class PeerFeatures {
     public static final int DIGESTS = 2048;
 
     /**
-     * The sender of a LearnerInfo does not want to follow, but asks for a {@link SafetyCopy}. This is a request and not
-     * an ability, so {@link #ALL} does not contain it.
+     * The sender of a LearnerInfo is requesting a {@link SafetyCopy} instead of following. This is a request rather
+     * than a capability, so it is not part of {@link #ALL}.
      */
     public static final int SAFETY_COPY = 4096;
 
@@ -65,7 +65,7 @@ public final class PeerFeatures {
     /** The member exchanges {@link PeerMessage.Health} while it serves. */
     public static final int HEALTH = 16384;
 
-    /** All features of this version. */
+    /** All features that this version supports. */
     public static final int ALL = CUMULATIVE
             | SNAPSHOT_ON_DEMAND
             | ENSEMBLE_ID
@@ -81,7 +81,7 @@ public final class PeerFeatures {
 
     private PeerFeatures() {}
 
-    /** Returns whether {@code features} contain {@code feature}. */
+    /** Returns whether a set of feature bits includes the given feature. */
     public static boolean has(int features, int feature) {
         return (features & feature) == feature;
     }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @protocol quorum-wire.md#4-quorum-stream-quorumpacket
  */
 public sealed interface PeerMessage {
-    /** One constant for each type of message. */
+    /** The kinds of message, one per implementation, for use in switch statements. */
     enum Kind {
         ELECTION,
         LEARNER_INFO,
@@ -52,7 +52,7 @@ public sealed interface PeerMessage {
     /** Returns the type of this message. */
     Kind kind();
 
-    /** A vote, on an election connection. */
+    /** A vote, sent on an election connection. */
     record Election(Notification notification) implements PeerMessage {
         @Override
         public Kind kind() {
@@ -81,7 +81,7 @@ public sealed interface PeerMessage {
         /** The only supported version of the handshake. */
         public static final int PROTOCOL_VERSION = 0x10000;
 
-        /** Creates the message of a learner that does not know its ensemble. */
+        /** Creates a message without an ensemble identity, for a learner that has none. */
         public LearnerInfo(
                 boolean observer, long zxid, long sid, int protocolVersion, long configVersion, int features) {
             this(observer, zxid, sid, protocolVersion, configVersion, features, EnsembleId.NONE);
@@ -98,14 +98,14 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * Leader to learner: the proposed epoch. The leader sends the message again to a serving learner when a quorum has
-     * the identity of the ensemble on disk.
+     * Leader to learner: the proposed epoch. The leader resends this message to a serving learner once a quorum has the
+     * ensemble identity on disk.
      *
-     * @param zxid beginning of the epoch
-     * @param ensemble which ensemble the leader's history belongs to
+     * @param zxid the start of the epoch
+     * @param ensemble the ensemble that the leader's history belongs to
      */
     record LeaderInfo(long zxid, int protocolVersion, int features, EnsembleId ensemble) implements PeerMessage {
-        /** Creates the message of a leader that does not know its ensemble. */
+        /** Creates a message without an ensemble identity, for a leader that has none. */
         public LeaderInfo(long zxid, int protocolVersion, int features) {
             this(zxid, protocolVersion, features, EnsembleId.NONE);
         }
@@ -121,11 +121,11 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * Learner to leader: the learner has accepted the epoch, and has written this to its disk.
+     * Learner to leader: the learner has accepted the epoch and persisted it.
      *
-     * @param currentEpoch epoch of the learner's history; {@link #NOT_A_PROMISE} if the learner had accepted the epoch
-     *     before
-     * @param lastZxid last zxid of that history
+     * @param currentEpoch the epoch of the learner's history, or {@link #NOT_A_PROMISE} if the learner had already
+     *     accepted the proposed epoch
+     * @param lastZxid the last zxid in that history
      */
     record AckEpoch(int currentEpoch, long lastZxid) implements PeerMessage {
         /** The learner accepted this epoch earlier, perhaps from another leader, so the leader must not count it. */
@@ -157,7 +157,7 @@ public sealed interface PeerMessage {
         }
     }
 
-    /** Leader to learner: the state at {@code zxid} follows as a raw stream, outside of messages. */
+    /** Leader to learner: the state at {@code zxid} follows as a raw stream, without message framing. */
     record Snap(long zxid) implements PeerMessage {
         @Override
         public Kind kind() {
@@ -177,7 +177,7 @@ public sealed interface PeerMessage {
         }
     }
 
-    /** Leader to learner: a quorum has that history, so the learner may serve clients. */
+    /** Leader to learner: a quorum has the leader's history, so the learner may serve clients. */
     record UpToDate() implements PeerMessage {
         @Override
         public Kind kind() {
@@ -194,8 +194,8 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * Learner to leader: everything up to {@code zxid} is on the learner's disk. The beginning of an epoch acknowledges
-     * NEWLEADER.
+     * Learner to leader: everything up to {@code zxid} is on the learner's disk. An ACK with the first zxid of an epoch
+     * (counter 0) acknowledges NEWLEADER.
      */
     record Ack(long zxid) implements PeerMessage {
         @Override
@@ -234,7 +234,7 @@ public sealed interface PeerMessage {
         }
     }
 
-    /** An {@link Inform} of a new configuration. */
+    /** An {@link Inform} whose entry is a new configuration. */
     record InformAndActivate(long designatedLeader, LogEntry entry) implements PeerMessage {
         @Override
         public Kind kind() {
@@ -259,7 +259,7 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * Learner to leader: a request of a client.
+     * Learner to leader: a forwarded client request.
      *
      * @param body the request record as the client sent it
      * @param identities the authenticated identities of the client. Null for a request without a client connection, as
@@ -273,7 +273,7 @@ public sealed interface PeerMessage {
             @Nullable List<AclId> identities) implements PeerMessage {
         private static final int SYNC_OP = 9;
 
-        /** Returns whether the reply is a {@link Sync}. The reply to any other request is a transaction. */
+        /** Returns whether this request is a sync, which is answered with a {@link Sync} instead of a transaction. */
         public boolean isSync() {
             return opCode == SYNC_OP;
         }
@@ -323,7 +323,7 @@ public sealed interface PeerMessage {
         }
     }
 
-    /** Leader to learner: whether the session is alive. If so, it belongs to this learner now. */
+    /** Leader to learner: whether the session is alive. If so, this learner is now its owner. */
     record Revalidated(long sessionId, boolean valid) implements PeerMessage {
         @Override
         public Kind kind() {
@@ -335,7 +335,7 @@ public sealed interface PeerMessage {
      * Both directions, with {@link PeerFeatures#ADMIN_RELAY}: an operator's command. The member that received it from
      * the operator has already checked the permissions.
      *
-     * @param id identifies the call among those of the sender
+     * @param id the call's ID, unique for its sender
      * @param member the member that is to execute the command
      * @param command the name and the URL-encoded parameters, for example {@code move_leader?to=3}
      */
@@ -405,12 +405,15 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * Both directions, with {@link PeerFeatures#TRENDS}: a member is in a new state.
+     * Both directions, with {@link PeerFeatures#TRENDS}: a member has changed state.
      *
      * @param leader the leader of that member, or {@link RoleChange#NO_LEADER}
      */
     record StateChange(long member, long wallMillis, State state, long leader) implements PeerMessage {
-        /** The states. Their order is part of the protocol. A member reports all but the last two about itself. */
+        /**
+         * The member states. Their order is part of the protocol. All but the last two are reported by a member about
+         * itself.
+         */
         public enum State {
             ELECTION,
             SYNCHRONIZATION,

@@ -31,7 +31,7 @@ final class ReadIndexTracker {
         rounds.onLearner(learner.id);
     }
 
-    /** Returns the number of requests that wait for a confirmation. */
+    /** Returns the number of sync requests awaiting confirmation. */
     int pendingCount() {
         return rounds.pendingCount();
     }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * core never holds back only the first.
  */
 public abstract class Ready {
-    /** A message that waits until everything up to a token is durable. */
+    /** A message that is held back until all storage operations up to a token are durable. */
     private record Held(long token, PeerCommand.Send send) {}
 
     private final List<StorageOp> storageOps = new ArrayList<>();
@@ -32,8 +32,8 @@ public abstract class Ready {
     }
 
     /**
-     * Returns the changes of the ensemble's configuration, in order. The driver applies them before
-     * {@link #peerCommands()}, since commands may name members that only the new configuration has.
+     * Returns the ensemble configuration changes, in order. The driver applies them before {@link #peerCommands()},
+     * since commands may name members that only the new configuration has.
      */
     public List<EnsembleConfigChange> ensembleChanges() {
         return Collections.unmodifiableList(ensembleChanges);
@@ -56,12 +56,12 @@ public abstract class Ready {
         peerCommands.clear();
     }
 
-    /** Adds an operation for the storage. */
+    /** Queues a storage operation. */
     public void add(StorageOp op) {
         storageOps.add(op);
     }
 
-    /** Adds a command for a connection to another member. */
+    /** Queues a command for a peer connection. */
     public void add(PeerCommand command) {
         peerCommands.add(command);
     }
@@ -70,7 +70,7 @@ public abstract class Ready {
         ensembleChanges.add(change);
     }
 
-    /** Adds a message as soon as everything up to {@code token} is durable. */
+    /** Queues a message to be sent once all storage operations up to {@code token} are durable. */
     void addAfter(long token, PeerCommand.Send send) {
         if (token <= durableToken) {
             peerCommands.add(send);
@@ -79,7 +79,7 @@ public abstract class Ready {
         }
     }
 
-    /** Releases the messages that waited for {@code token}, in their order. */
+    /** Releases, in order, the held messages that were waiting for {@code token}. */
     void persisted(long token) {
         durableToken = Math.max(durableToken, token);
         for (Iterator<Held> each = held.iterator(); each.hasNext(); ) {
@@ -101,13 +101,13 @@ public abstract class Ready {
     /** Reports a new role or phase of this member. */
     protected abstract void reportRole(RoleChange change);
 
-    /** Reports something unusual in the protocol between members. */
+    /** Reports something unusual in the quorum protocol. */
     protected abstract void reportProblem(Severity severity, String text);
 
     /**
-     * Reports that this leader has moved the leadership to another member, or could not.
+     * Reports the outcome of a leadership transfer from this leader.
      *
-     * @param problem why the member has not taken over; null if it has
+     * @param problem why the other member did not take over, or null if it did
      */
     protected abstract void reportLeaderMove(long to, @Nullable String problem);
 }

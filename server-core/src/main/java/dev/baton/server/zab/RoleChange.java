@@ -10,7 +10,7 @@ import dev.baton.server.zab.election.PeerState;
  * @param epoch the leader's epoch, or 0 while it is unknown
  */
 public record RoleChange(PeerState role, ZabPhase phase, long leader, long epoch, TransitionReason reason) {
-    /** The value of {@code leader} while this member looks for one. */
+    /** The value of {@code leader} while this member is looking for one. */
     public static final long NO_LEADER = -1;
 
     /** The role with which each server starts. */

@@ -33,7 +33,7 @@ final class SafetyCopy {
 
     private long source = ZabContext.NOBODY;
 
-    /** The identity of the source's ensemble, or null until the source has answered. */
+    /** The source's ensemble identity, or null until the source has replied. */
     private @Nullable EnsembleId ensemble;
 
     private boolean snapshotAwaited;
@@ -75,14 +75,16 @@ final class SafetyCopy {
 
     // ---- the receiver ----
 
-    /** Schedules a copy if one has become possible. The delay lets an ordinary election finish without it. */
+    /** Schedules a safety copy if one has become possible. The delay lets an ordinary election finish without it. */
     void consider(long nowNanos) {
         if (source == ZabContext.NOBODY && deadline == Election.NEVER && bestSource() != ZabContext.NOBODY) {
             deadline = nowNanos + context.config.startWaitNanos();
         }
     }
 
-    /** Returns the voter to copy from, or {@link ZabContext#NOBODY} if this member must not or cannot copy. */
+    /**
+     * Returns the voter to request a safety copy from, or {@link ZabContext#NOBODY} if no copy is allowed or possible.
+     */
     private long bestSource() {
         // Only an empty member copies, so a copy never replaces anything. Its mark must have an epoch, because the copy
         // must stay below that mark.
@@ -138,14 +140,14 @@ final class SafetyCopy {
         }
     }
 
-    /** Returns whether the connection to a peer carries a copy, in either direction. */
+    /** Returns whether the connection to a peer carries a safety copy, in either direction. */
     boolean usesConnectionTo(long peer) {
         return peer == source || receivers.contains(peer);
     }
 
     /**
-     * Handles a message on such a connection. The source sends its identity followed by SNAP; the receiver sends
-     * nothing after its request.
+     * Handles a message on a connection that carries a copy. The source sends its identity followed by SNAP; the
+     * receiver sends nothing after its request.
      */
     void onMessage(long nowNanos, long from, PeerMessage message) {
         if (from == source && ensemble == null && message instanceof PeerMessage.LeaderInfo info) {
@@ -177,7 +179,7 @@ final class SafetyCopy {
         }
     }
 
-    /** Installs the copy, and votes again with it. */
+    /** Installs the copied snapshot, and votes again with the new last zxid. */
     void onSnapshotReceived(long peer, long zxid) {
         if (!snapshotAwaited || peer != source || ensemble == null) {
             return;
@@ -203,7 +205,7 @@ final class SafetyCopy {
     }
 
     private void closeSource(TransitionReason reason) {
-        // Close unconditionally, so that a connection attempt that is still in progress is cancelled too.
+        // Close unconditionally, so that a connection attempt that is still in progress is canceled too.
         context.connectedPeers.remove(source);
         context.close(source, reason);
     }

@@ -1,6 +1,6 @@
 package dev.baton.server.zab;
 
-/** How much an event in the protocol between members matters to an operator. */
+/** How serious a quorum protocol event is for an operator. */
 public enum Severity {
     INFO,
     /** Something is unusual, but may be intended. */

@@ -7,7 +7,7 @@ import dev.baton.server.zab.identity.EnsembleRecord;
  * token. Tokens increase monotonically, and {@code StorageListener.persisted} reports the highest completed one.
  */
 public sealed interface StorageOp {
-    /** One constant for each type of operation. */
+    /** The kinds of storage operation, one per implementation, for use in switch statements. */
     enum Kind {
         APPEND,
         SET_EPOCHS,
@@ -34,9 +34,9 @@ public sealed interface StorageOp {
     }
 
     /**
-     * Makes an entry durable.
+     * Appends an entry to the log and makes it durable.
      *
-     * @param entry the encoded {@code TxnEntry}, which must not change any more
+     * @param entry the encoded {@code TxnEntry}, which must not be modified afterwards
      */
     record Append(long token, long zxid, byte[] entry) implements StorageOp {
         @Override
@@ -49,8 +49,8 @@ public sealed interface StorageOp {
      * Makes both epochs durable. All earlier operations must be durable first: a member that has the epoch must also
      * have its history (ZOOKEEPER-4643, 4646, 4785).
      *
-     * <p>So the storage first syncs the log, and then replaces the two files one after the other. For each, it writes
-     * and syncs a temporary file, renames it, and syncs the directory. It replaces {@code accepted} before
+     * <p>The storage therefore first syncs the log, and then replaces the two files one after the other. For each, it
+     * writes and syncs a temporary file, renames it, and syncs the directory. It replaces {@code accepted} before
      * {@code current}, because a crash must never leave {@code accepted < current}. It need not write a file whose
      * value does not change.
      *
@@ -80,7 +80,7 @@ public sealed interface StorageOp {
      * it cannot truncate, for example because the disk is full, the storage has failed (ZOOKEEPER-3701). The next entry
      * directly follows {@code zxid}.
      *
-     * @param zxid in the log, or the zxid of a snapshot after which the log begins
+     * @param zxid the zxid of a log entry, or of the snapshot that immediately precedes the log
      * @param rebuildTree whether the server's tree contains later transactions. The storage then loads the newest
      *     snapshot that is not after {@code zxid}, and replays the log up to {@code zxid}. It passes the tree to
      *     {@code StorageListener.treeRebuilt} before it reports the token. If it cannot, the storage has failed
@@ -125,7 +125,7 @@ public sealed interface StorageOp {
         }
     }
 
-    /** Begins a new log file with the next entry, because a snapshot begins here. */
+    /** Rolls the log, so that the next entry starts a new file. Submitted when a snapshot begins. */
     record Roll() implements StorageOp {
         @Override
         public Kind kind() {
@@ -136,10 +136,13 @@ public sealed interface StorageOp {
     /**
      * Deletes files that recovery no longer needs. {@code StorageListener.purged} follows if log files were deleted.
      *
-     * @param snapshotsKept snapshots to keep, with the log after the oldest of them; at least 3
+     * @param snapshotsKept the number of snapshots to keep, at least 3. The log is kept from the oldest of them onward
      */
     record Purge(int snapshotsKept) implements StorageOp {
-        /** With fewer snapshots, a server could not recover from a damaged one. */
+        /**
+         * The minimum number of snapshots to keep. With fewer, a server might not be able to recover from a damaged
+         * one.
+         */
         public static final int SNAPSHOTS_KEPT_MIN = 3;
 
         public Purge {
@@ -166,7 +169,7 @@ public sealed interface StorageOp {
         }
     }
 
-    /** Appends to the body of the snapshot. The bytes must not change any more. */
+    /** Appends bytes to the snapshot body. The array must not be modified afterwards. */
     record SnapshotBytes(byte[] bytes) implements StorageOp {
         @Override
         public Kind kind() {
@@ -178,7 +181,7 @@ public sealed interface StorageOp {
      * Makes the snapshot durable, and then visible. All earlier operations must be durable first: a snapshot that is
      * newer than the log would leave a gap in the log after a crash.
      *
-     * @param digest digest of the tree in the body
+     * @param digest the digest of the snapshotted tree
      */
     record SnapshotCommit(long digest) implements StorageOp {
         @Override

@@ -6,7 +6,7 @@ final class StorageProgress {
     private long durableToken;
     private long waitingSince;
 
-    /** Returns the token of the next operation. */
+    /** Allocates the token for the next storage operation. */
     long next(long nowNanos) {
         if (isIdle()) {
             waitingSince = nowNanos;

@@ -2,13 +2,13 @@ package dev.baton.server.zab;
 
 /** The reason for a change of phase or for closing a connection. */
 public enum TransitionReason {
-    /** The member starts. */
+    /** The member is starting up. */
     START,
     /** An election has produced a result. */
     ELECTED,
     /** The next phase of the protocol has begun normally. */
     PROGRESS,
-    /** A learner connected to a member that does not lead. */
+    /** A learner connected to a member that is not the leader. */
     NOT_LEADING,
     /** The connection to the leader failed. */
     LEADER_LOST,
@@ -16,21 +16,24 @@ public enum TransitionReason {
     LEADER_SILENT,
     /** The members that this leader can still reach do not form a quorum. */
     QUORUM_LOST,
-    /** So many learners have timed out that the rest do not form a quorum. This member may be unable to receive. */
+    /**
+     * So many learners have timed out that the rest do not form a quorum. The cause may be that this member cannot
+     * receive messages.
+     */
     QUORUM_SILENT,
     /** No quorum connected to the new leader in time. */
     NO_QUORUM_CAME,
     /** A learner was silent, or failed to acknowledge a proposal, for too long. */
     LEARNER_SILENT,
-    /** A learner's history is longer than the leader's. */
+    /** A learner's history is ahead of the leader's. */
     LEARNER_AHEAD,
-    /** This member has transactions that the leader does not know, and keeps them. */
+    /** This member has transactions that the leader lacks, and refuses to discard them. */
     DATA_KEPT,
     /** This member's data differs from that of a quorum, so it needs a snapshot. */
     DATA_DIFFERS,
-    /** This member had lost its data, and has copied that of another voter while it waits for a leader. */
+    /** This member lost its data, and has copied another voter's while waiting for a leader. */
     DATA_COPIED,
-    /** A learner needs entries that are not in memory any more. */
+    /** A learner needs entries that are no longer in memory. */
     FELL_BEHIND,
     /** A learner has forwarded more requests than the leader or its observer master will queue for it. */
     TOO_MANY_WRITES,
@@ -44,14 +47,14 @@ public enum TransitionReason {
     SYNC_FAILED,
     /** The peer sent a message that the protocol does not allow at this point. */
     PROTOCOL_VIOLATION,
-    /** A new configuration of the ensemble changes the leader or the role of this member. */
+    /** A new ensemble configuration changes the leader or this member's role. */
     RECONFIGURED,
-    /** An operator has moved the leadership to another member. */
+    /** An operator has transferred leadership to another member. */
     LEADER_MOVED,
-    /** This member's disk does not respond, or is too slow. */
+    /** This member's disk is unresponsive or too slow. */
     STORAGE_BEHIND,
     /** This member's storage has failed. */
     STORAGE_FAILED,
-    /** This side closed the connection, because it has changed its phase. */
+    /** This member closed the connection because it changed phase. */
     LEFT
 }

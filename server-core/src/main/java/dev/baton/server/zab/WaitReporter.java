@@ -40,16 +40,19 @@ final class WaitReporter {
     /** The connected members whose last notification named another ensemble. */
     private final SortedSet<Long> foreign = new TreeSet<>();
 
-    /** The leader that this member does not follow because it would lose data, and a description of its ensemble. */
+    /**
+     * The leader that this member refuses to follow because it would lose data, and a description of that leader's
+     * ensemble.
+     */
     private long refusedLeader = ZabContext.NOBODY;
 
     private String refusedEnsemble = "";
     private @Nullable Hold hold;
 
-    /** When the first wait began since this member last served. Failed elections in between do not reset it. */
+    /** When this member first started waiting after it last served. Failed elections in between do not reset it. */
     private long since = NOT_WAITING;
 
-    /** Everything on which the advice depends, and the time of its last change. */
+    /** A summary of everything that the advice depends on, and when it last changed. */
     private String situation = "";
 
     private long situationSince;
@@ -89,7 +92,7 @@ final class WaitReporter {
         }
     }
 
-    /** Returns the time at which {@link #onHold} has something to log. */
+    /** Returns when {@link #onHold} will next have something to log. */
     long deadlineNanos() {
         return reportAt;
     }
@@ -107,12 +110,12 @@ final class WaitReporter {
         }
     }
 
-    /** Forgets what was known about a member, because it may return with another disk. */
+    /** Forgets what was known about an unreachable member, because it may return with a different disk. */
     void onUnreachable(long peer) {
         onMember(peer, true);
     }
 
-    /** Reports a member of another ensemble. */
+    /** Reports a peer that belongs to another ensemble. */
     void onForeign(long peer, EnsembleId other, boolean leads) {
         onMember(peer, !leads);
         foreign.add(peer);
@@ -123,7 +126,7 @@ final class WaitReporter {
         }
     }
 
-    /** Warns of a member of another ensemble that does not lead. */
+    /** Warns about a peer that belongs to another ensemble and is not its leader. */
     void warnOfForeign(long peer, EnsembleId other) {
         context.guard.report(
                 Severity.WARN,
@@ -134,7 +137,7 @@ final class WaitReporter {
                         + " in the runbook.");
     }
 
-    /** Reports that this member does not follow a leader, because it would lose data. */
+    /** Reports that this member refuses to follow a leader, because it would lose data. */
     void onRefused(long leader, String ensemble) {
         refusedLeader = leader;
         refusedEnsemble = ensemble;
@@ -173,7 +176,7 @@ final class WaitReporter {
         }
     }
 
-    /** Warns if this member is about to begin an empty ensemble although another member has or had data. */
+    /** Warns if this member is about to start a new, empty ensemble although another member has or had data. */
     void warnIfDataMayExist() {
         SortedSet<Long> unheard = context.election.unheardVoters();
         if (!unheard.isEmpty()) {

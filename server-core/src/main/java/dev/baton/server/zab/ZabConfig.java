@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The ZAB settings of a member.
  *
- * @param self its server ID
+ * @param self the member's server ID
  * @param ensembleConfig the active configuration, as far as this member knows
  * @param timing the protocol timeouts
  * @param window how many entries a member keeps for learners
@@ -37,18 +37,18 @@ public record ZabConfig(
         int observerMasterPort,
         boolean emulatesApache) {
     /**
-     * How the configuration changes.
+     * How the ensemble configuration may change.
      *
-     * @param lastSeen a configuration later than the active one that this member has received without its commit, or
-     *     null. It may have been committed, so this member commits nothing without a quorum of it
+     * @param lastSeen a configuration later than the active one whose commit this member has not received, or null. It
+     *     may have been committed, so this member commits nothing without a quorum of it
      * @param source where changes come from
      */
     public record Reconfiguration(@Nullable EnsembleConfig lastSeen, Source source) {
-        /** Where changes of the configuration come from. */
+        /** The source of configuration changes. */
         public enum Source {
-            /** Transactions, which all members have in the same order. */
+            /** Changes come from transactions, which all members see in the same order. */
             HISTORY,
-            /** Each member's own file. The lists differ during a rolling restart. */
+            /** Changes come from each member's own file, so the member lists differ during a rolling restart. */
             FILES,
             /**
              * Like {@link #FILES}, but the list in this member's file takes effect immediately, because members of the
@@ -75,8 +75,8 @@ public record ZabConfig(
         public static final WindowLimits DEFAULTS = new WindowLimits(100_000, 64L << 20, 200_000);
 
         /**
-         * Returns the bytes of committed entries that a learner buffers during its synchronization. Beyond that, it
-         * writes them to its log.
+         * Returns how many bytes of committed entries a learner buffers during synchronization before it writes them to
+         * its log.
          */
         public long syncBytesMax() {
             return bytesMax / 8;
@@ -236,7 +236,7 @@ public record ZabConfig(
                 emulatesApache);
     }
 
-    /** Returns a copy with a configuration that may change. */
+    /** Returns a copy that allows the ensemble configuration to change. */
     public ZabConfig withReconfiguration(Reconfiguration changes) {
         return new ZabConfig(
                 self,
@@ -271,12 +271,15 @@ public record ZabConfig(
                 : withReconfiguration(new Reconfiguration(null, Reconfiguration.Source.FILES));
     }
 
-    /** Returns the configuration with the higher version, or the first one if both have the same. */
+    /** Returns the configuration with the higher version, or the first one if the versions are equal. */
     static @Nullable EnsembleConfig latest(@Nullable EnsembleConfig one, @Nullable EnsembleConfig other) {
         return one == null || other != null && other.version() > one.version() ? other : one;
     }
 
-    /** Returns a copy with an identity for an ensemble that has none yet. The identity must be a random number. */
+    /**
+     * Returns a copy with the identity to assign to an ensemble that has none yet. The identity must be a random
+     * number.
+     */
     public ZabConfig withNewEnsembleId(long id) {
         return new ZabConfig(
                 self,
@@ -293,7 +296,7 @@ public record ZabConfig(
                 emulatesApache);
     }
 
-    /** Returns a copy with a silence timeout that is shorter than the acknowledgement timeout. */
+    /** Returns a copy with a silence timeout that is shorter than the acknowledgment timeout. */
     public ZabConfig withSilenceLimit(int ticks) {
         return new ZabConfig(
                 self,

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * modify it through its methods, which also add the resulting work to {@link Ready}.
  */
 final class ZabContext {
-    /** A {@code sync} of a local client, and the zxid that this member must apply before it replies. */
+    /** A local client's {@code sync}, and the zxid that this member must apply before it replies. */
     record LocalSync(PeerMessage.Request request, long zxid) {}
 
     /** The server ID that denotes no member, for example when there is no leader. */
@@ -62,7 +62,7 @@ final class ZabContext {
     /** Whether this member stays out of the ensemble until it restarts, because snapshots did not repair its data. */
     boolean staysOut;
 
-    /** Whether the server has dropped its tree, to make room for the tree of a snapshot. */
+    /** Whether the server has dropped its tree to make room for loading a snapshot. */
     boolean treeDropped;
 
     /** The approximate size of a snapshot of the tree. */
@@ -72,17 +72,17 @@ final class ZabContext {
     long unreadableUpTo = Zxid.NONE;
 
     /**
-     * A leader with an older epoch than one that this member has promised. This member may follow it only without a
-     * vote.
+     * A leader whose epoch is older than one that this member has promised. This member may follow it only as a
+     * non-voter.
      */
     private long overtakenLeader = NOBODY;
 
-    // The server drains these queues after each event, so they stay short.
+    // The server drains these result queues after each event, so they stay short.
     final ArrayDeque<Long> snapshotRequests = new ArrayDeque<>();
     final ArrayDeque<PeerCommand.Disconnect> disconnects = new ArrayDeque<>();
     final ArrayDeque<RoleChange> roleChanges = new ArrayDeque<>();
 
-    /** The syncs that a quorum has confirmed, in the order of their requests. */
+    /** The syncs that a quorum has confirmed, in request order. */
     final ArrayDeque<LocalSync> localSyncs = new ArrayDeque<>();
 
     /** The token of the last storage operation that builds a new tree, or 0. */
@@ -93,7 +93,9 @@ final class ZabContext {
 
     long logSyncCount;
 
-    /** How many times this observer has chosen a follower since it last served and since startup, respectively. */
+    /**
+     * How many times this observer has chosen an observer master since it last served and since startup, respectively.
+     */
     private int masterAttempts;
 
     private long masterTurns;
@@ -124,7 +126,8 @@ final class ZabContext {
         this.quorum = QuorumVerifier.of(active);
         this.guard = new EnsembleGuard(this, state.ensemble());
         this.election = new Election(config.self(), active, config.election(), this::sendVote);
-        // A snapshot without an epoch and without a log is a safety copy, on which no leader may build.
+        // A snapshot with neither an epoch nor a log is a safety copy, which a leader must replace rather than build
+        // on.
         snapshotNeeded =
                 currentEpoch == 0 && Zxid.epoch(log.last()) > 0 && log.history().floor() == log.last();
         boolean newDisk = acceptedEpoch == 0 && log.last() == Zxid.NONE;
@@ -180,7 +183,7 @@ final class ZabContext {
 
     /**
      * Returns whether this member acts as an observer. One that is a voter in the pending configuration does not, since
-     * its acknowledgements may be needed.
+     * its acknowledgments may be needed.
      */
     boolean isObserver() {
         return active.isObserver(self()) && !quorum.isVoter(self());
@@ -191,7 +194,10 @@ final class ZabContext {
         return active;
     }
 
-    /** Returns a later configuration that was proposed, and whose commit this member has not received. */
+    /**
+     * Returns the pending configuration, which has been proposed but is not known to be committed, or null if there is
+     * none.
+     */
     @Nullable
     EnsembleConfig pending() {
         return pending;
@@ -202,7 +208,7 @@ final class ZabContext {
         return config.reconfiguration() != null && !lists.areStatic();
     }
 
-    /** Returns the configuration in a message, or null if there is none or the configuration cannot change. */
+    /** Parses the configuration in a message. Returns null if there is none, or if the configuration cannot change. */
     @Nullable
     EnsembleConfig parse(String text) {
         return config.reconfiguration() == null ? null : Notification.parseConfig(text);
@@ -314,7 +320,7 @@ final class ZabContext {
         ready.add(new PeerCommand.Send(to, message));
     }
 
-    /** Sends a message once everything up to {@code token} is durable. */
+    /** Sends a message once all storage operations up to {@code token} are durable. */
     void sendAfter(long token, long to, PeerMessage message) {
         ready.addAfter(token, new PeerCommand.Send(to, message));
     }
@@ -349,7 +355,7 @@ final class ZabContext {
         election.histories().recordHistory(self(), history());
     }
 
-    /** Records that this member has the history of an established leader on its disk, and tells the other members. */
+    /** Records that this member has the history of an established leader on disk, and tells the other members. */
     void established(long leader, long epoch) {
         masterAttempts = 0;
         snapshotNeeded = false;

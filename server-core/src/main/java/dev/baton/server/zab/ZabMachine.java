@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>Following: synchronization</td><td>The leader has sent UPTODATE.</td><td>Broadcast.</td></tr>
  * <tr><td>Leading, Following</td><td>A reconfiguration changes the leader or this member's role.</td>
  *     <td>Leading or Following, in discovery.</td></tr>
- * <tr><td>Leading, Following</td><td>An operator moves the leadership.</td>
+ * <tr><td>Leading, Following</td><td>An operator transfers leadership.</td>
  *     <td>Leading or Following, in discovery.</td></tr>
  * <tr><td>any but Looking</td><td>The leader or quorum is lost.</td><td>Looking.</td></tr>
  * <tr><td>any but Looking</td><td>A timeout expires, or the peer violates the protocol.</td><td>Looking.</td></tr>
@@ -66,8 +66,8 @@ public final class ZabMachine {
     /**
      * Creates a member that has not started yet.
      *
-     * @param state the state on the disk. The caller must not use its history any more
-     * @param ready receives the work for the disk and for the connections
+     * @param state the state recovered from disk. The caller must not use its history afterwards
+     * @param ready receives the storage and network work
      */
     public ZabMachine(ZabConfig config, PersistentZabState state, Ready ready) {
         context = new ZabContext(config, state, ready);
@@ -84,7 +84,10 @@ public final class ZabMachine {
         context.setTime(nowNanos);
     }
 
-    /** Sets the approximate size of a snapshot. A learner gets one if the entries that it lacks are larger. */
+    /**
+     * Sets the approximate size of a snapshot. A learner is sent a snapshot if the entries that it lacks would be
+     * larger.
+     */
     public void setSnapshotBytes(long bytes) {
         context.snapshotBytes = bytes;
     }
@@ -115,21 +118,21 @@ public final class ZabMachine {
         settle();
     }
 
-    /** Continues after the storage has completed everything up to a token. */
+    /** Called when the storage has completed all operations up to a token. */
     public void persisted(long token) {
         context.persisted(token);
         role.onPersisted(now());
         settle();
     }
 
-    /** Records that the storage has deleted log files up to this zxid. A snapshot contains their transactions. */
+    /** Records that the storage has purged the log up to this zxid, which a snapshot now covers. */
     public void purged(long zxid) {
         context.log.forgetUpTo(zxid);
     }
 
     /**
-     * Leaves the ensemble after a failure of the disk. This member then neither leads, follows nor votes, because its
-     * promises may be lost (ZOOKEEPER-2247, 3701).
+     * Leaves the ensemble after a disk failure. This member then neither leads, follows nor votes, because its promises
+     * may be lost (ZOOKEEPER-2247, 3701).
      */
     public void storageFailed() {
         context.failStorage();
@@ -218,7 +221,7 @@ public final class ZabMachine {
     }
 
     /**
-     * Continues after a snapshot or a log segment has been written to a learner's connection.
+     * Resumes synchronization after a snapshot or a log segment has been written to a learner's connection.
      *
      * @param zxid the last entry sent, or the zxid of the snapshot
      * @param ok false if the transfer was incomplete, in which case the connection is closed
@@ -234,7 +237,7 @@ public final class ZabMachine {
         }
     }
 
-    /** Records that another part of the leader's snapshot has arrived, perhaps the last one. */
+    /** Records that another chunk of the leader's snapshot has arrived, possibly the last one. */
     public void snapshotProgress(long peer, boolean complete) {
         if (role instanceof FollowingState following) {
             following.onSnapshotProgress(now(), peer, complete);
@@ -244,7 +247,7 @@ public final class ZabMachine {
         }
     }
 
-    /** Records that part of a message has arrived during the synchronization. */
+    /** Records that part of a message has arrived during synchronization. */
     public void transferProgress(long peer) {
         if (role instanceof FollowingState following && peer == following.master()) {
             following.onHeard(now());
@@ -286,7 +289,7 @@ public final class ZabMachine {
         }
     }
 
-    /** Sends a sample or a change of state to a peer. Drops it unless {@link #takesTrends} is true. */
+    /** Sends a sample or a state change to a peer. Drops it unless {@link #takesTrends} is true. */
     public void sendTrend(long peer, PeerMessage entry) {
         if (takesTrends(peer)) {
             context.send(peer, entry);
@@ -298,7 +301,7 @@ public final class ZabMachine {
         return canSend(peer, PeerFeatures.TRENDS);
     }
 
-    /** Sends a health report to a peer. Returns false if the peer does not support it, or cannot take it now. */
+    /** Sends a health report to a peer. Returns false if the peer does not support it, or cannot accept it now. */
     public boolean sendHealth(long peer, PeerMessage.Health report) {
         if (!canSend(peer, PeerFeatures.HEALTH)) {
             return false;
@@ -307,7 +310,10 @@ public final class ZabMachine {
         return true;
     }
 
-    /** Returns whether this member learns from a member that has announced any {@link PeerFeatures}. */
+    /**
+     * Returns whether this member is following a Baton server, that is, one that has announced any
+     * {@link PeerFeatures}.
+     */
     public boolean followsBaton() {
         return role instanceof FollowingState following && following.followsBaton();
     }
@@ -394,7 +400,7 @@ public final class ZabMachine {
         settle();
     }
 
-    /** Moves the leadership to another member, and reports the result to the operator. */
+    /** Transfers leadership to another member, and reports the result to the operator. */
     public void moveLeader(long to) {
         if (isServingLeader()) {
             servingLeader().moveTo(now(), to);
@@ -415,33 +421,36 @@ public final class ZabMachine {
 
     // ---- results for the server ----
 
-    /** Returns whether an event since the last call may have left results. */
+    /** Returns whether any event since the last call may have produced results for the server to poll. */
     public boolean takeProgress() {
         boolean taken = progress;
         progress = false;
         return taken;
     }
 
-    /** Takes a learner that needs a snapshot of the tree. {@link #transferEnded} must follow, unless it disconnects. */
+    /**
+     * Polls for a learner that needs a snapshot of the tree. {@link #transferEnded} must follow, unless the learner
+     * disconnects.
+     */
     public @Nullable Long pollSnapshotRequest() {
         return context.snapshotRequests.poll();
     }
 
-    /** Takes a quorum connection that this member has closed. */
+    /** Polls for a quorum connection that this member has closed. */
     public PeerCommand.@Nullable Disconnect pollDisconnect() {
         return context.disconnects.poll();
     }
 
     /**
-     * Takes the next entry to apply to the tree. Entries come in order and are committed, with two exceptions: a new
-     * leader applies its whole history if a learner needs a snapshot, and a learner applies entries early during a long
-     * synchronization.
+     * Polls for the next entry to apply to the tree. Entries come in order and are committed, with two exceptions: a
+     * new leader applies its whole history if a learner needs a snapshot, and a learner applies entries early during a
+     * long synchronization.
      */
     public @Nullable LogEntry pollEntry() {
         return context.log.takeApplicable();
     }
 
-    /** Takes the oldest sync, once everything committed before it has been applied. */
+    /** Polls for the oldest sync, which is returned once everything committed before it has been applied. */
     public PeerMessage.@Nullable Request pollSync() {
         ZabContext.LocalSync first = context.localSyncs.peek();
         return first != null && first.zxid() <= context.log.applied()
@@ -449,7 +458,7 @@ public final class ZabMachine {
                 : null;
     }
 
-    /** Takes the next change of role or phase. Pending syncs are discarded, so the server must drop them too. */
+    /** Polls for the next change of role or phase. Pending syncs are discarded, so the server must drop them too. */
     public @Nullable RoleChange pollRoleChange() {
         RoleChange change = context.roleChanges.poll();
         if (change != null) {
@@ -475,7 +484,7 @@ public final class ZabMachine {
         return role instanceof LeadingState leading && leading.takesProposals();
     }
 
-    /** Returns whether this member leads, and writers should wait until a slow voter has caught up. */
+    /** Returns whether this member is the leader and should throttle writes until a slow voter has caught up. */
     public boolean awaitsSlowVoter() {
         return role instanceof LeadingState leading && leading.awaitsSlowVoter(now());
     }
@@ -525,7 +534,7 @@ public final class ZabMachine {
         return role instanceof LeadingState leading ? leading.learners().countServingVoters() : 0;
     }
 
-    /** Returns the number of other learners that are connected to this leader. */
+    /** Returns the number of non-voting learners that are connected to this leader. */
     public int observerCount() {
         return role instanceof LeadingState leading ? leading.learners().countNonVoters() : 0;
     }
@@ -536,7 +545,7 @@ public final class ZabMachine {
         return all == null ? 0 : all.countServingObservers();
     }
 
-    /** Returns the number of learners that this member serves and that joined as followers but do not vote. */
+    /** Returns the number of learners served by this member that joined as followers but do not vote. */
     public int syncedNonVotingFollowerCount() {
         ConnectedLearners all = connectedLearners();
         return all == null ? 0 : all.countServingNonVotingFollowers();
@@ -557,7 +566,7 @@ public final class ZabMachine {
                 : List.of();
     }
 
-    /** Returns the number of syncs that wait until a quorum confirms this leader. */
+    /** Returns the number of syncs waiting for a quorum to confirm that this member is still the leader. */
     public int pendingSyncCount() {
         return role instanceof LeadingState leading ? leading.pendingSyncCount() : 0;
     }
@@ -567,22 +576,22 @@ public final class ZabMachine {
         return context.active();
     }
 
-    /** Returns whether a later configuration was proposed, and its commit is not known. */
+    /** Returns whether a new configuration has been proposed and is not yet known to be committed. */
     public boolean isReconfiguring() {
         return context.pending() != null;
     }
 
-    /** Returns whether this leader serves a quorum of {@code next}. */
+    /** Returns whether this leader and its serving followers form a quorum of {@code next}. */
     public boolean isQuorumSynced(QuorumVerifier next) {
         return role instanceof LeadingState leading && leading.learners().isServedQuorum(next);
     }
 
-    /** Returns whether this leader is moving the leadership to another member. */
+    /** Returns whether this leader is transferring leadership to another member. */
     public boolean isLeaderMoving() {
         return role instanceof LeadingState leading && leading.move().isRunning();
     }
 
-    /** Returns why this member cannot move the leadership to another one now, or null if it can. */
+    /** Returns why this member cannot transfer leadership to the given member now, or null if it can. */
     public @Nullable String moveRefusal(long member) {
         if (isStandalone()) {
             return "A standalone server has no other members.";
@@ -592,7 +601,7 @@ public final class ZabMachine {
                 : "This member is not the leader, or it cannot accept writes now.";
     }
 
-    /** Returns the follower that can take over the leadership with the least delay, or -1 if there is none. */
+    /** Returns the follower that can take over as leader with the least delay, or -1 if there is none. */
     public long bestFollower() {
         return isServingLeader() ? servingLeader().move().bestFollower(now()) : ZabContext.NOBODY;
     }
@@ -602,7 +611,7 @@ public final class ZabMachine {
         return context.waits.current(role instanceof LookingState);
     }
 
-    /** Returns for how long the storage has had work without completing any, or 0 if it is idle. */
+    /** Returns how long the storage has had pending work without completing any, or 0 if it is idle. */
     public long storageStalledNanos(long nowNanos) {
         return context.isStorageIdle() ? 0 : nowNanos - context.storageWaitingSince();
     }
@@ -695,7 +704,8 @@ public final class ZabMachine {
         activateReportedConfig(context.lists.areStatic() ? notification.inForce() : notification.config(), now);
         ElectionResult held = role instanceof LookingState ? context.election.result() : null;
         if (held != null && held.leader() == from && notification.state() == PeerState.LOOKING) {
-            // This member was backing off before following that leader again, and it is no longer leading.
+            // This member was waiting out a backoff before following that leader again, but the leader has stepped
+            // down.
             changeTo(new LookingState(context, TransitionReason.LEADER_LOST), now);
         }
         context.recordOwnHistory();

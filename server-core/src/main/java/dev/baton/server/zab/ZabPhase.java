@@ -6,9 +6,9 @@ public enum ZabPhase {
     ELECTION(0),
     /** Agreeing on an epoch. */
     DISCOVERY(1),
-    /** Agreeing on one history. */
+    /** Synchronizing the learners with the leader's history. */
     SYNCHRONIZATION(2),
-    /** Serving. */
+    /** Serving clients and replicating transactions. */
     BROADCAST(3);
 
     private final int code;

@@ -30,7 +30,7 @@
  * <tr><td>an entry, on a quorum</td><td>applying it to the tree</td><td>{@code ReplicaLog.takeApplicable}</td>
  *   <td>A client reads a write that the next leader may not have.</td></tr>
  * <tr><td>the leader's whole history, in its tree</td><td>a snapshot for a learner</td>
- *   <td>{@code LearnerStream.load}</td>
+ *   <td>{@code LearnerStream.startTransfer}</td>
  *   <td>The learner crashes after the snapshot and before the rest, and has lost what it acknowledged.</td></tr>
  * <tr><td>a truncation of the log</td><td>later entries</td>
  *   <td>{@code FollowingState.onTrunc}, by the order of the queue</td>
@@ -74,7 +74,7 @@
  *   <li>{@code election}: the choice of a leader.
  *   <li>{@code discovery}: the agreement on an epoch.
  *   <li>{@code sync}: how a learner gets the leader's history.
- *   <li>{@code broadcast}: proposals, acknowledgements and commits.
+ *   <li>{@code broadcast}: proposals, acknowledgments and commits.
  *   <li>{@code wire}: the encoding of messages.
  * </ul>
  */

@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks how much of the log each voter has on disk. The acknowledgements of a voter come in order, so one zxid for
- * each voter is enough. Everything up to the highest zxid that a quorum has reached is committed.
+ * Tracks how much of the log each voter has on disk. A voter's acknowledgments arrive in order, so one zxid per voter
+ * is enough. Everything up to the highest zxid that a quorum has reached is committed.
  */
 public final class AckTracker {
     private final Supplier<QuorumVerifier> quorum;

@@ -24,7 +24,7 @@ public final class PingRounds<R> {
     /**
      * A request that a quorum has confirmed.
      *
-     * @param zxid the server that replies must first have applied everything up to here
+     * @param zxid the zxid that the replying server must have applied before it replies
      */
     public record Confirmed<R>(R request, long zxid) {}
 
@@ -73,7 +73,7 @@ public final class PingRounds<R> {
         }
     }
 
-    /** Counts a ping. The leader must call this for every ping, whatever its purpose. */
+    /** Records that a ping was sent. The leader must call this for every ping, whatever its purpose. */
     public void onPingSent(long sid) {
         Objects.requireNonNull(learners.get(sid)).sent++;
     }
@@ -113,7 +113,8 @@ public final class PingRounds<R> {
     }
 
     /**
-     * Returns the requests of the current round if a quorum has confirmed it, else none. Each request is returned once.
+     * Returns the requests of the current round if a quorum has confirmed it, and an empty list otherwise. Each request
+     * is returned only once.
      */
     public List<Confirmed<R>> takeConfirmed() {
         if (running.isEmpty() || !quorum.get().isQuorum(this::confirms)) {

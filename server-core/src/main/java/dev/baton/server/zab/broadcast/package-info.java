@@ -1,7 +1,7 @@
 /**
- * The decisions of a leader. {@link dev.baton.server.zab.broadcast.AckTracker} finds the proposals that a quorum has
- * acknowledged. {@link dev.baton.server.zab.broadcast.PingRounds} confirms that this leader still led after a request
- * arrived.
+ * The leader's decisions during the broadcast phase. {@link dev.baton.server.zab.broadcast.AckTracker} finds the
+ * proposals that a quorum has acknowledged. {@link dev.baton.server.zab.broadcast.PingRounds} confirms that this member
+ * was still the leader after a request arrived.
  */
 @NullMarked
 package dev.baton.server.zab.broadcast;

@@ -22,10 +22,10 @@ import java.util.function.Predicate;
  * @protocol quorum-wire.md#5-phases-0-1-discovery
  */
 public final class EpochAgreement {
-    /** The result of a learner's reply. */
+    /** How the leader treats a learner's reply to the proposed epoch. */
     public enum Outcome {
         COUNTED,
-        /** The reply is not from a voter, or contains no promise. */
+        /** The reply does not count, because it is not from a voter or contains no promise. */
         NOT_COUNTED,
         /**
          * The learner's history is ahead of the leader's. It must not follow until a quorum has committed without it.

@@ -1,6 +1,5 @@
 /**
- * The agreement on an epoch: the new leader learns which epochs its learners have accepted, and a quorum promises it a
- * new one.
+ * Epoch agreement: the new leader learns which epochs its learners have accepted, and a quorum promises it a new one.
  */
 @NullMarked
 package dev.baton.server.zab.discovery;

@@ -17,19 +17,22 @@ public record ElectionSettings(
         long notifyMaxNanos,
         boolean decideWhenReachableAgree,
         EmptyStart emptyStart) {
-    /** Who must agree before the members begin a new, empty ensemble. */
+    /** Which voters must agree before the members start a new, empty ensemble. */
     public enum EmptyStart {
-        /** A quorum, once it has waited in vain for the other voters. */
+        /** A quorum is enough, once the wait for the other voters has timed out. */
         QUORUM,
-        /** All voters. New members then never mistake an ensemble that they cannot reach for one that does not exist. */
+        /**
+         * All voters must agree, so that new members never mistake an ensemble that they cannot reach for one that does
+         * not exist.
+         */
         ALL_VOTERS,
-        /** The member never begins an empty ensemble, even if all voters agree. */
+        /** The member never starts an empty ensemble, even if all voters agree. */
         NEVER
     }
 
     private static final long MILLI = 1_000_000;
 
-    /** The settings of Apache ZooKeeper. */
+    /** The default settings, which match those of Apache ZooKeeper. */
     public static final ElectionSettings DEFAULTS =
             new ElectionSettings(200 * MILLI, 200 * MILLI, 60_000 * MILLI, false);
 
@@ -41,7 +44,7 @@ public record ElectionSettings(
         }
     }
 
-    /** Creates the settings of a member that may begin a new ensemble. */
+    /** Creates the settings of a member that may start a new ensemble. */
     public ElectionSettings(
             long finalizeWaitNanos, long notifyMinNanos, long notifyMaxNanos, boolean decideWhenReachableAgree) {
         this(finalizeWaitNanos, notifyMinNanos, notifyMaxNanos, decideWhenReachableAgree, EmptyStart.QUORUM);
@@ -52,17 +55,17 @@ public record ElectionSettings(
         return emptyStart == EmptyStart.NEVER;
     }
 
-    /** Returns a copy with {@link #mustNotBeginEmpty()}. */
+    /** Returns a copy for which {@link #mustNotBeginEmpty()} is true. */
     public ElectionSettings neverBeginningEmpty() {
         return withEmptyStart(EmptyStart.NEVER);
     }
 
-    /** Returns a copy with another {@link #emptyStart()}. */
+    /** Returns a copy with a different {@link #emptyStart()} rule. */
     public ElectionSettings withEmptyStart(EmptyStart rule) {
         return new ElectionSettings(finalizeWaitNanos, notifyMinNanos, notifyMaxNanos, decideWhenReachableAgree, rule);
     }
 
-    /** Returns a copy with {@link #decideWhenReachableAgree()}. */
+    /** Returns a copy for which {@link #decideWhenReachableAgree()} is true. */
     public ElectionSettings decidingWhenReachableAgree() {
         return new ElectionSettings(finalizeWaitNanos, notifyMinNanos, notifyMaxNanos, true, emptyStart);
     }

@@ -3,9 +3,9 @@ package dev.baton.server.zab.election;
 import java.util.SortedSet;
 
 /**
- * The reason why a member elects no leader although a quorum agrees on one.
+ * The reason why a member is not electing a leader even though a quorum agrees on one.
  *
- * @param awaited the voters for which the member waits
+ * @param awaited the voters that the member is waiting for
  */
 public record Hold(Cause cause, SortedSet<Long> awaited) {
     /** Why the agreement of a quorum is not enough. */
@@ -16,11 +16,11 @@ public record Hold(Cause cause, SortedSet<Long> awaited) {
         LOST_DATA,
         /** The candidate has no data, but the member has heard of a voter that has some. */
         DATA_ELSEWHERE,
-        /** The candidate has no data, and a new ensemble must begin with all voters. */
+        /** The candidate has no data, and a new ensemble can only be started by all voters together. */
         NEW_ENSEMBLE,
-        /** The candidate has no data, and the operator has forbidden the member to begin an empty ensemble. */
+        /** The candidate has no data, and the operator has forbidden the member to start an empty ensemble. */
         MUST_NOT_BEGIN_EMPTY,
-        /** The members are changing, and only the old or only the new list has a quorum. */
+        /** The membership is changing, and only one of the old and new member lists has a quorum. */
         OTHER_LIST
     }
 }

@@ -24,7 +24,7 @@ public record Notification(
         String inForce,
         EnsembleId ensemble,
         @Nullable HistoryReport report) {
-    /** The version that Baton sends. */
+    /** The notification format version that Baton sends. */
     public static final int VERSION = 2;
 
     public Notification(PeerState state, Vote vote, String config) {
@@ -38,7 +38,7 @@ public record Notification(
 
     /**
      * Reads the configuration that another member has sent in a notification or in NEWLEADER. Returns null if there is
-     * none, or if it has a form that only Apache ZooKeeper supports.
+     * none, or if it uses syntax that only Apache ZooKeeper supports.
      */
     public static @Nullable EnsembleConfig parseConfig(String text) {
         try {
@@ -58,7 +58,7 @@ public record Notification(
         return new Notification(state, vote, version, ofFile, listInForce, ensemble, report);
     }
 
-    /** Returns a copy with a report about the histories of voters. */
+    /** Returns a copy that includes a report on the voters' histories. */
     public Notification with(HistoryReport known) {
         return new Notification(state, vote, version, config, inForce, ensemble, known);
     }

@@ -15,12 +15,12 @@ public enum PeerState {
         this.code = code;
     }
 
-    /** Returns the number of this state in messages. */
+    /** Returns this state's wire code. */
     public int code() {
         return code;
     }
 
-    /** Returns the state with this number, or null if there is none. */
+    /** Returns the state with this wire code, or null if there is none. */
     public static @Nullable PeerState of(int code) {
         for (PeerState state : values()) {
             if (state.code == code) {

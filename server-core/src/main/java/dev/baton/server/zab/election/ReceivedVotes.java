@@ -30,7 +30,7 @@ final class ReceivedVotes {
         return latest.get(voter);
     }
 
-    /** Returns whether the last vote of a voter is the one in {@code wanted}. */
+    /** Returns whether a voter's latest vote matches the one in {@code wanted}. */
     boolean hasGiven(long voter, Notification wanted) {
         Notification given = latest.get(voter);
         return given != null && same(given, wanted);

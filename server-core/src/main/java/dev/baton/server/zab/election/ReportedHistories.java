@@ -31,10 +31,10 @@ public final class ReportedHistories {
     private final long self;
     private final SortedMap<Long, HistoryEnd> marks = new TreeMap<>();
 
-    /** The histories that voters have reported since this member last lost its role. */
+    /** The histories that voters have reported since this member last stopped leading or following. */
     private final SortedMap<Long, HistoryEnd> currentHistories = new TreeMap<>();
 
-    /** The members that exchange marks. Apache ZooKeeper members do not. */
+    /** The members that exchange history marks. Apache ZooKeeper members do not. */
     private final SortedSet<Long> reporters = new TreeSet<>();
 
     private QuorumVerifier quorum;
@@ -42,7 +42,10 @@ public final class ReportedHistories {
     private boolean diskIsNew;
     private boolean diverged;
 
-    /** The leader under which this member serves, and its epoch. {@link Vote#NOBODY} while it does not serve. */
+    /**
+     * The leader under which this member is serving, and its epoch. The leader is {@link Vote#NOBODY} while it is not
+     * serving.
+     */
     private long leader = Vote.NOBODY;
 
     private long epoch;
@@ -56,7 +59,7 @@ public final class ReportedHistories {
     /**
      * Loads the marks that this member has stored.
      *
-     * @param newDisk whether this member has never promised an epoch, and has no transaction
+     * @param newDisk whether this member has never promised an epoch and has no transactions
      * @param forcedByOperator whether an operator has decided to continue without the data of missing voters
      */
     public void restore(Map<Long, HistoryEnd> stored, boolean newDisk, boolean forcedByOperator) {
@@ -69,7 +72,7 @@ public final class ReportedHistories {
         quorum = deciding;
     }
 
-    // ---- the rule ----
+    // ---- detecting lost data ----
 
     /** Returns whether the history that a voter has reported is behind its mark. */
     public boolean hasLostData(long voter) {
@@ -145,17 +148,17 @@ public final class ReportedHistories {
         return Collections.unmodifiableSortedMap(marks);
     }
 
-    /** Returns the mark of a voter, which is the empty history if nothing is known about it. */
+    /** Returns a voter's mark, or the empty history if nothing is known about that voter. */
     public HistoryEnd mark(long voter) {
         return marks.getOrDefault(voter, HistoryEnd.NONE);
     }
 
-    /** Returns a number that grows whenever a mark changes. */
+    /** Returns a counter that is incremented whenever a mark changes. */
     public long changeCount() {
         return changeCount;
     }
 
-    /** Returns the latest epoch of any mark. A new leader must not use it again. */
+    /** Returns the highest epoch in any mark. A new leader must not reuse it. */
     public long highestEpoch() {
         return marks.values().stream().mapToLong(HistoryEnd::epoch).max().orElse(0);
     }
@@ -191,8 +194,8 @@ public final class ReportedHistories {
     }
 
     /**
-     * Records that this member has lost its role. Forgets the reported histories, because voters may come back with
-     * different disks.
+     * Records that this member has stopped leading or following. Forgets the reported histories, because voters may
+     * come back with different disks.
      */
     public void onRoleLost() {
         leader = Vote.NOBODY;
@@ -244,7 +247,7 @@ public final class ReportedHistories {
         }
     }
 
-    /** Infers what it can from the vote of a member that sends no marks. */
+    /** Infers a voter's history from its vote, for members that send no marks. */
     private void infer(long from, PeerState state, Vote vote) {
         if (vote.leader() == Vote.NOBODY) {
             return;
@@ -271,7 +274,7 @@ public final class ReportedHistories {
         }
     }
 
-    /** Returns the members that exchange marks. */
+    /** Returns the members that exchange history marks. */
     SortedSet<Long> reporters() {
         return reporters;
     }

@@ -3,18 +3,18 @@ package dev.baton.server.zab.election;
 import dev.baton.server.zab.log.Zxid;
 
 /**
- * A vote for a leader, with the data that members compare.
+ * A vote for a leader, with the data that members use to compare candidates.
  *
- * @param leader the member that gets the vote
- * @param zxid last zxid of that member's history
- * @param round the election's round, a counter that each member keeps in memory
- * @param peerEpoch epoch of that member's history; in a settled vote, the epoch that the leader established
+ * @param leader the candidate's server ID
+ * @param zxid the last zxid in the candidate's history
+ * @param round the election round, a counter that each member keeps in memory
+ * @param peerEpoch the epoch of the candidate's history; in a settled vote, the epoch that the leader established
  */
 public record Vote(long leader, long zxid, long round, long peerEpoch) {
-    /** The value of leader, zxid and epoch in messages of members that do not vote. */
+    /** The value of the leader, zxid and epoch fields in messages from members that do not vote. */
     public static final long NOBODY = Long.MIN_VALUE;
 
-    /** Returns the vote of a member that has none. */
+    /** Returns the placeholder vote sent by a member that does not vote. */
     public static Vote ofNonVoter(long round) {
         return new Vote(NOBODY, NOBODY, round, NOBODY);
     }

@@ -9,10 +9,10 @@ package dev.baton.server.zab.identity;
  *     another leader may choose a different identity
  */
 public record EnsembleId(long value, long epoch) {
-    /** The {@link #epoch()} of an identity that cannot change any more. */
+    /** The {@link #epoch()} of an identity that can no longer change. */
     public static final long CONFIRMED = Long.MAX_VALUE;
 
-    /** No identity. */
+    /** The placeholder for an unknown ensemble identity. */
     public static final EnsembleId NONE = new EnsembleId(0, 0);
 
     private static final long MIX = 0x9E37_79B9_7F4A_7C15L;
@@ -31,7 +31,8 @@ public record EnsembleId(long value, long epoch) {
     }
 
     /**
-     * Returns the identity of an ensemble that an operator has named. All members can calculate it without messages.
+     * Returns the identity of an ensemble that an operator has named. Every member can derive it from the name without
+     * communicating.
      */
     public static EnsembleId ofName(String name) {
         long hash = 0;
@@ -41,12 +42,12 @@ public record EnsembleId(long value, long epoch) {
         return ofStandaloneData(name.length(), hash);
     }
 
-    /** Returns whether there is an identity. */
+    /** Returns whether this is an actual identity rather than {@link #NONE}. */
     public boolean isKnown() {
         return value != 0;
     }
 
-    /** Returns whether a quorum has this identity. */
+    /** Returns whether this identity is confirmed, that is, a quorum has it on disk. */
     public boolean isConfirmed() {
         return isKnown() && epoch == CONFIRMED;
     }
@@ -56,7 +57,7 @@ public record EnsembleId(long value, long epoch) {
         return new EnsembleId(value, CONFIRMED);
     }
 
-    /** Returns whether both are known and name different ensembles. */
+    /** Returns whether both identities are known and denote different ensembles. */
     public boolean differsFrom(EnsembleId other) {
         return isKnown() && other.isKnown() && value != other.value;
     }

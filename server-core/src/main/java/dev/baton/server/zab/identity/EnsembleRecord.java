@@ -33,14 +33,14 @@ public record EnsembleRecord(
     /** The {@link #standaloneSince()} value of a directory whose history is shared with an ensemble. */
     public static final long NOT_ALONE = -1;
 
-    /** The record of a directory without this information, because it is new or was written by another version. */
+    /** The record for a directory that stores none, because it is new or was written by another version. */
     public static final EnsembleRecord NONE = new EnsembleRecord(EnsembleId.NONE, NOT_ALONE, null, null, "", 0);
 
     public EnsembleRecord {
         reported = Collections.unmodifiableSortedMap(new TreeMap<>(reported));
     }
 
-    /** Creates a record without marks. */
+    /** Creates a record without any voters' history marks. */
     public EnsembleRecord(
             EnsembleId id,
             long standaloneSince,
@@ -63,7 +63,7 @@ public record EnsembleRecord(
         return alone ? NONE.asStandalone(Zxid.NONE) : NONE;
     }
 
-    /** Returns this record with another identity. */
+    /** Returns a copy with a different ensemble identity. */
     public EnsembleRecord withId(EnsembleId other) {
         return new EnsembleRecord(other, standaloneSince, active, pending, name, copiedUpTo, reported);
     }
@@ -82,20 +82,20 @@ public record EnsembleRecord(
         return new EnsembleRecord(id, NOT_ALONE, active, pending, name, copiedUpTo, reported);
     }
 
-    /** Returns this record with other configurations. */
+    /** Returns a copy with different active and pending configurations. */
     public EnsembleRecord withConfigs(@Nullable EnsembleConfig inForce, @Nullable EnsembleConfig next) {
         return new EnsembleRecord(id, standaloneSince, inForce, next, name, copiedUpTo, reported);
     }
 
-    /** Returns a copy with different marks. */
+    /** Returns a copy with different history marks for the voters. */
     public EnsembleRecord withReported(SortedMap<Long, HistoryEnd> ends) {
         return new EnsembleRecord(id, standaloneSince, active, pending, name, copiedUpTo, ends);
     }
 
     /**
-     * Returns this record for an ensemble that an operator has named.
+     * Returns a copy for an ensemble that an operator has named.
      *
-     * @param copied last transaction that came from another ensemble, 0 for none
+     * @param copied the last zxid that was copied from another ensemble, or 0 for none
      */
     public EnsembleRecord named(String given, EnsembleId own, long copied) {
         return copied == 0

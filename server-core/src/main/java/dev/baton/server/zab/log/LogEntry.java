@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param bytes the encoded {@code TxnEntry}
  */
 public record LogEntry(long zxid, byte[] bytes) {
-    /** The position of the type in an entry: after client, cxid, zxid and time. */
+    /** The offset of the transaction type in an entry, after the session ID, cxid, zxid and time. */
     private static final int TYPE_OFFSET = Long.BYTES + Integer.BYTES + Long.BYTES + Long.BYTES;
 
     /**
@@ -33,12 +33,12 @@ public record LogEntry(long zxid, byte[] bytes) {
         }
         byte[] text = ((SetDataTxn) TxnEntry.decode(new WireReader(bytes)).txn()).data();
         if (text == null) {
-            throw new IllegalArgumentException("a configuration without a text");
+            throw new IllegalArgumentException("a reconfiguration transaction contains no configuration");
         }
         return EnsembleConfig.parse(new String(text, StandardCharsets.UTF_8)).withVersion(zxid);
     }
 
-    /** Returns the size that counts towards the limits of the windows. */
+    /** Returns the size that this entry counts toward the log window's limit. */
     public int sizeBytes() {
         return bytes.length;
     }

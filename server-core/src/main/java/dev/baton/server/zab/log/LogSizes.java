@@ -10,12 +10,15 @@ final class LogSizes {
     private static final int MARKS_MIN = 16;
     private static final int MARKS_MAX = 4096;
 
-    /** The gap between two marks is one entry, or at most this fraction of the bytes that follow it. */
+    /**
+     * The precision of the totals: two adjacent marks are either one entry apart, or at most {@code 1/PRECISION} of the
+     * bytes that follow.
+     */
     private static final int PRECISION = 32;
 
     private long[] zxids = new long[MARKS_MIN];
 
-    /** The bytes of all entries up to and including the one with the zxid at the same index. */
+    /** The running total at each mark: the size of all entries up to and including the mark's zxid. */
     private long[] totals = new long[MARKS_MIN];
 
     private int count;
@@ -41,7 +44,10 @@ final class LogSizes {
         count++;
     }
 
-    /** Returns the bytes of the entries after {@code zxid}. The result is never too small. */
+    /**
+     * Returns the total size of the entries after {@code zxid}. The result may overestimate it, but never
+     * underestimates it.
+     */
     long bytesAfter(long zxid) {
         int found = Arrays.binarySearch(zxids, 0, count, zxid);
         return totalAt(count - 1) - totalAt(found >= 0 ? found : -found - 2);

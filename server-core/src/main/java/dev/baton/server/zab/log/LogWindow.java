@@ -11,7 +11,7 @@ final class LogWindow {
 
     private @Nullable LogEntry[] ring = new LogEntry[CAPACITY_MIN];
 
-    /** For each entry, the bytes of all entries that were added before it. */
+    /** For each entry, the total size of all entries that were added before it. */
     private long[] offsets = new long[CAPACITY_MIN];
 
     private int head;
@@ -76,7 +76,7 @@ final class LogWindow {
         return size - positionAfter(zxid);
     }
 
-    /** Returns the bytes of the entries after {@code zxid}. */
+    /** Returns the total size of the entries after {@code zxid}, in bytes. */
     long bytesAfter(long zxid) {
         int position = positionAfter(zxid);
         return position < size ? offsets[head] + sizeBytes - offsets[index(position)] : 0;
@@ -86,7 +86,7 @@ final class LogWindow {
         if (size == 0 || get(size - 1).zxid() <= zxid) {
             return size;
         }
-        // Within an epoch, zxids have no gaps. So the distance from the first entry usually gives the right place.
+        // Within an epoch, zxids have no gaps, so the distance from the first entry is usually the right index.
         long guess = zxid - get(0).zxid() + 1;
         if (guess > 0 && guess < size && get((int) guess - 1).zxid() == zxid) {
             return (int) guess;

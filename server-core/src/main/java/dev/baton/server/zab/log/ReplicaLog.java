@@ -38,7 +38,7 @@ public final class ReplicaLog {
     /** The number of entries by which a member must lag to count as far behind: half of the default window. */
     private static final int LAG_ENTRIES_MAX = 50_000;
 
-    /** An operation of the storage thread, and the bytes that it holds in memory. */
+    /** A pending storage operation, and the bytes that it holds in memory. */
     private record Pending(long token, long zxid, long bytes) {}
 
     private final int windowEntriesMax;
@@ -52,7 +52,7 @@ public final class ReplicaLog {
     private long committed;
     private long applied;
 
-    /** The zxid up to which the tree may receive entries that are not committed. */
+    /** The zxid up to which uncommitted entries may be applied to the tree. */
     private long released = Zxid.NONE;
 
     /**
@@ -100,12 +100,12 @@ public final class ReplicaLog {
         return applied;
     }
 
-    /** Returns the zxid after which the window has all entries. */
+    /** Returns the zxid after which all entries are in the in-memory window. */
     public long windowFloor() {
         return windowFloor;
     }
 
-    /** Adds an entry that the storage thread is to persist under {@code token}. */
+    /** Appends an entry that the storage thread will persist under {@code token}. */
     public void append(LogEntry entry, long token) {
         history.append(entry.zxid(), entry.sizeBytes());
         window.add(entry);
@@ -130,7 +130,7 @@ public final class ReplicaLog {
     /**
      * Records that everything up to {@code zxid} is committed. Earlier zxids have no effect.
      *
-     * @param zxid contained in the history
+     * @param zxid a zxid in the history
      */
     public void commit(long zxid) {
         if (zxid > committed) {
@@ -141,16 +141,16 @@ public final class ReplicaLog {
     }
 
     /**
-     * Lets the tree receive all durable entries, committed or not, as a restart would. If a later leader truncates
-     * them, the storage rebuilds the tree.
+     * Allows all durable entries, committed or not, to be applied to the tree, as a restart would. If a later leader
+     * truncates them, the storage rebuilds the tree.
      */
     public void releaseUncommitted() {
         released = persisted;
     }
 
     /**
-     * Takes the next committed or released entry for the tree. The entry then counts as applied. Returns null if there
-     * is none. While the storage truncates the log or installs a snapshot, the entry must also be durable.
+     * Returns the next committed or released entry and marks it as applied, or returns null if there is none. While the
+     * storage is truncating the log or installing a snapshot, the entry must also be durable.
      */
     public @Nullable LogEntry takeApplicable() {
         // Normally a committed entry need not wait for the local disk. During a rebuild it must, or it would be applied
@@ -172,8 +172,8 @@ public final class ReplicaLog {
     /**
      * Returns the entry after {@code zxid}.
      *
-     * @param zxid not below {@link #windowFloor()}
-     * @return null if {@code zxid} is the last one
+     * @param zxid a zxid at or above {@link #windowFloor()}
+     * @return the next entry, or null if {@code zxid} is the last one
      */
     public @Nullable LogEntry entryAfter(long zxid) {
         InvariantViolationException.unless(
@@ -214,7 +214,7 @@ public final class ReplicaLog {
         backlogBytes += bytes;
     }
 
-    /** Replaces the whole log by a snapshot at {@code zxid}, which is durable when {@code token} completes. */
+    /** Replaces the whole log with a snapshot at {@code zxid}, which is durable when {@code token} completes. */
     public void reset(long zxid, long token) {
         InvariantViolationException.unless(
                 zxid >= committed,
@@ -237,14 +237,14 @@ public final class ReplicaLog {
         history.forgetUpTo(Math.min(zxid, applied));
     }
 
-    /** Records that the storage rebuilds the tree from the whole log, which must be durable. */
+    /** Records that the storage is rebuilding the tree from the whole log, which must be durable. */
     public void reload(long token) {
         rebuildToken = token;
         applied = last();
         trim();
     }
 
-    /** Returns the memory of the entries that wait for the disk. */
+    /** Returns the memory used by entries that are waiting to be written to disk. */
     public long backlogBytes() {
         return backlogBytes;
     }
@@ -259,12 +259,12 @@ public final class ReplicaLog {
      * its role: the maximum disk backlog, or the size of this window.
      */
     public boolean isFarBehind(long zxid) {
-        // Apply a lower bound, or a very small window would throttle writes whenever a member is slightly late.
+        // Enforce a minimum, or a very small window would throttle writes whenever a member is slightly behind.
         long bytesMax = Math.min(BACKLOG_BYTES_MAX, Math.max(windowBytesMax, BACKLOG_BYTES_MAX / 4)) / 2;
         return window.countAfter(zxid) >= LAG_ENTRIES_MAX || window.bytesAfter(zxid) >= bytesMax;
     }
 
-    /** Throws an exception unless the positions are in order. */
+    /** Throws an exception unless the log's positions (applied, committed, persisted and last) are consistent. */
     public void verify() {
         InvariantViolationException.unless(
                 history.floor() <= applied

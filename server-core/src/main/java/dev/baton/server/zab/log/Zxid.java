@@ -5,10 +5,10 @@ package dev.baton.server.zab.log;
  * signed longs. No transaction has counter 0: {@code epoch << 32} denotes the start of that epoch.
  */
 public final class Zxid {
-    /** The zxid of an empty history. It is before every transaction. */
+    /** The zxid of an empty history, which precedes every transaction. */
     public static final long NONE = 0;
 
-    /** The largest counter. */
+    /** The maximum value of a zxid's counter. */
     public static final long COUNTER_MAX = 0xffff_ffffL;
 
     private static final int EPOCH_SHIFT = 32;
@@ -19,7 +19,7 @@ public final class Zxid {
         return epoch << EPOCH_SHIFT | counter;
     }
 
-    /** Returns the beginning of an epoch. */
+    /** Returns the zxid that denotes the start of an epoch. */
     public static long start(long epoch) {
         return epoch << EPOCH_SHIFT;
     }
@@ -32,7 +32,7 @@ public final class Zxid {
         return zxid & COUNTER_MAX;
     }
 
-    /** Returns whether {@code zxid} names the beginning of an epoch and not a transaction. */
+    /** Returns whether {@code zxid} denotes the start of an epoch rather than a transaction. */
     public static boolean isStart(long zxid) {
         return counter(zxid) == 0;
     }

@@ -11,7 +11,7 @@ import java.util.List;
  * Others must {@link #copy()} it.
  */
 public final class ZxidRanges {
-    /** The zxids of one epoch, both ends included. */
+    /** The inclusive range of zxids in one epoch. */
     private static final class Range {
         private long first;
         private long last;
@@ -33,7 +33,7 @@ public final class ZxidRanges {
         this.ranges = ranges;
     }
 
-    /** Returns a history of which only the end is known. It is the zxid of a snapshot, or {@link Zxid#NONE}. */
+    /** Returns a history of which only the last zxid is known: that of a snapshot, or {@link Zxid#NONE}. */
     public static ZxidRanges startingAt(long zxid) {
         return new ZxidRanges(zxid, new ArrayList<>());
     }
@@ -46,7 +46,7 @@ public final class ZxidRanges {
         return copy;
     }
 
-    /** Returns the zxid above which every transaction is known. The state contains the transactions up to it. */
+    /** Returns the zxid above which every transaction is in the log. Transactions up to it are only in the snapshot. */
     public long floor() {
         return floor;
     }
@@ -65,7 +65,7 @@ public final class ZxidRanges {
         append(zxid, 0);
     }
 
-    /** Adds the next transaction, whose entry has this size. */
+    /** Adds the next transaction, along with the size of its log entry. */
     public void append(long zxid, int bytes) {
         InvariantViolationException.unless(
                 Zxid.follows(zxid, last()),
@@ -84,9 +84,10 @@ public final class ZxidRanges {
     }
 
     /**
-     * Returns the last point of this history that is not after {@code zxid}: a transaction, or the floor.
+     * Returns the highest zxid in this history that is at most {@code zxid}, which is either a transaction or the
+     * floor.
      *
-     * @param zxid not below the floor
+     * @param zxid a zxid at or above the floor
      */
     public long floorOf(long zxid) {
         InvariantViolationException.unless(
@@ -101,7 +102,7 @@ public final class ZxidRanges {
         return found;
     }
 
-    /** Returns how many transactions are after {@code fromExclusive} and not after {@code toInclusive}. */
+    /** Returns the number of transactions after {@code fromExclusive}, up to and including {@code toInclusive}. */
     public long countBetween(long fromExclusive, long toInclusive) {
         long count = 0;
         for (Range range : ranges) {
@@ -112,7 +113,10 @@ public final class ZxidRanges {
         return count;
     }
 
-    /** Returns the bytes of the entries between two zxids. Far back in a long log, it is up to 3% too large. */
+    /**
+     * Returns the total size of the entries between two zxids. For old entries in a long log, the result may be up to
+     * 3% too high.
+     */
     public long bytesBetween(long fromExclusive, long toInclusive) {
         return Math.max(0, sizes.bytesAfter(fromExclusive) - sizes.bytesAfter(toInclusive));
     }
@@ -120,7 +124,7 @@ public final class ZxidRanges {
     /**
      * Removes everything after {@code zxid}.
      *
-     * @param zxid contained in this history
+     * @param zxid a zxid in this history
      */
     public void truncate(long zxid) {
         InvariantViolationException.unless(
@@ -134,7 +138,9 @@ public final class ZxidRanges {
         }
     }
 
-    /** Raises the floor after the deletion of old log files. Has no effect if the floor is already as high. */
+    /**
+     * Raises the floor after old log files have been deleted. Does nothing if the floor is already at least that high.
+     */
     public void forgetUpTo(long zxid) {
         if (zxid <= floor) {
             return;

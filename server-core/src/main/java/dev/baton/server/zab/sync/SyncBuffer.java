@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Holds the entries that a learner receives during its synchronization, until it appends them to its log. It keeps the
+ * Holds the entries that a learner receives during synchronization, until it appends them to its log. It keeps the
  * proposals in order, and the position up to which the leader sent COMMIT. The learner logs proposals without a COMMIT
  * only after UPTODATE, since they may never be committed.
  */
@@ -45,12 +45,12 @@ public final class SyncBuffer {
         return new SyncBuffer(base, base);
     }
 
-    /** Returns the end of the history after all buffered entries. */
+    /** Returns the last zxid in the history, including the buffered entries. */
     public long last() {
         return zxids.last();
     }
 
-    /** Returns the last zxid for which the leader sent COMMIT, or the base. */
+    /** Returns the last zxid for which the leader sent COMMIT, or the buffer's base zxid if there is none. */
     public long committed() {
         return committed;
     }
@@ -92,7 +92,7 @@ public final class SyncBuffer {
         return true;
     }
 
-    /** Returns the committed proposals that no earlier call returned, in order. */
+    /** Removes and returns the committed proposals, in order. */
     public List<LogEntry> takeCommitted() {
         List<LogEntry> taken = List.copyOf(committedEntries);
         committedEntries.clear();
@@ -100,12 +100,12 @@ public final class SyncBuffer {
         return taken;
     }
 
-    /** Returns the memory of the entries that {@link #takeCommitted} would return. */
+    /** Returns the memory used by the entries that {@link #takeCommitted} would return. */
     public long committedBytes() {
         return committedBytes;
     }
 
-    /** Returns all proposals that no earlier call returned, in order. */
+    /** Removes and returns all remaining proposals, in order. */
     public List<LogEntry> takeRest() {
         committedEntries.addAll(openEntries);
         openEntries.clear();

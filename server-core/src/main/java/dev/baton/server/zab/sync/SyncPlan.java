@@ -27,20 +27,20 @@ import dev.baton.server.zab.log.ZxidRanges;
  * @protocol quorum-wire.md#6-phase-2-synchronisation
  */
 public record SyncPlan(Action action, Source source, long from) {
-    /** The first message to the learner. */
+    /** The type of the first message that the leader sends to the learner. */
     public enum Action {
         DIFF,
         TRUNC,
         SNAP
     }
 
-    /** The place from which the leader reads the remaining transactions. */
+    /** Where the leader reads the transactions that the learner is missing. */
     public enum Source {
-        /** The window in memory. The leader reads nothing from its disk. */
+        /** The in-memory log window. The leader reads nothing from disk. */
         WINDOW,
         /** The log on disk, up to the beginning of the window. */
         LOG,
-        /** A snapshot of the tree. */
+        /** The learner gets a snapshot of the tree instead of log entries. */
         SNAPSHOT
     }
 

@@ -66,12 +66,12 @@ public final class ElectionCodec {
     public static Notification decode(WireReader in) {
         int length = in.remaining();
         if (length < OLDEST_BYTES) {
-            throw new MalformedRecordException("notification of " + length + " bytes");
+            throw new MalformedRecordException("invalid notification of " + length + " bytes");
         }
         int stateCode = in.readInt();
         PeerState state = PeerState.of(stateCode);
         if (state == null) {
-            throw new MalformedRecordException("notification with state " + stateCode);
+            throw new MalformedRecordException("notification with unknown state " + stateCode);
         }
         long leader = in.readLong();
         long zxid = in.readLong();
@@ -112,7 +112,7 @@ public final class ElectionCodec {
         out.writeLong(end.zxid());
     }
 
-    /** Reads the report after the ensemble. Earlier versions of Baton send none. */
+    /** Reads the history report that follows the ensemble identity. Earlier versions of Baton send none. */
     private static @Nullable HistoryReport report(WireReader in) {
         if (in.remaining() < REPORT_BYTES) {
             return null;
@@ -120,7 +120,8 @@ public final class ElectionCodec {
         HistoryEnd present = new HistoryEnd(in.readLong(), in.readLong());
         int count = in.readInt();
         if (count < 0 || count > in.remaining() / REPORTED_BYTES) {
-            throw new MalformedRecordException(count + " histories in " + in.remaining() + " bytes of a notification");
+            throw new MalformedRecordException(
+                    count + " histories do not fit in the remaining " + in.remaining() + " bytes of a notification");
         }
         SortedMap<Long, HistoryEnd> reported = new TreeMap<>();
         for (int i = 0; i < count; i++) {
@@ -132,8 +133,8 @@ public final class ElectionCodec {
     private static String config(WireReader in) {
         int length = in.readInt();
         if (length < 0 || length > in.remaining()) {
-            throw new MalformedRecordException(
-                    "configuration of " + length + " bytes in " + in.remaining() + " of a notification");
+            throw new MalformedRecordException("configuration of " + length + " bytes does not fit in the remaining "
+                    + in.remaining() + " bytes of a notification");
         }
         return new String(in.readBytes(length), StandardCharsets.UTF_8);
     }

@@ -15,19 +15,19 @@ import java.util.List;
  * @protocol quorum-wire.md#2-election-connections
  */
 public record ElectionHello(Form form, long sid, List<String> addresses) {
-    /** The sid of a sender that has no server ID. */
+    /** The server ID sent by a member that has none. */
     public static final long ANONYMOUS = Long.MAX_VALUE;
 
     private static final int ADDRESS_BYTES_MAX = 2048;
     private static final int FIXED_BYTES = Long.BYTES + Long.BYTES + Integer.BYTES;
 
-    /** The formats in use. */
+    /** The message formats used by different ZooKeeper versions. */
     public enum Form {
-        /** The format of members before version 3.5. */
+        /** The format used before ZooKeeper 3.5, which has only the server ID. */
         SID_ONLY(0),
-        /** One address. Every member since version 3.5 understands this format. */
+        /** The format with one address, which every member since ZooKeeper 3.5 understands. */
         ONE_ADDRESS(-65536L),
-        /** Several addresses, separated by vertical bars, for members since version 3.6. */
+        /** The format with several addresses, separated by vertical bars, understood since ZooKeeper 3.6. */
         ADDRESS_LIST(-65535L);
 
         private final long version;
@@ -60,7 +60,7 @@ public record ElectionHello(Form form, long sid, List<String> addresses) {
         return length <= available ? length : QuorumFrames.INCOMPLETE;
     }
 
-    /** Reads a message. */
+    /** Reads a hello message. */
     public static ElectionHello read(WireReader in) {
         long version = in.readLong();
         if (version >= 0) {
@@ -72,7 +72,7 @@ public record ElectionHello(Form form, long sid, List<String> addresses) {
         return new ElectionHello(form, sid, form == Form.ADDRESS_LIST ? List.of(text.split("\\|", -1)) : List.of(text));
     }
 
-    /** Appends this message. */
+    /** Writes this message to {@code out}. */
     public void writeTo(WireWriter out) {
         if (form == Form.SID_ONLY) {
             out.writeLong(sid);
@@ -86,7 +86,7 @@ public record ElectionHello(Form form, long sid, List<String> addresses) {
     private static int addressBytes(WireReader in) {
         int length = in.readInt();
         if (length < 1 || length > ADDRESS_BYTES_MAX) {
-            throw new MalformedRecordException("election address of " + length + " bytes");
+            throw new MalformedRecordException("invalid election address of " + length + " bytes");
         }
         return length;
     }
@@ -97,6 +97,6 @@ public record ElectionHello(Form form, long sid, List<String> addresses) {
                 return form;
             }
         }
-        throw new MalformedRecordException("election protocol version " + version);
+        throw new MalformedRecordException("unsupported election protocol version " + version);
     }
 }

@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
  * @protocol quorum-wire.md#10-optional-security-layers
  */
 public record LoginPacket(Status status, byte @Nullable [] token) {
-    /** The first field of each packet. No other message between members begins with these bytes. */
+    /** The magic number that starts each login packet. No other message between members begins with these bytes. */
     private static final long MAGIC = 0x5F24_3501_3501_EDCCL;
 
     private static final int FIXED_BYTES = Long.BYTES + Integer.BYTES + Integer.BYTES;
     private static final int TOKEN_BYTES_MAX = 1 << 16;
 
-    /** The state of the exchange. */
+    /** The status of the SASL exchange. */
     public enum Status {
         IN_PROGRESS(0),
         SUCCESS(1),
@@ -31,7 +31,7 @@ public record LoginPacket(Status status, byte @Nullable [] token) {
         }
     }
 
-    /** Returns whether such a packet begins at {@code offset}. At least eight bytes must be there. */
+    /** Returns whether a login packet begins at {@code offset}. At least eight bytes must be available. */
     public static boolean begins(byte[] bytes, int offset) {
         return new WireReader(bytes, offset, Long.BYTES).readLong() == MAGIC;
     }
@@ -54,19 +54,19 @@ public record LoginPacket(Status status, byte @Nullable [] token) {
         in.skip(Long.BYTES + Integer.BYTES);
         int tokenBytes = in.readInt();
         if (tokenBytes < -1 || tokenBytes > TOKEN_BYTES_MAX) {
-            throw new MalformedRecordException("login token of " + tokenBytes + " bytes");
+            throw new MalformedRecordException("invalid login token of " + tokenBytes + " bytes");
         }
         int length = FIXED_BYTES + Math.max(tokenBytes, 0);
         return length <= available ? length : QuorumFrames.INCOMPLETE;
     }
 
-    /** Reads a packet whose length {@link #packetBytes} has found. */
+    /** Reads a packet that {@link #packetBytes} has found to be complete. */
     public static LoginPacket read(WireReader in) {
         in.skip(Long.BYTES);
         return new LoginPacket(status(in.readInt()), in.readNullableBuffer());
     }
 
-    /** Appends this packet. */
+    /** Writes this packet to {@code out}. */
     public void writeTo(WireWriter out) {
         out.writeLong(MAGIC);
         out.writeInt(status.code);
@@ -79,6 +79,6 @@ public record LoginPacket(Status status, byte @Nullable [] token) {
                 return status;
             }
         }
-        throw new MalformedRecordException("login status " + code);
+        throw new MalformedRecordException("unknown login status " + code);
     }
 }

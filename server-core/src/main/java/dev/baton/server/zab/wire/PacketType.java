@@ -2,7 +2,7 @@ package dev.baton.server.zab.wire;
 
 import org.jspecify.annotations.Nullable;
 
-/** The types of packets, which are the first field of each packet. */
+/** The packet types. The type is the first field of each packet. */
 enum PacketType {
     REQUEST(1),
     PROPOSAL(2),
@@ -23,7 +23,8 @@ enum PacketType {
     LEADER_INFO(17),
     ACK_EPOCH(18),
     INFORM_AND_ACTIVATE(19),
-    // Only Baton has the following types. Their numbers leave room for those of later versions of Apache ZooKeeper.
+    // The following types are Baton extensions. Their codes leave room for types that later versions of Apache
+    // ZooKeeper may add.
     ADMIN_CALL(1010),
     ADMIN_REPLY(1011),
     SAMPLE(1001),

@@ -39,7 +39,7 @@ public final class QuorumCodec {
     private QuorumCodec() {}
 
     /**
-     * Appends the packet of a message.
+     * Encodes a message as a packet.
      *
      * @throws IllegalArgumentException for an {@link PeerMessage.Election}, which needs an election connection
      */
@@ -171,7 +171,10 @@ public final class QuorumCodec {
         noIdentities(out);
     }
 
-    /** Reads a LEARNERINFO, also in the short forms of older learners: only the sid, or the sid and the version. */
+    /**
+     * Reads a LEARNERINFO, including the short forms sent by older learners: only the server ID, or the ID and the
+     * version.
+     */
     private static PeerMessage readLearnerInfo(boolean observer, long zxid, WireReader in) {
         long sid = in.readLong();
         int version = in.remaining() >= Integer.BYTES ? in.readInt() : 0;
@@ -268,7 +271,7 @@ public final class QuorumCodec {
 
     private static PeerMessage readPong(long zxid, WireReader in) {
         if (in.remaining() % TOUCH_BYTES != 0) {
-            throw new MalformedRecordException("PING reply of " + in.remaining() + " bytes");
+            throw new MalformedRecordException("invalid PING reply of " + in.remaining() + " bytes");
         }
         List<SessionTouch> touched = new ArrayList<>(in.remaining() / TOUCH_BYTES);
         while (in.remaining() > 0) {
@@ -423,7 +426,7 @@ public final class QuorumCodec {
         long wallMillis = in.readLong();
         int state = in.readInt();
         if (state < 0 || state >= STATES.size()) {
-            throw new MalformedRecordException("STATE_CHANGE with the state " + state);
+            throw new MalformedRecordException("STATE_CHANGE with unknown state " + state);
         }
         return new PeerMessage.StateChange(member, wallMillis, STATES.get(state), in.readLong());
     }

@@ -10,7 +10,7 @@ import java.util.Arrays;
  * fields.
  */
 public final class QuorumFrames {
-    /** The result of {@link #packetBytes} while the packet is not complete. */
+    /** The result of {@link #packetBytes} if the packet is incomplete. */
     public static final int INCOMPLETE = -1;
 
     private static final int FIXED_BYTES = Integer.BYTES + Long.BYTES;
@@ -24,8 +24,8 @@ public final class QuorumFrames {
     /**
      * Returns the length of the packet that begins at {@code offset}.
      *
-     * @param limit end of the bytes that have arrived
-     * @param packetBytesMax largest packet accepted
+     * @param limit the end of the bytes received so far
+     * @param packetBytesMax the maximum packet size
      * @return the length, or {@link #INCOMPLETE} if the packet needs more bytes
      * @throws MalformedRecordException as soon as the available bytes cannot begin a packet within the limit
      */
@@ -36,7 +36,7 @@ public final class QuorumFrames {
         }
         int identities = walk.readInt();
         if (identities < -1 || identities > IDENTITIES_MAX) {
-            throw new MalformedRecordException("packet with " + identities + " identities");
+            throw new MalformedRecordException("invalid packet with " + identities + " identities");
         }
         for (int i = 0; i < identities * 2; i++) {
             if (!walk.skipBuffer()) {
@@ -117,7 +117,7 @@ public final class QuorumFrames {
             }
             int length = readInt();
             if (length < -1) {
-                throw new MalformedRecordException("buffer of length " + length + " in a packet");
+                throw new MalformedRecordException("invalid buffer of length " + length + " in a packet");
             }
             return skip(Math.max(length, 0));
         }

@@ -15,7 +15,7 @@ public record StreamPacket(long streamId, long sid) {
     /** The packet type, which spells "BTN2" in ASCII. */
     private static final int TYPE = 0x42544E32;
 
-    /** Returns whether the complete packet at {@code offset} is such a packet. */
+    /** Returns whether the complete packet at {@code offset} is a stream packet. */
     public static boolean begins(byte[] bytes, int offset) {
         // Fast path: all other packet types start with a zero byte.
         return bytes[offset] != 0 && new WireReader(bytes, offset, Integer.BYTES).readInt() == TYPE;
@@ -35,7 +35,7 @@ public record StreamPacket(long streamId, long sid) {
         return new StreamPacket(streamId, in.readLong());
     }
 
-    /** Appends this packet. */
+    /** Writes this packet to {@code out}. */
     public void writeTo(WireWriter out) {
         out.writeInt(TYPE);
         out.writeLong(streamId);

@@ -1,8 +1,7 @@
 /**
  * The encoding of messages between members, for the stream between leader and learner and for election connections. The
- * decoders check all lengths and values. For every error they throw a
- * {@link dev.baton.wire.io.MalformedRecordException}, and no other exception. This package has no state and makes no
- * decisions.
+ * decoders check all lengths and values. They report every error as a
+ * {@link dev.baton.wire.io.MalformedRecordException}. This package has no state and makes no decisions.
  *
  * @protocol quorum-wire.md#4-quorum-stream-quorumpacket
  */
