@@ -1,4 +1,4 @@
-/** The server, as a program and for embedding. */
+/** The Baton server, which can run as a program or be embedded in an application. */
 // Suppressed because some dependencies are automatic modules, and the test kit's module is built later.
 @SuppressWarnings({"requires-automatic", "module"})
 module dev.baton.server {

@@ -341,7 +341,7 @@ public final class BatonServer implements AutoCloseable {
         return true;
     }
 
-    /** Waits until a port is bound. */
+    /** Waits for a bind operation to complete. */
     private static void bound(CompletableFuture<?> port) throws IOException {
         try {
             port.join();
@@ -417,7 +417,7 @@ public final class BatonServer implements AutoCloseable {
         return (address.getAddress().isAnyLocalAddress() ? "*" : address.getHostString()) + ":" + address.getPort();
     }
 
-    /** Returns the options with which the server started. */
+    /** Returns the options that the server was started with. */
     public ServerOptions options() {
         return options;
     }
@@ -544,7 +544,7 @@ public final class BatonServer implements AutoCloseable {
         }
     }
 
-    /** Runs work on the event loop and returns its result. */
+    /** Runs a task on the event loop and returns its result. */
     private static <T> T await(ServerEventLoop eventLoop, Callable<T> work) {
         return resultOf(submit(eventLoop, work));
     }
@@ -568,7 +568,7 @@ public final class BatonServer implements AutoCloseable {
             throw new IllegalStateException("the server's event loop is not responding", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while waiting for the event loop of the server", e);
+            throw new IllegalStateException("interrupted while waiting for the server's event loop", e);
         }
     }
 }

@@ -28,10 +28,13 @@ import org.slf4j.LoggerFactory;
 public final class DataDirectories {
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectories.class);
 
-    /** A stored epoch that is further ahead of the clock comes from a damaged file or a wrong clock. */
+    /**
+     * The maximum amount by which a stored epoch may be ahead of the clock. Anything more points to a damaged file or a
+     * wrong clock.
+     */
     private static final long LEAD_MAX = 1_000_000;
 
-    private static long lastEpoch; // guarded by the class
+    private static long lastEpoch; // guarded by the class lock
 
     private DataDirectories() {}
 
@@ -64,8 +67,11 @@ public final class DataDirectories {
         updateLastEpoch(last -> Math.max(last, epoch));
     }
 
-    /** Tests start many servers a second, so the clock alone would give the next forked JVM a lower epoch. */
-    @SuppressWarnings("try") // the lock is only held
+    /**
+     * Updates the last epoch used, which is shared between processes. Tests start many servers per second, so the clock
+     * alone would give the next forked JVM a lower epoch.
+     */
+    @SuppressWarnings("try") // the lock is held but never referenced
     private static synchronized long updateLastEpoch(LongUnaryOperator update) {
         Path file = ProcessDefaults.testEpochFile();
         lastEpoch = update.applyAsLong(lastEpoch);

@@ -35,7 +35,8 @@ public final class PortReservation implements AutoCloseable {
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
             if (!allowsSecondBind(socket)) {
-                socket.close(); // it would block the server; a closed socket still reports its port
+                // an open socket would keep the server from binding; a closed one still reports its port
+                socket.close();
             }
             return new PortReservation(socket);
         } catch (IOException e) {

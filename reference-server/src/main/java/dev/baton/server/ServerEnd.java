@@ -20,15 +20,15 @@ final class ServerEnd implements Consumer<Throwable> {
 
     private final CompletableFuture<String> reason = new CompletableFuture<>();
 
-    /** Never read. Released on a fatal error, so that there is memory to handle it. */
+    /** Memory that is never read, but is released on a fatal error so that the error can be handled. */
     @SuppressWarnings("UnusedVariable")
     private volatile byte @Nullable [] reserve = new byte[RESERVE_BYTES];
 
     private volatile @Nullable Runnable release;
 
     /**
-     * Returns a future that completes with the reason. Its dependent stages run on the thread that terminates the
-     * server.
+     * Returns a future that completes with the reason for termination. Its dependent stages run on the thread that
+     * terminates the server.
      */
     CompletableFuture<String> reason() {
         return reason;
@@ -71,7 +71,7 @@ final class ServerEnd implements Consumer<Throwable> {
         }
     }
 
-    /** Records that the owner has closed the server. */
+    /** Records that the application has closed the server. */
     void closed(String how) {
         reason.complete(how);
     }

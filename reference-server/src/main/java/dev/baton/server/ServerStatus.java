@@ -3,11 +3,11 @@ package dev.baton.server;
 /**
  * A point-in-time view of a server's role and replication progress.
  *
- * @param role role of the server
- * @param leader server ID of the leader, negative if there is none
- * @param epoch epoch of the server's history
- * @param lastZxid zxid of the last transaction in the data tree
- * @param digest hash of the data tree; members with the same zxid have the same digest
+ * @param role the server's role
+ * @param leader the leader's server ID, or negative if there is none
+ * @param epoch the epoch of the server's history
+ * @param lastZxid the zxid of the last transaction applied to the data tree
+ * @param digest a hash of the data tree; members at the same zxid have the same digest
  */
 public record ServerStatus(Role role, long leader, long epoch, long lastZxid, long digest) {
     /** The role of a server in its ensemble. */

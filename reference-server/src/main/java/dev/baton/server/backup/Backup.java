@@ -35,8 +35,8 @@ import java.util.zip.ZipOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file with one snapshot and all transactions after it. It is a zip archive with a {@link Manifest}. The other files
- * form a data directory that both Baton and Apache ZooKeeper can read.
+ * A backup file, which holds one snapshot and all transactions after it. It is a zip archive with a {@link Manifest}.
+ * The other files form a data directory that both Baton and Apache ZooKeeper can read.
  *
  * <p>{@link #save} reads the files of a member. The member may keep running meanwhile, including rolling and purging
  * its logs.
@@ -59,18 +59,19 @@ public record Backup(Path file, Manifest manifest) {
     private static final Duration INTERRUPTED_AFTER = Duration.ofHours(1);
 
     /**
-     * Saves a member's data.
+     * Backs up a member's data.
      *
-     * @param logDir directory of the logs, or null if {@code dataDir} must contain them
-     * @param target the new file, or a directory for a file with the time in its name. In a directory with earlier
-     *     backups, the new one begins where the last one ends, if the member still has these transactions
+     * @param logDir the transaction log directory, or null if the logs are in {@code dataDir}
+     * @param target the file to create, or a directory in which to create a file with a timestamped name. In a
+     *     directory with earlier backups, the new one starts where the last one ends, provided that the member still
+     *     has those transactions
      * @throws StorageException if the member's files are damaged
      */
     public static Backup save(Path dataDir, @Nullable Path logDir, Path target, Instant now) throws IOException {
         return save(dataDir, logDir, target, now, ProgressListener.NONE);
     }
 
-    /** Saves a member's data, and reports the progress. */
+    /** Backs up a member's data, and reports progress. */
     public static Backup save(Path dataDir, @Nullable Path logDir, Path target, Instant now, ProgressListener progress)
             throws IOException {
         if (!Files.isDirectory(dataDir.resolve("version-2"))) {
@@ -164,7 +165,7 @@ public record Backup(Path file, Manifest manifest) {
      *
      * @param snapshot the content of a snapshot file, which this method does not close
      * @param bytes the length of the content, or -1 if it is unknown
-     * @param zxid transaction at which the server began the snapshot
+     * @param zxid the zxid at which the server started the snapshot
      * @throws StorageException if the snapshot is incomplete, or if it contains effects of later transactions. Apache
      *     ZooKeeper sends such snapshots while clients write
      */
@@ -302,7 +303,7 @@ public record Backup(Path file, Manifest manifest) {
         return last[0];
     }
 
-    /** A file of the data directory in the archive. */
+    /** An archive entry that holds one file of the data directory. */
     private record Entry(ZipOutputStream zip, String name, ChecksumOutput out) {
         static Entry begin(ZipOutputStream zip, String fileName) throws IOException {
             String name = "version-2/" + fileName;
@@ -333,7 +334,7 @@ public record Backup(Path file, Manifest manifest) {
                     found.add(new Backup(file, Manifest.parse(new String(text, StandardCharsets.UTF_8))));
                 }
             } catch (ZipException e) {
-                // Skip an interrupted copy, which lacks the end of the file.
+                // Skip a truncated file left by an interrupted copy.
                 continue;
             }
         }
@@ -366,7 +367,7 @@ public record Backup(Path file, Manifest manifest) {
     }
 
     /**
-     * Deletes the oldest backups of a directory, and returns them. Backups with a higher zxid than the newest one are
+     * Deletes the oldest backups in a directory, and returns them. Backups with a higher zxid than the newest one are
      * kept, because that one may come from a server that has lost its data.
      */
     public static List<Backup> deleteOldest(Path directory, int keep) throws IOException {
@@ -383,9 +384,9 @@ public record Backup(Path file, Manifest manifest) {
     }
 
     /**
-     * Loads the newest state of a backup and compares the digests in its log.
+     * Loads the newest state of a backup and checks it against the digests in its log.
      *
-     * @return the state
+     * @return the loaded tree
      * @throws StorageException if the backup is damaged
      */
     public static PastTree verify(Path file) throws IOException {

@@ -22,12 +22,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A change to one znode in the log.
  *
- * @param time timestamp from the leader's clock
- * @param session session that made the request, 0 for the server
+ * @param time the timestamp from the leader's clock
+ * @param session the session that made the request, or 0 for the server
  * @param operation {@code create}, {@code delete}, {@code setData}, {@code setAcl} or {@code closeSession}, which
  *     deletes an ephemeral znode
- * @param data new data of the znode, or null if the change has none
- * @param acl new ACL of the znode, or null if it is unchanged
+ * @param data the znode's new data, or null if the change has none
+ * @param acl the znode's new ACL, or null if it is unchanged
  * @param owner the {@link ZnodeState#owner()} of a new znode; otherwise 0
  */
 @SuppressWarnings("ArrayRecordComponent") // changes are never compared

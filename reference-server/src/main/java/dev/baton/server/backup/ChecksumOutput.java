@@ -8,7 +8,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Calculates the SHA-256 of all bytes that it passes on. */
+/** An output stream that computes the SHA-256 checksum of the bytes written through it. */
 final class ChecksumOutput extends DigestOutputStream {
     private final AtomicLong count = new AtomicLong();
 

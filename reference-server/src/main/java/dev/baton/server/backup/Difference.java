@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A znode that differs between two trees. At least one side is not null.
  *
- * @param before the znode in the first tree, or null if that has none
- * @param after the znode in the second tree, or null if that has none
+ * @param before the znode in the first tree, or null if it is absent there
+ * @param after the znode in the second tree, or null if it is absent there
  */
 public record Difference(
         String path, @Nullable ZnodeState before, @Nullable ZnodeState after) {

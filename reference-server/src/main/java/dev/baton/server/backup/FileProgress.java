@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class FileProgress implements FileOpener {
     private final ProgressListener listener;
 
-    /** The file most recently opened in this step. */
+    /** The file most recently opened in the current step. */
     private volatile @Nullable Opened current;
 
     private record Opened(Path file, FileChannel channel) {}
@@ -40,7 +40,7 @@ final class FileProgress implements FileOpener {
         begin(step, files);
     }
 
-    /** Begins a step that reads these files in their order. */
+    /** Begins a step that reads these files in order. */
     void begin(String step, List<Path> files) {
         Map<Path, Long> bytesBefore = new HashMap<>();
         long total = 0;

@@ -29,11 +29,11 @@ public final class History implements AutoCloseable {
     private final Range range;
 
     /**
-     * The transactions that a history contains. Times are those of the leaders' clocks.
+     * The range of transactions in a history. Times come from the leaders' clocks.
      *
-     * @param snapshotZxid transaction of the first state
+     * @param snapshotZxid the zxid of the earliest available state
      * @param firstTime the earliest time whose state is known, or null if the log is empty
-     * @param lastTime time of the last transaction in the log, or null if the log is empty
+     * @param lastTime the time of the last transaction in the log, or null if the log is empty
      */
     public record Range(
             long snapshotZxid,
@@ -53,14 +53,14 @@ public final class History implements AutoCloseable {
     /**
      * Opens a history.
      *
-     * @param source backup file, or data directory with a subdirectory {@code version-2}
-     * @param logDir directory of the logs, or null if {@code source} must contain them
+     * @param source a backup file, or a data directory with a {@code version-2} subdirectory
+     * @param logDir the transaction log directory, or null if the logs are in {@code source}
      */
     public static History open(Path source, @Nullable Path logDir) throws IOException {
         return open(source, logDir, ProgressListener.NONE);
     }
 
-    /** Opens a history that reports the progress of this method, of {@link #zxidAt} and of {@link #at}. */
+    /** Opens a history, and reports progress while opening it and during {@link #zxidAt} and {@link #at}. */
     public static History open(Path source, @Nullable Path logDir, ProgressListener progress) throws IOException {
         FileProgress files = new FileProgress(progress);
         if (Files.isDirectory(source)) {
@@ -166,7 +166,7 @@ public final class History implements AutoCloseable {
         return moment.zxid();
     }
 
-    /** Returns a znode in the first state of this history, or null if it did not exist. Needs little memory. */
+    /** Returns a znode as of the earliest state in this history, or null if it did not exist. Needs little memory. */
     @Nullable
     StoredZnode first(String path) throws IOException {
         for (StoredHistory.Snapshot snapshot : stored.snapshots()) {
@@ -178,7 +178,7 @@ public final class History implements AutoCloseable {
                 "The first snapshot in " + source + " was purged while it was being read. Try again.");
     }
 
-    /** Returns all znodes after a transaction. */
+    /** Returns the data tree as of the given transaction. */
     public PastTree at(long zxid) throws IOException {
         if (extract != null && (zxid < range.snapshotZxid() || zxid > range.lastZxid())) {
             throw new StorageException("The backup " + source + " contains the states from 0x"

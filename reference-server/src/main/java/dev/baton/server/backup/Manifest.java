@@ -10,14 +10,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Describes a backup. It is the file {@code manifest} in the archive, with {@code key=value} lines.
+ * Describes a backup. It is stored in the archive as the file {@code manifest}, with {@code key=value} lines.
  *
- * @param time when the backup began, by the clock of the machine that took it
- * @param snapshotZxid transaction of the snapshot
- * @param lastZxid last transaction in the log
- * @param ensemble identity of the ensemble, or {@code none} for Apache ZooKeeper and standalone servers
- * @param members members of the ensemble as {@code server.N} lines, empty if the directory does not name them
- * @param checksums SHA-256 of each file in hexadecimal
+ * @param time when the backup started, by the clock of the machine that took it
+ * @param snapshotZxid the snapshot's zxid
+ * @param lastZxid the zxid of the last transaction in the log
+ * @param ensemble the ensemble identity, or {@code none} for Apache ZooKeeper and standalone servers
+ * @param members the ensemble members as {@code server.N} lines, or empty if the directory does not list them
+ * @param checksums the SHA-256 checksum of each file, in hexadecimal
  */
 public record Manifest(
         Instant time,

@@ -30,14 +30,14 @@ final class Moment {
         }
     }
 
-    /** Returns the last transaction at or before the time, or 0 if all are later. */
+    /** Returns the zxid of the last transaction at or before the requested time, or 0 if all are later. */
     long zxid() {
         return zxid;
     }
 
     /**
-     * Returns the transaction for the second occurrence of the time, after a clock went back, or 0 if it occurs only
-     * once.
+     * Returns the zxid for the second occurrence of the requested time, after a clock went backwards, or 0 if it occurs
+     * only once.
      */
     long again() {
         return again;

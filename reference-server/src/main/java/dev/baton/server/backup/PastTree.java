@@ -30,7 +30,7 @@ public final class PastTree {
         return state.tree();
     }
 
-    /** Returns the last transaction that the tree contains. */
+    /** Returns the zxid of the last transaction applied to the tree. */
     public long zxid() {
         return state.zxid();
     }
@@ -45,7 +45,7 @@ public final class PastTree {
         return state.tree().dataSizeBytes() + size() * ZNODE_BYTES;
     }
 
-    /** Returns how often the tree differed from a digest in the log. It is 0 unless the files are damaged. */
+    /** Returns how many times the tree differed from a digest in the log, which is 0 unless the files are damaged. */
     public long digestMismatches() {
         return state.digestMismatches();
     }
@@ -61,7 +61,7 @@ public final class PastTree {
         return new ZnodeState(path, node.data(), state.tree().aclOf(node), node.stat(), owner);
     }
 
-    /** Returns the sorted names of the children of a znode; empty if it did not exist. */
+    /** Returns the sorted names of a znode's children, or an empty list if the znode did not exist. */
     public List<String> children(String path) {
         List<String> names = new ArrayList<>();
         Znode node = state.tree().find(path);

@@ -35,8 +35,8 @@ public final class Restore {
      * Writes one directory for each member of an ensemble, named after its server ID. All members must start from these
      * directories, because members without data could form a quorum without the restored ones.
      *
-     * @param servers members as in {@code 1=host:2888:3888,2=host:2888:3888}
-     * @return the {@code server.N} lines for the configuration of the members
+     * @param servers the members, for example {@code 1=host:2888:3888,2=host:2888:3888}
+     * @return the {@code server.N} lines for the members' configuration files
      * @throws StorageException if the directory contains files
      */
     public static List<String> ensemble(PastTree tree, String servers, Path dir, NewHistory history)

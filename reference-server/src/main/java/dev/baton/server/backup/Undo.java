@@ -28,7 +28,7 @@ public final class Undo {
      * ancestors of an ephemeral znode, which would block their deletion.
      *
      * @param present the current znodes, by path
-     * @param past the same part of the tree at the earlier moment
+     * @param past the same part of the tree in the earlier state
      */
     public static List<Difference> steps(SortedMap<String, ZnodeState> present, SortedMap<String, ZnodeState> past) {
         return Difference.between(present, past).stream()
@@ -97,10 +97,10 @@ public final class Undo {
     }
 
     /**
-     * Returns a znode that another client has deleted and created again since the steps were computed, or null. Such a
-     * znode can have the same version as the deleted one.
+     * Returns the path of a znode that another client has deleted and recreated since the steps were computed, or null.
+     * Such a znode can have the same version as the deleted one.
      *
-     * @param now the znodes now, by path
+     * @param now the current znodes, by path
      */
     public static @Nullable String findRecreated(List<Difference> steps, SortedMap<String, ZnodeState> now) {
         return steps.stream()

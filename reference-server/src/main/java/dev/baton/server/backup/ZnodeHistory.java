@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The history of one znode: its most recent changes, in zxid order.
  *
- * @param beforeZxid transaction of the state before the changes
- * @param before that state, or null if the znode did not exist. Its stat has no information about children
- * @param left number of older changes that are not in the list
- * @param lastZxid the last transaction that this history contains. A member's in-memory state can be ahead of its disk
+ * @param beforeZxid the zxid of the state that precedes the listed changes
+ * @param before the znode in that state, or null if it did not exist. Its stat has no information about children
+ * @param left the number of older changes that were omitted from the list
+ * @param lastZxid the last transaction that this history covers. A member's in-memory state can be ahead of its disk
  */
 public record ZnodeHistory(
         long beforeZxid, @Nullable ZnodeState before, List<Change> changes, int left, long lastZxid) {
-    /** The maximum number of changes. */
+    /** The maximum number of changes kept in a znode's history. */
     static final int CHANGES_MAX = 100;
 
     /** The maximum total data size of the changes. The newest change is always included. */
@@ -73,7 +73,7 @@ public record ZnodeHistory(
         return new ZnodeState(path, found.data(), found.acl(), shown, owner);
     }
 
-    /** The newest changes so far. Older ones are folded into the initial state. */
+    /** Accumulates the newest changes while the log is read. Older ones are folded into the initial state. */
     private static final class Reading {
         private final Deque<Change> changes = new ArrayDeque<>();
         private long beforeZxid;
@@ -100,7 +100,7 @@ public record ZnodeHistory(
     }
 
     /**
-     * Returns the znode after a transaction, or null if it did not exist.
+     * Returns the znode as of the given transaction, or null if it did not exist.
      *
      * @throws StorageException if this history begins later
      */
@@ -118,7 +118,7 @@ public record ZnodeHistory(
         return state;
     }
 
-    /** Returns the newest state, or null if the znode does not exist any more. */
+    /** Returns the znode's latest state, or null if it no longer exists. */
     public @Nullable ZnodeState newest() {
         return at(Long.MAX_VALUE);
     }

@@ -7,13 +7,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A znode at one moment.
+ * The state of a znode at a point in time.
  *
- * @param owner session of an ephemeral znode, 0 for a persistent one; containers and znodes with a time to live have the
- *     values of {@link dev.baton.server.tree.ZnodeLifetime}
+ * @param owner the session that owns an ephemeral znode, or 0 for a persistent one; containers and TTL nodes use the
+ *     values described in {@link dev.baton.server.tree.ZnodeLifetime}
  */
 public record ZnodeState(String path, byte @Nullable [] data, List<Acl> acl, Stat stat, long owner) {
-    /** Returns whether both have the same data and ACL. */
+    /** Returns whether both znodes have the same data and ACL. */
     public boolean hasContentOf(ZnodeState other) {
         return Arrays.equals(data, other.data) && acl.equals(other.acl);
     }

@@ -58,7 +58,7 @@ public final class ConfigLoader {
     /**
      * Loads a configuration with the system properties of this process.
      *
-     * @param file configuration file, or null for none
+     * @param file the configuration file, or null for none
      * @param strict whether an unknown key is an error instead of a warning
      * @throws InvalidOptionException if the configuration is invalid; the message has one line for each problem
      */
@@ -119,7 +119,10 @@ public final class ConfigLoader {
                 .toList();
     }
 
-    /** Rejects duplicate member entries. With one member missing, a server could start serving on its own. */
+    /**
+     * Rejects duplicate member entries, which would silently drop a member and could let a server start serving on its
+     * own.
+     */
     private void reportRepeated(Path file, String key, List<ConfigText.Entry> entries) {
         String lines =
                 entries.stream().map(entry -> Integer.toString(entry.line())).collect(Collectors.joining(", "));
@@ -155,7 +158,7 @@ public final class ConfigLoader {
         return key.startsWith(PREFIX) ? key.substring(PREFIX.length()) : key;
     }
 
-    /** Sets an option from the first of its system properties that is set. */
+    /** Sets an option from the first of its system properties that has a value. */
     private void property(ServerOption<?> option, Properties system) {
         for (String name : option.properties()) {
             String value = system.getProperty(name);
@@ -376,7 +379,7 @@ public final class ConfigLoader {
         return myid.trim().lines().findFirst().orElse("").trim();
     }
 
-    /** Warns of settings for TLS and SASL that have no effect because TLS or SASL is off. */
+    /** Warns about TLS and SASL settings that have no effect because TLS or SASL is disabled. */
     private void warnOfUnusedKeys() {
         if (!options.get(SecurityOptions.JAAS_CONFIG).isEmpty()
                 && options.get(SecurityOptions.AUTH_PROVIDERS).isEmpty()

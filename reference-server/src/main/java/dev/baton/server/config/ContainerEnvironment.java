@@ -39,10 +39,10 @@ public final class ContainerEnvironment {
     }
 
     /**
-     * The result of reading the variables.
+     * The result of reading the environment variables.
      *
-     * @param configFile configuration file, which exists now
-     * @param warnings one line for the operator about each variable that is unknown or has no effect
+     * @param configFile the configuration file, which has been created if it was missing
+     * @param warnings a warning for each variable that is unknown or has no effect
      */
     public record Prepared(Path configFile, List<String> warnings) {}
 
@@ -111,8 +111,8 @@ public final class ContainerEnvironment {
     }
 
     /**
-     * Warns of variables that an existing file overrides. A file with the same content comes from an earlier start and
-     * needs no warning.
+     * Warns about variables that an existing file overrides. A file with the same content comes from an earlier start
+     * and needs no warning.
      */
     private void warnOfIgnored(Path file, String text) {
         if (text.trim().equals(read(file))) {

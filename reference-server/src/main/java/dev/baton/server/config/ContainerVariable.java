@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The variables of the official ZooKeeper image, with its defaults. */
+/** The environment variables of the official ZooKeeper image, with their defaults. */
 enum ContainerVariable {
     ZOO_CONF_DIR("/conf", null, null),
     ZOO_DATA_DIR("/data", "dataDir", OptionTable.DATA_DIR),
@@ -25,7 +25,7 @@ enum ContainerVariable {
     ZOO_MY_ID("1", null, null),
     ZOO_SERVERS("", null, null),
     ZOO_CFG_EXTRA("", null, null),
-    // The variables from here on are read only by the shell scripts.
+    // The remaining variables are read only by the shell scripts.
     ZOO_DATADIR_AUTOCREATE_DISABLE("", null, null),
     ZOO_LOG_FILE("", null, null),
     ZOO_LOG4J_PROP("", null, null),
@@ -47,13 +47,13 @@ enum ContainerVariable {
         return defaultValue;
     }
 
-    /** Returns the key in the configuration file, or null if the variable does not become one line there. */
+    /** Returns the variable's key in the configuration file, or null if it does not map to a single line there. */
     @Nullable
     String key() {
         return key;
     }
 
-    /** Returns the option that checks the value, or null. */
+    /** Returns the option that validates this variable's value, or null if there is none. */
     @Nullable
     ServerOption<?> option() {
         return option;

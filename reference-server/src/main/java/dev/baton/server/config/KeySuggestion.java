@@ -4,7 +4,7 @@ import java.util.Collection;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the option that a misspelt key probably means. */
+/** Suggests the option that a misspelled key was probably meant to be. */
 final class KeySuggestion {
     private KeySuggestion() {}
 
@@ -22,7 +22,7 @@ final class KeySuggestion {
         return best;
     }
 
-    /** Returns the number of characters to insert, delete or replace to change one word into the other. */
+    /** Returns the edit distance between two words: the number of insertions, deletions and substitutions needed. */
     static int distance(String from, String to) {
         int[] row = new int[to.length() + 1];
         for (int j = 0; j <= to.length(); j++) {

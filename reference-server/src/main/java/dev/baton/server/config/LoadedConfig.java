@@ -6,8 +6,8 @@ import java.util.List;
 /**
  * The result of reading a configuration.
  *
- * @param options effective options, which are consistent with each other
- * @param warnings one line for the operator about each setting that is unknown or has no effect
+ * @param options the effective options, which are consistent with each other
+ * @param warnings a warning for each setting that is unknown or has no effect
  */
 public record LoadedConfig(ServerOptions options, List<String> warnings) {
     public LoadedConfig {

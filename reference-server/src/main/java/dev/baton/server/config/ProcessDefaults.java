@@ -9,7 +9,7 @@ public final class ProcessDefaults {
     private static final String FLIGHT_EVENTS = "io.netty.jfr.enabled";
     private static final String NO_CACHE = "0";
 
-    /** The value in the file {@code java.security} of each JDK, in seconds. */
+    /** The TTL for failed DNS lookups, in seconds, that every JDK sets in its {@code java.security} file. */
     private static final String JDK_FAILURE_TTL = "10";
 
     private ProcessDefaults() {}

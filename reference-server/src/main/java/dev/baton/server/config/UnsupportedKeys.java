@@ -86,7 +86,10 @@ final class UnsupportedKeys {
 
     private static final String CONNECTION_THROTTLE = "connection_throttle_";
 
-    /** Names without the prefix {@code zookeeper.} that Apache ZooKeeper reads, besides those of the options. */
+    /**
+     * The system properties without the {@code zookeeper.} prefix that Apache ZooKeeper reads, other than those that
+     * map to options.
+     */
     private static final List<String> BARE_PROPERTIES = List.of(
             "follower.nodelay",
             "leader.closeSocketAsync",
@@ -106,7 +109,7 @@ final class UnsupportedKeys {
                     + " cipher suites";
     private static final String RELOAD = BECAUSE + "the server always reloads changed files for new connections";
 
-    /** Settings without effect by key, with the reason. */
+    /** The settings that have no effect, mapped to the reason why. */
     private static final Map<String, String> EXPLAINED = Map.ofEntries(
             Map.entry("admin.idleTimeout", HTTP),
             Map.entry("admin.httpVersion", HTTP),
@@ -236,7 +239,7 @@ final class UnsupportedKeys {
         return null;
     }
 
-    /** Returns the warning for a known setting without effect, or null if the setting is not known. */
+    /** Returns the warning for a known setting that has no effect, or null if the setting is unknown. */
     static @Nullable String note(String key) {
         String limit = key.startsWith(CONNECTION_THROTTLE) ? CONNECTIONS : LIMITS.get(key);
         if (limit != null) {

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * passwords. The logger has a separate name, so that an operator can send these lines to another file.
  */
 public final class AuditLog implements ServerEvents {
-    /** The name of the logger. */
+    /** The name of the audit logger. */
     public static final String LOGGER = "dev.baton.server.audit";
 
     private static final Logger LOG = LoggerFactory.getLogger(LOGGER);
@@ -78,7 +78,7 @@ public final class AuditLog implements ServerEvents {
                 SUCCESS);
     }
 
-    /** Reports a wrong session password. A session that does not exist any more is not suspicious. */
+    /** Logs a wrong session password. An attempt to resume a session that no longer exists is not suspicious. */
     @Override
     public void resumeRefused(long sessionId, boolean known, ClientChannel channel) {
         if (known) {

@@ -6,13 +6,13 @@ import dev.baton.server.zab.PeerCommand;
 
 /** The connections to the other members of the ensemble. All methods are called on the event loop. */
 public interface PeerConnections {
-    /** Executes a command of the state machine. A command for a closed connection has no effect. */
+    /** Executes a command from the state machine. A command for a closed connection has no effect. */
     void execute(PeerCommand command);
 
-    /** Applies a changed configuration of the ensemble. This call comes before the commands of the same turn. */
+    /** Applies a new ensemble configuration. This is called before the commands from the same turn. */
     default void configure(EnsembleConfigChange change) {}
 
-    /** Sends the data of all commands since the last call. */
+    /** Flushes the data written by all commands since the last call. */
     void flush();
 
     /** Reports that the storage has checked a received snapshot. */

@@ -1,6 +1,6 @@
 package dev.baton.server.driver;
 
-/** The clocks of a server, which a simulation replaces. */
+/** A server's monotonic clock and wall clock. A simulation replaces them. */
 public interface ServerClock {
     /** The clocks of the operating system. */
     ServerClock SYSTEM = new ServerClock() {

@@ -27,12 +27,12 @@ import org.slf4j.LoggerFactory;
  * Runs the turns of a {@link Server} on an event loop and executes their outputs. All methods must be called on that
  * thread.
  *
- * <p>The first event after a turn begins the next turn. The driver then reads the clock and queues the end of the turn
- * as a task of the event loop. The event loop first passes on the requests of all readable sockets, so one turn
- * processes all of them.
+ * <p>A turn begins with the first event after the previous turn. The driver then reads the clock and schedules the end
+ * of the turn as an event loop task. The event loop delivers the requests from all readable sockets before it runs that
+ * task, so one turn processes all of them.
  *
- * <p>At its end, a turn handles a deadline that has passed and does a slice of background work. Then it submits all
- * operations to the storage together and flushes each channel once.
+ * <p>At the end of a turn, the driver handles any expired deadline and does a slice of background work. It then submits
+ * all storage operations together and flushes each channel once.
  *
  * <p>An exception from the server indicates a bug. The driver then stops and publishes nothing more.
  */
@@ -76,10 +76,10 @@ public final class ServerDriver {
     private boolean backgroundArmed;
 
     /**
-     * @param executor runs its tasks on one thread, in order
-     * @param completions listener of the storage
-     * @param snapshotBytesPending returns how many bytes of snapshots are waiting to be written
-     * @param onHalt receives the reason, once, when the state machine halts
+     * @param executor the event loop, which runs its tasks in order on one thread
+     * @param completions the storage listener
+     * @param snapshotBytesPending returns how many snapshot bytes are waiting to be written
+     * @param onHalt called once, with the reason, when the state machine halts
      */
     public ServerDriver(
             ScheduledExecutorService executor,
@@ -193,12 +193,12 @@ public final class ServerDriver {
         }
     }
 
-    /** Returns the tree for a last snapshot after {@link #stop}, or null if it may have uncommitted changes. */
+    /** Returns the tree for a final snapshot after {@link #stop}, or null if it may have uncommitted changes. */
     public @Nullable DataTree committedTree() {
         return server.committedTree();
     }
 
-    /** Passes an event to the server, as a call of one of its methods. Begins a turn unless one is open. */
+    /** Delivers an event to the server by calling one of its methods. Begins a turn unless one is already open. */
     public void input(Consumer<? super Server> event) {
         if (stopped) {
             return;
@@ -228,12 +228,12 @@ public final class ServerDriver {
         input(unused -> {});
     }
 
-    /** Returns whether a sync is likely to complete so soon that the event loop should not sleep. */
+    /** Returns whether an fsync is likely to complete so soon that the event loop should not sleep. */
     public boolean expectsSync(long nowNanos) {
         return syncWait.endsSoon(nowNanos);
     }
 
-    /** Returns the time of the monotonic clock. */
+    /** Returns the current time of the monotonic clock. */
     public long nanoTime() {
         return clock.nanoTime();
     }
@@ -269,8 +269,8 @@ public final class ServerDriver {
     }
 
     /**
-     * Terminates the server after an internal error or running out of memory. The in-memory state may be corrupt, but
-     * the data on disk is correct.
+     * Terminates the server after an internal error or after it has run out of memory. The in-memory state may be
+     * corrupt, but the data on disk is correct.
      */
     private void die(Throwable cause) {
         LOG.error("server stops reason=defect", cause);

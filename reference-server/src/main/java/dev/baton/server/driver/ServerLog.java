@@ -223,7 +223,9 @@ final class ServerLog implements ServerEvents {
         return String.format(Locale.ROOT, "%.1f", millis / 1000.0);
     }
 
-    /** Writes a warning while the other members may still be starting, and an error later. */
+    /**
+     * Logs a missing leader: as a warning while the other members may still be starting, and as an error afterwards.
+     */
     @Override
     public void noLeader(NoLeader state) {
         LOG.atLevel(state.isStartup() ? Level.WARN : Level.ERROR)
@@ -238,7 +240,7 @@ final class ServerLog implements ServerEvents {
                         seconds(state.millis()));
     }
 
-    /** Writes at most one line per second, since a single disk stall delays many writes. */
+    /** Logs at most one slow write per second, since a single disk stall delays many writes. */
     @Override
     public void slowWrite(SlowWrite write) {
         if (!slowWrites.tryPass()) {
@@ -331,7 +333,7 @@ final class ServerLog implements ServerEvents {
         }
     }
 
-    /** Writes a problem. The state machine repeats a warning or an error at most once a minute. */
+    /** Logs a quorum protocol problem. The state machine repeats a warning or an error at most once a minute. */
     @Override
     public void ensembleProblem(Severity severity, String text) {
         switch (severity) {

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 public final class StorageCompletions implements StorageListener {
     private static final Logger LOG = LoggerFactory.getLogger(StorageCompletions.class);
 
-    /** A tree that the operation with this token has built. */
+    /** A rebuilt tree, and the token of the operation that built it. */
     private record RebuiltTree(long token, DataTree tree) {}
 
     private final Executor executor;
@@ -36,7 +36,7 @@ public final class StorageCompletions implements StorageListener {
     private @Nullable ServerDriver driver;
 
     /**
-     * @param executor event loop
+     * @param executor the event loop
      * @param onError receives errors that terminate a storage thread, on that thread
      */
     public StorageCompletions(Executor executor, Consumer<Throwable> onError) {
@@ -44,12 +44,15 @@ public final class StorageCompletions implements StorageListener {
         this.onError = onError;
     }
 
-    /** Sets the driver to wake. Must be called on the event loop before the storage receives any operation. */
+    /**
+     * Sets the driver to wake up on completions. Must be called on the event loop before the storage receives any
+     * operation.
+     */
     void attach(ServerDriver owner) {
         driver = owner;
     }
 
-    /** Passes new completions to the state machine within a turn. Returns the last token that it has received. */
+    /** Passes new completions to the state machine within a turn. Returns the last token delivered to it. */
     long passTo(Server server) {
         long token = persistedToken;
         if (token == passedToken) {
@@ -125,7 +128,7 @@ public final class StorageCompletions implements StorageListener {
         });
     }
 
-    /** Returns the last token that the storage has completed. */
+    /** Returns the token of the last operation that the storage has completed. */
     long persistedToken() {
         return persistedToken;
     }

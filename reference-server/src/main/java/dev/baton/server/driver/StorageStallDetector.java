@@ -32,7 +32,7 @@ final class StorageStallDetector {
         this.onStall = onStall;
     }
 
-    /** Records operations that the storage has received. */
+    /** Records operations that were submitted to the storage. */
     void submitted(List<StorageOp> ops) {
         for (StorageOp op : ops) {
             // Watch only appends. Other operations can legitimately take long, for example to rebuild a tree.

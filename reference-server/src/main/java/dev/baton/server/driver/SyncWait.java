@@ -33,7 +33,7 @@ final class SyncWait {
      */
     private long delayNanos;
 
-    /** Records the operations of a turn. */
+    /** Records the storage operations submitted in a turn. */
     void submitted(List<StorageOp> ops, long nowNanos) {
         single = persistedToken >= submittedToken
                 && ops.size() == 1
@@ -44,7 +44,7 @@ final class SyncWait {
         }
     }
 
-    /** Records the last token that the state machine has received. */
+    /** Records the last completion token delivered to the state machine. */
     void persisted(long token, long nowNanos) {
         persistedToken = token;
         if (single && token >= submittedToken) {
@@ -55,7 +55,7 @@ final class SyncWait {
         }
     }
 
-    /** Returns whether the sync is likely to complete very soon. */
+    /** Returns whether the pending fsync is likely to complete very soon. */
     boolean endsSoon(long nowNanos) {
         return single && delayNanos == 0 && nowNanos - sinceNanos < NANOS_MAX;
     }

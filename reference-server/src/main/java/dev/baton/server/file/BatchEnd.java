@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The mark begins with zeros, which every server reads as the end of the log. It is shorter than a record, so no
  * part of it remains after the next write.
  *
- * @param unsyncedBytes number of bytes before the mark that were not yet synced when the mark was written
- * @param blankSectors number of sectors in these bytes that contain only zeros, see {@link BlankSectors}
+ * @param unsyncedBytes the number of bytes before the mark that were not yet synced when the mark was written
+ * @param blankSectors the number of sectors in those bytes that contain only zeros; see {@link BlankSectors}
  */
 record BatchEnd(long unsyncedBytes, int blankSectors) {
     private static final int ZERO_BYTES = LogFormat.RECORD_HEADER_BYTES;
@@ -22,7 +22,7 @@ record BatchEnd(long unsyncedBytes, int blankSectors) {
     /** The last byte of the mark. It is non-zero, so that the end of the mark can be found in a zero-padded file. */
     private static final byte LAST_BYTE = 'E';
 
-    /** Length of the mark. */
+    /** The length of the mark in bytes. */
     static final int BYTES = ZERO_BYTES + Long.BYTES + Integer.BYTES + Integer.BYTES + 1;
 
     void putInto(ByteBuffer target) {
@@ -42,7 +42,7 @@ record BatchEnd(long unsyncedBytes, int blankSectors) {
         return (int) adler.getValue();
     }
 
-    /** Returns the mark at a position of a file, or null if there is none. */
+    /** Returns the end-of-batch mark at a position in a file, or null if there is none. */
     static @Nullable BatchEnd read(FileChannel channel, long position) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(BYTES);
         while (position >= 0 && bytes.hasRemaining() && channel.read(bytes, position + bytes.position()) > 0) {

@@ -22,7 +22,7 @@ final class BlankSectors {
     private boolean blank;
     private int count;
 
-    /** @param position first byte of the batch in the file */
+    /** @param position the file offset at which the batch starts */
     void begin(long position) {
         this.position = position;
         this.ignoredUpTo = position + BatchEnd.BYTES;

@@ -51,14 +51,14 @@ public final class ConfigFiles {
 
     /**
      * @param mainFile the main configuration file, or null if there is none
-     * @param dataDir directory of the other files if there is no main file
+     * @param dataDir the directory for the dynamic files if there is no main file
      */
     public ConfigFiles(@Nullable Path mainFile, Path dataDir) {
         this.mainFile = mainFile;
         this.base = mainFile == null ? dataDir.resolve(DEFAULT_NAME) : mainFile.toAbsolutePath();
     }
 
-    /** Returns the version at the end of the name of a dynamic file, or 0 if there is none. */
+    /** Returns the version suffix of a dynamic configuration file's name, or 0 if it has none. */
     public static long versionOf(Path file) {
         String name = String.valueOf(file.getFileName());
         try {
@@ -160,7 +160,8 @@ public final class ConfigFiles {
         Iterator<String> lines = text.lines().iterator();
         while (lines.hasNext()) {
             StringBuilder option = new StringBuilder(lines.next());
-            // At the end of the file, an empty line keeps the option from continuing into the reference below.
+            // If the last line ends with a backslash, add an empty line so that it doesn't continue into the reference
+            // appended below.
             while (ConfigText.isContinued(option + "\n")) {
                 option.append('\n').append(lines.hasNext() ? lines.next() : "");
             }
@@ -203,7 +204,7 @@ public final class ConfigFiles {
 
     private void replace(Path file, byte[] content, FileAttribute<?>... attributes) throws IOException {
         Path tmp = file.resolveSibling(file.getFileName() + ".tmp");
-        // The attributes apply only to a new file.
+        // Delete any leftover file first, since the permissions apply only to a newly created one.
         Files.deleteIfExists(tmp);
         try (FileChannel channel =
                 FileChannel.open(tmp, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), attributes)) {

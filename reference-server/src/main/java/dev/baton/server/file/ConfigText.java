@@ -70,13 +70,16 @@ public final class ConfigText {
         return bytesAsText(file).lines().map(ConfigText::decode).collect(Collectors.joining("\n"));
     }
 
-    /** Returns one character for each byte after the byte order mark, so that {@link #bytes} restores the file. */
+    /**
+     * Reads a file as one character per byte, skipping any byte order mark, so that {@link #bytes} can restore its
+     * content.
+     */
     static String bytesAsText(Path file) throws IOException {
         String text = new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1);
         return text.startsWith(BYTE_ORDER_MARK) ? text.substring(BYTE_ORDER_MARK.length()) : text;
     }
 
-    /** Returns the bytes of a text from {@link #bytesAsText}. */
+    /** Converts text returned by {@link #bytesAsText} back to bytes. */
     static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.ISO_8859_1);
     }

@@ -76,7 +76,7 @@ final class DataDir {
         return numbered(logs(), LOG_PREFIX, false);
     }
 
-    /** Returns the log files that can contain the zxid or a later one. */
+    /** Returns the log files that may contain the given zxid or later ones. */
     List<Numbered> logFilesFrom(long zxid) throws IOException {
         List<Numbered> logs = logFiles();
         int first = 0;
@@ -106,7 +106,7 @@ final class DataDir {
         return found;
     }
 
-    /** Returns the files and directories in a directory whose names have a prefix. */
+    /** Returns the entries of a directory whose names start with the given prefix. */
     List<Path> list(Path dir, String prefix) throws IOException {
         return files.list(dir).stream()
                 .filter(entry -> String.valueOf(entry.getFileName()).startsWith(prefix))
@@ -133,7 +133,7 @@ final class DataDir {
         return snapshots().resolve(TMP_PREFIX + "snapshot." + Long.toHexString(zxid) + ".tmp");
     }
 
-    /** Returns the path for a snapshot from another member that is not complete yet. */
+    /** Returns the temporary path for a snapshot that is still being received from another member. */
     Path receivedFile(long zxid) {
         return snapshots().resolve(TMP_PREFIX + "received-snapshot." + Long.toHexString(zxid) + ".tmp");
     }
@@ -152,8 +152,8 @@ final class DataDir {
     }
 
     /**
-     * Returns the path of a file that exists if an empty database was created although {@code db.autocreate} is false.
-     * It is irrelevant once the member has followed a leader.
+     * Returns the path of the marker file that records that an empty database was created although
+     * {@code db.autocreate} is false. The marker is irrelevant once the member has followed a leader.
      */
     Path awaitsDataMarker() {
         return root.resolve("baton-awaits-data");
@@ -179,7 +179,7 @@ final class DataDir {
         }
     }
 
-    /** Replaces a small file in the directory of the snapshots atomically and durably. */
+    /** Atomically and durably replaces a small file in the snapshot directory. */
     void replaceText(Path file, String text) throws IOException {
         Path tmp = file.resolveSibling(file.getFileName() + ".tmp");
         try (FileChannel channel = files.open(
@@ -191,7 +191,7 @@ final class DataDir {
         files.sync(snapshots());
     }
 
-    /** Deletes the incomplete files of an interrupted run. */
+    /** Deletes incomplete files left by an interrupted run. */
     void deleteLeftovers() throws IOException {
         for (Path dir : List.of(snapshots(), logs())) {
             for (Path entry : list(dir, TMP_PREFIX)) {

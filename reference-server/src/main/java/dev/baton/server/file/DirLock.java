@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Locks a directory against a second server, in this process or another one. The operating system releases the lock if
- * the process exits.
+ * Locks a directory against a second server, in this process or another one. The operating system releases the lock
+ * when the process exits.
  */
 final class DirLock implements Closeable {
     private static final String NAME = "baton.lock";

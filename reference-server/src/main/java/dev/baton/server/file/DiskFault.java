@@ -14,7 +14,7 @@ public final class DiskFault {
         return new StorageException("The server cannot use " + directories + ": " + cause + remedy(cause), cause);
     }
 
-    /** Returns whether an error says that a disk has no space left. */
+    /** Returns whether an error indicates that a disk is full. */
     public static boolean isFull(@Nullable Throwable error) {
         return error instanceof IOException && error.toString().contains("No space left");
     }

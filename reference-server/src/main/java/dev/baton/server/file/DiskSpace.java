@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
  * the disk will be full. Confined to the log thread.
  */
 final class DiskSpace {
-    /** The log thread calls {@link #check} at least this often, and after each sync. */
+    /** The maximum interval between checks. The log thread also calls {@link #check} after each sync. */
     static final long INTERVAL_NANOS = 10_000_000_000L;
 
     private static final long SECOND_NANOS = 1_000_000_000L;
@@ -18,7 +18,7 @@ final class DiskSpace {
     private static final int SAMPLES_MAX = 60;
     private static final int PERCENT = 100;
 
-    /** The free space counts as low below this percentage, and as sufficient again a little above it. */
+    /** The percentage below which free space counts as low. It counts as sufficient again slightly above that. */
     private static final int LOW_PERCENT = 10;
 
     private static final int SUFFICIENT_PERCENT = 12;
@@ -33,7 +33,7 @@ final class DiskSpace {
     private boolean measured;
     private long measuredNanos;
 
-    /** The percentage in the last report, or 100 if there is enough space. */
+    /** The free percentage that was last reported, or 100 if there is enough space. */
     private int reportedPercent = PERCENT;
 
     DiskSpace(Path directory, FileOpener disk, StorageListener listener, LongSupplier clock) {

@@ -50,7 +50,7 @@ final class EnsembleFile {
         this.dir = dir;
     }
 
-    /** Returns the content of the file, or null if there is no file. */
+    /** Returns the stored ensemble record, or null if the file does not exist. */
     @Nullable
     EnsembleRecord load() throws IOException {
         Path file = dir.snapshots().resolve(NAME);
@@ -115,7 +115,7 @@ final class EnsembleFile {
         return lines.isEmpty() ? null : EnsembleConfig.parse(String.join("\n", lines));
     }
 
-    /** Replaces the file. */
+    /** Replaces the file with the given ensemble record. */
     void save(EnsembleRecord ensemble) throws IOException {
         EnsembleId id = ensemble.id();
         EnsembleConfig active = ensemble.active();

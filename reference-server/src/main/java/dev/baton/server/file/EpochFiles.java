@@ -24,7 +24,7 @@ final class EpochFiles {
         this.dir = dir;
     }
 
-    /** Reads both files. */
+    /** Reads both epoch files. */
     void load() throws IOException {
         accepted = read(ACCEPTED);
         current = read(CURRENT);

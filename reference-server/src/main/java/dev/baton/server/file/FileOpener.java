@@ -22,28 +22,34 @@ import org.slf4j.LoggerFactory;
  */
 @FunctionalInterface
 public interface FileOpener {
-    /** Opens real files. */
+    /** An opener for the real file system. */
     FileOpener REAL = FileChannel::open;
 
-    /** Opens a file to write or sync it. */
+    /** Opens a file for writing or syncing. */
     FileChannel open(Path path, OpenOption... options) throws IOException;
 
-    /** Opens a file to read it. */
+    /** Opens a file for reading. */
     default FileChannel read(Path file) throws IOException {
         return FileChannel.open(file, StandardOpenOption.READ);
     }
 
-    /** Renames a file atomically, and replaces a file that has the new name. Durable after {@link #sync}. */
+    /**
+     * Atomically renames a file, replacing any existing file with the new name. The rename is durable after
+     * {@link #sync}.
+     */
     default void rename(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
-    /** Deletes a file or an empty directory, and returns whether it existed. Durable after {@link #sync}. */
+    /**
+     * Deletes a file or an empty directory, and returns whether it existed. The deletion is durable after
+     * {@link #sync}.
+     */
     default boolean delete(Path file) throws IOException {
         return Files.deleteIfExists(file);
     }
 
-    /** Makes new, changed and deleted names in a directory durable. */
+    /** Syncs a directory, so that file creations, renames and deletions in it are durable. */
     default void sync(Path dir) throws IOException {
         try (FileChannel channel = FileChannel.open(dir, StandardOpenOption.READ)) {
             channel.force(true);
@@ -107,17 +113,17 @@ public interface FileOpener {
         return path.getFileSystem().supportedFileAttributeViews().contains("posix");
     }
 
-    /** Locks a directory against a second server, until the caller closes the result. */
+    /** Locks a directory so that no other server can use it, until the returned lock is closed. */
     default Closeable lock(Path dir) throws IOException {
         return DirLock.take(dir);
     }
 
-    /** Returns the size of the disk with this directory, or 0 if it is unknown. */
+    /** Returns the size of the disk that holds this directory, or 0 if it is unknown. */
     default long totalBytes(Path dir) {
         return dir.toFile().getTotalSpace();
     }
 
-    /** Returns the space that the server can still use on the disk with this directory. */
+    /** Returns the usable space on the disk that holds this directory. */
     default long freeBytes(Path dir) {
         return dir.toFile().getUsableSpace();
     }

@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the data of a server in files, with locks on the directories and three threads. The package description says
- * which thread writes which files.
+ * Stores a server's data in files. It locks the directories and uses three threads. The package description says which
+ * thread writes which files.
  *
  * <p>Only one thread may call {@link #submit}.
  */
@@ -50,7 +50,7 @@ public final class FileStorage implements Storage {
     private StartTimes startTimes = StartTimes.NONE;
     private long foreignZxid = Zxid.NONE;
 
-    /** Whether the directory had a snapshot before this start. */
+    /** Whether the directory already had a snapshot at startup. */
     private boolean usedBefore;
 
     private boolean closed;
@@ -60,7 +60,7 @@ public final class FileStorage implements Storage {
         this(options, listener, FileOpener.REAL);
     }
 
-    /** Creates a storage that opens its files in another way, for example on a disk with faults. */
+    /** Creates a storage with a custom file opener, for example to inject disk faults. */
     public FileStorage(FileStorageOptions options, StorageListener listener, FileOpener files) {
         this(options, listener, files, WorkerThread::new, System::nanoTime);
     }
@@ -202,10 +202,11 @@ public final class FileStorage implements Storage {
      * {@link #submit}.
      *
      * @throws IOException if the file cannot be written
-     * @throws StorageException if the log belongs to another history than the snapshot
+     * @throws StorageException if the log belongs to a different history from the snapshot
      */
     public void serveAlone(RecoveredState recovered) throws IOException {
-        // In an ensemble, the comparison of digests finds and repairs this.
+        // Only a standalone server fails here. In an ensemble, the digest comparison detects and repairs such a
+        // mismatch.
         if (foreignZxid != Zxid.NONE) {
             throw new StorageException("From " + Zxid.format(foreignZxid) + " on, the transaction log in " + dir.logs()
                     + " does not match the snapshot in " + dir.snapshots()
@@ -247,13 +248,14 @@ public final class FileStorage implements Storage {
     }
 
     /**
-     * Begins to receive a complete, uncompressed snapshot file from an operator. The rules of {@link #receiveSnapshot}
+     * Starts receiving a complete, uncompressed snapshot file from an operator. The rules of {@link #receiveSnapshot}
      * apply.
      *
      * <p>The snapshot begins a {@link NewHistory}, and none of its sessions survives.
      *
      * @param zxid the last transaction of this server
-     * @param checked receives on another thread the zxid at which to install the file, or nothing if it is unusable
+     * @param checked called on another thread with the zxid at which to install the file, or with an empty value if the
+     *     file is unusable
      */
     public SnapshotReceiver receiveFile(long zxid, Consumer<OptionalLong> checked) {
         return snapshots.receiveFile(zxid, checked);
@@ -273,12 +275,12 @@ public final class FileStorage implements Storage {
         }
     }
 
-    /** Returns the directory of the snapshots. */
+    /** Returns the snapshot directory. */
     public Path snapshotDir() {
         return dir.snapshots();
     }
 
-    /** Returns the directory of the log files. */
+    /** Returns the transaction log directory. */
     public Path logDir() {
         return dir.logs();
     }
@@ -297,10 +299,10 @@ public final class FileStorage implements Storage {
     }
 
     /**
-     * A snapshot on the disk.
+     * A snapshot file on disk.
      *
-     * @param zxid the transaction at which it began
-     * @param wallMillis time at which it was completed
+     * @param zxid the zxid at which the snapshot started
+     * @param wallMillis the time at which it was completed
      */
     public record SnapshotFile(long zxid, long wallMillis) {}
 

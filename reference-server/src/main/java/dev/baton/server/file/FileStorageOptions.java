@@ -5,15 +5,15 @@ import java.nio.file.Path;
 /**
  * The settings of a {@link FileStorage}.
  *
- * @param dataDir directory of the snapshots; the files are in its subdirectory {@code version-2}
- * @param logDir directory of the log; it can be the same
+ * @param dataDir the snapshot directory; the files are in its {@code version-2} subdirectory
+ * @param logDir the transaction log directory, which may be the same as {@code dataDir}
  * @param forceSync whether the storage syncs appended entries before it reports them as durable
- * @param preallocBytes maximum number of bytes to preallocate for a log file, 0 for none
+ * @param preallocBytes the maximum number of bytes to preallocate for a log file, or 0 for none
  * @param compress whether the storage compresses new snapshots with gzip
  * @param trustEmpty whether recovery replays logs without a snapshot onto an empty tree
- * @param autocreate whether empty directories are an empty database even without a file named {@code initialize}
- * @param slowSyncMillis threshold for reporting a slow log sync
- * @param hashSeed seed for the hash tables of the tree, see {@link dev.baton.server.tree.DataTree#DataTree(long)}
+ * @param autocreate whether empty directories count as an empty database even without a file named {@code initialize}
+ * @param slowSyncMillis the threshold for reporting a slow log sync
+ * @param hashSeed the seed for the tree's hash tables; see {@link dev.baton.server.tree.DataTree#DataTree(long)}
  */
 public record FileStorageOptions(
         Path dataDir,
@@ -28,7 +28,7 @@ public record FileStorageOptions(
     private static final long DEFAULT_PREALLOC_BYTES = 64L << 20;
     private static final long SLOW_SYNC_MILLIS = 1_000;
 
-    /** Returns options with one directory for all files, and the defaults of the server. */
+    /** Returns the default options, with a single directory for all files. */
     public static FileStorageOptions in(Path dir) {
         return new FileStorageOptions(dir, dir, true, DEFAULT_PREALLOC_BYTES, false, false, true, SLOW_SYNC_MILLIS, 1);
     }

@@ -73,7 +73,7 @@ final class HistoryRewriter {
         if (moved) {
             files.sync(dir.snapshots());
         }
-        // The marker must never name a file that is moved aside, or recovery would report it as lost.
+        // The log marker must never name a file that is moved aside, or recovery would report it as lost.
         new LogMarker(dir).update(zxid);
         moveLogsAfter(zxid, replaced);
         if (cut != null) {
@@ -88,7 +88,8 @@ final class HistoryRewriter {
     }
 
     /**
-     * Moves the newest file first and syncs after each, because a disk may reorder renames, which would leave a gap.
+     * Moves aside the log files after a zxid, newest first. Syncs after each one, because a disk may reorder renames,
+     * which would leave a gap.
      */
     private void moveLogsAfter(long zxid, ReplacedFiles replaced) throws IOException {
         List<DataDir.Numbered> logs = new ArrayList<>(dir.logFiles());
@@ -104,7 +105,7 @@ final class HistoryRewriter {
     /**
      * The position at which to truncate a file.
      *
-     * @param next zxid of the first transaction to remove
+     * @param next the zxid of the first transaction to remove
      */
     private record Cut(Path file, long position, long next) {}
 
@@ -133,12 +134,12 @@ final class HistoryRewriter {
         finishInstall(zxid);
     }
 
-    /** Makes the next installation keep the old files permanently, even if recovery has to complete it. */
+    /** Makes the next snapshot installation keep the old files permanently, even if recovery has to complete it. */
     void markDiverged() throws IOException {
         dir.replaceText(dir.divergedMarker(), "");
     }
 
-    /** Completes an interrupted installation. */
+    /** Completes an interrupted snapshot installation. */
     void resume() throws IOException {
         List<DataDir.Numbered> begun = dir.installFiles();
         if (begun.size() > 1) {

@@ -4,11 +4,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * Adds one batch of znodes or transactions to a tree, while the caller reads the next batch from a file. The thread uses
- * no file, and it starts only with the first batch. The caller adds the last batch itself, so small files need no thread.
+ * Applies one batch of znodes or transactions to a tree while the caller reads the next batch from a file. The thread
+ * does no file I/O, and is started only for the first batch. The caller applies the last batch itself, so small files
+ * need no thread.
  */
 final class LoadThread implements AutoCloseable {
-    /** The batch size, in bytes of the file. */
+    /** The size of a batch, in bytes read from the file. */
     static final int BATCH_BYTES = 1 << 20;
 
     /** Errors are reported through the future, so the worker's error handler has nothing to do. */

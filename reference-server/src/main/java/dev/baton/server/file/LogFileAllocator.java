@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class LogFileAllocator implements AutoCloseable {
     private static final int FIRST_BYTES = 1 << 20;
 
-    /** The load is light if a sync covers at most this number of bytes on average. */
+    /** The load counts as light if the average sync covers at most this many bytes. */
     private static final int LIGHT_BYTES_PER_SYNC_MAX = 8 << 10;
 
     /** How many times the load is sampled while a file of the minimum size fills. */
@@ -64,7 +64,10 @@ final class LogFileAllocator implements AutoCloseable {
     /** A preallocated file that has not been given its final name yet. */
     private record Spare(FileChannel channel, long size) {}
 
-    /** A file for new records. The channel is positioned after the header. The file has zeros up to {@code size}. */
+    /**
+     * A log file that is ready for new records. The channel is positioned after the header, and the file is zero-filled
+     * up to {@code size}.
+     */
     record Fresh(FileChannel channel, long size) {}
 
     LogFileAllocator(DataDir dir, long preallocBytes, Worker worker, LongSupplier clock) {
@@ -94,7 +97,7 @@ final class LogFileAllocator implements AutoCloseable {
         return new Fresh(ready.channel, ready.size);
     }
 
-    /** Records that a sync has covered a number of bytes. */
+    /** Records the number of bytes covered by a sync. */
     void synced(long bytes) {
         sampleBytes += bytes;
         sampleSyncs++;
@@ -118,15 +121,14 @@ final class LogFileAllocator implements AutoCloseable {
             try {
                 spare = prepare(dir.spareLogFile(), bytes);
             } catch (IOException e) {
-                // The log thread continues without this file. If the disk has failed, the next write of the log thread
-                // fails too.
+                // The log thread can do without this file. If the disk has failed, its next write will fail too.
                 failedNanos = clock.getAsLong();
                 failed = true;
             }
         });
     }
 
-    /** Returns whether {@link #begin} would find a file that is ready. */
+    /** Returns whether a preallocated file is ready for {@link #begin}. */
     boolean hasSpare() {
         return spare != null;
     }

@@ -83,7 +83,7 @@ final class LogFiles implements AutoCloseable {
     /**
      * Returns the next entry, or null at the end of the log.
      *
-     * @throws StorageException if the log is damaged, or the entry does not follow the one before
+     * @throws StorageException if the log is damaged, or the entry does not follow the previous one
      */
     byte @Nullable [] next() throws IOException {
         byte[] entry = nextRecord();
@@ -197,7 +197,7 @@ final class LogFiles implements AutoCloseable {
         close();
     }
 
-    /** Returns whether a valid record follows by now, which means that a running server has appended to the file. */
+    /** Returns whether a valid record now follows, which means that a running server has appended to the file. */
     private boolean hasGrown(FileChannel in) throws IOException {
         size = in.size();
         in.position(recordEnd);

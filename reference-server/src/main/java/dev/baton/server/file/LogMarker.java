@@ -46,7 +46,7 @@ final class LogMarker {
         return dir.files().exists(file) ? List.of(dir.readText(file).strip().split("\n", -1)) : List.of();
     }
 
-    /** Makes the marker match the log files that begin at this zxid or earlier. */
+    /** Updates the marker to match the log files that start at or before this zxid. */
     void update(long upTo) throws IOException {
         OptionalLong newest = dir.logFiles().stream()
                 .mapToLong(DataDir.Numbered::zxid)
@@ -59,7 +59,7 @@ final class LogMarker {
         }
     }
 
-    /** Returns the directory that had the log if the log is needed but missing, or null. */
+    /** Returns the directory where the log used to be if the log is needed but missing, or null otherwise. */
     @Nullable
     String missingLogDir() throws IOException {
         return dir.files().exists(file) && dir.logFiles().isEmpty() ? lines().get(0) : null;
@@ -68,7 +68,7 @@ final class LogMarker {
     /** @throws StorageException if the log is needed but missing */
     void requireLog() throws IOException {
         List<String> lines = lines();
-        // Earlier versions wrote only the first line.
+        // Earlier versions wrote only the marker's first line.
         long newest = lines.size() > 1 && lines.get(1).matches("\\p{XDigit}{1,16}")
                 ? Long.parseUnsignedLong(lines.get(1), 16)
                 : 0;

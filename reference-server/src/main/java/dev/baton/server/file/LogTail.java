@@ -125,7 +125,7 @@ final class LogTail {
         return tail.array();
     }
 
-    /** Returns the position of the last byte in a range that is not zero, or {@code from - 1}. */
+    /** Returns the position of the last non-zero byte in a range, or {@code from - 1} if there is none. */
     private static long lastNonZero(FileChannel channel, long from, long to) throws IOException {
         ByteBuffer chunk = ByteBuffer.allocate(1 << 16);
         long end = to;
@@ -174,8 +174,8 @@ final class LogTail {
         }
 
         /**
-         * Returns whether the previous {@link BatchEnd} spanned two sectors, of which only one was overwritten. The
-         * lost sector still holds part of the mark, so it is not all zeros.
+         * Returns whether the previous {@link BatchEnd} spanned two sectors, only one of which was overwritten. The
+         * lost sector then still holds part of the mark, so it is not all zeros.
          */
         private boolean hasHalfOfMark() {
             int boundary = SECTOR_BYTES - sectorOffset;
@@ -186,7 +186,7 @@ final class LogTail {
                     || isZero(BatchEnd.BYTES, Math.min(tail.length, boundary + SECTOR_BYTES));
         }
 
-        /** Returns whether all following records may have waited for the same sync. */
+        /** Returns whether all following records could belong to the same batch, and so to the same sync. */
         private boolean isOneBatch(int nextValid, boolean writtenByMember) {
             if (tail.length > BATCH_BYTES_MAX) {
                 return false;
@@ -252,9 +252,9 @@ final class LogTail {
 
         /**
          * Returns whether the zeros in the first record are probably its data rather than a lost sector: the record's
-         * framing is intact, and no long run of zeros begins or ends at a sector boundary. The zero bytes of a number
-         * can extend a lost sector's run, so being near a boundary counts too if both ends of the run are, or if
-         * something else indicates that a write was {@code interrupted}.
+         * framing is intact, and no long run of zeros begins or ends at a sector boundary. The zero bytes of an
+         * adjacent number can extend a lost sector's run, so a run that is merely near a boundary also counts if both
+         * of its ends are, or if something else indicates that a write was {@code interrupted}.
          */
         private boolean isZeroData(int nextValid, boolean interrupted) {
             int length = view.getInt(Long.BYTES);
@@ -294,7 +294,7 @@ final class LogTail {
             return end == tail.length;
         }
 
-        /** Returns whether some sector is all zeros, as far as it lies within the first {@code limit} bytes. */
+        /** Returns whether any sector is all zeros, looking only at the first {@code limit} bytes. */
         private boolean hasLostSector(int limit) {
             int start = 0;
             while (start < limit) {

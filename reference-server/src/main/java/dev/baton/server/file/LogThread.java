@@ -77,7 +77,7 @@ final class LogThread implements AutoCloseable {
         void snapshot(StorageOp op);
     }
 
-    /** @param directory of the log files */
+    /** @param directory the transaction log directory */
     LogThread(
             LogWriter writer,
             StorageListener listener,
@@ -96,7 +96,11 @@ final class LogThread implements AutoCloseable {
         this.syncTimes = new SyncTimes(clock.getAsLong());
     }
 
-    /** @param lastZxid the end of the recovered history */
+    /**
+     * Starts the log thread.
+     *
+     * @param lastZxid the last zxid in the recovered history
+     */
     void start(long lastZxid) {
         writer.continueAfter(lastZxid);
         worker.repeat(DiskSpace.INTERVAL_NANOS, tasks::checkSpace);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A {@link BatchEnd} follows the last record.
  */
 final class LogWriter {
-    /** The buffer starts at this size and grows with the batches, up to the maximum below. */
+    /** The initial buffer size. The buffer grows with the batches, up to a maximum. */
     private static final int BUFFER_BYTES_MIN = 1 << 14;
 
     private static final int BUFFER_BYTES_MAX = 1 << 20;
@@ -32,7 +32,7 @@ final class LogWriter {
     private long unsyncedBytes;
     private long lastZxid;
 
-    /** Position after the last byte that a sync has made durable. */
+    /** The file offset up to which the data has been synced. */
     private long durableUpTo;
 
     private final BlankSectors blankSectors = new BlankSectors();
@@ -42,7 +42,7 @@ final class LogWriter {
         this.forceSync = forceSync;
     }
 
-    /** Sets the end of the history, after it was recovered, truncated or replaced. */
+    /** Sets the last zxid of the history after it has been recovered, truncated or replaced. */
     void continueAfter(long zxid) {
         lastZxid = zxid;
     }
@@ -68,7 +68,7 @@ final class LogWriter {
         unsyncedBytes += bytes;
     }
 
-    /** Links a new file to the history before it. The first sync of the file makes this durable. */
+    /** Records the preceding zxid in a new file's header. The file's first sync makes it durable. */
     private void recordPreviousZxid() throws IOException {
         ByteBuffer previous = ByteBuffer.allocate(Long.BYTES).putLong(0, lastZxid);
         LogFileAllocator.writeFully(current().position(LogFormat.PREVIOUS_ZXID_OFFSET), previous);

@@ -9,19 +9,19 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * The beginning of a history that replaces another one, after a restore or a rebuild.
+ * The start of a history that replaces another one, after a restore or a rebuild.
  *
- * @param epoch higher than every epoch of the old history, so that fencing tokens keep growing
+ * @param epoch an epoch higher than any in the old history, so that fencing tokens keep increasing
  * @param ensembleId a new identity, so that members of the old and the new ensemble reject each other
  */
 public record NewHistory(long epoch, long ensembleId) {
-    /** Allows for the elections that the old ensemble held after its last known transaction. */
+    /** A margin of epochs for elections that the old ensemble may have held after its last known transaction. */
     private static final long UNKNOWN_ELECTIONS = 1_000;
 
-    /** Leaves the new ensemble enough epochs for its own elections. */
+    /** The highest epoch for a new history, which leaves the new ensemble enough epochs for its own elections. */
     private static final long EPOCH_MAX = EpochAgreement.EPOCH_MAX - 1_000_000;
 
-    /** Seconds counted from this instant fit into an epoch number until 2087. */
+    /** The origin of clock-based epochs. Seconds counted from this instant fit into an epoch number until 2087. */
     private static final Instant CLOCK_ORIGIN = Instant.parse("2020-01-01T00:00:00Z");
 
     /**
@@ -47,7 +47,7 @@ public record NewHistory(long epoch, long ensembleId) {
         return Zxid.epoch(lastZxid) + UNKNOWN_ELECTIONS;
     }
 
-    /** Returns the zxid of the first state. */
+    /** Returns the zxid of the new history's initial state. */
     public long zxid() {
         return Zxid.start(epoch);
     }

@@ -15,13 +15,16 @@ final class Purge {
     private final DataDir dir;
     private final Set<Path> refused;
 
-    /** @param refused snapshots that recovery could not use, although they look complete */
+    /** @param refused the snapshots that look complete, but that recovery could not use */
     Purge(DataDir dir, Set<Path> refused) {
         this.dir = dir;
         this.refused = refused;
     }
 
-    /** Deletes the files and returns the highest zxid whose log entry may be deleted, or 0 if there is none. */
+    /**
+     * Deletes the obsolete files, and returns the highest zxid whose log entry may have been deleted, or 0 if there is
+     * none.
+     */
     long run(int snapshotsKept) throws IOException {
         List<DataDir.Numbered> snapshots = dir.snapshotFiles();
         List<DataDir.Numbered> usable = snapshots.stream()

@@ -120,7 +120,8 @@ final class Recovery {
         }
         long replayed = System.nanoTime();
         syncUsedFiles();
-        // The operator must be able to move a foreign log away without it being reported as lost.
+        // Don't set the marker for a log from another history: the operator must be able to move it away without it
+        // being reported as lost.
         if (foreignZxid == Zxid.NONE) {
             new LogMarker(dir).update(Long.MAX_VALUE);
         }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of a recovery dry run: the state with which the server would start.
  *
- * @param rejectedSnapshots snapshots that look complete, but which the server cannot use
+ * @param rejectedSnapshots the snapshots that look complete, but that the server cannot use
  * @param awaitsData what {@link FileStorage#awaitsData} would return after the recovery
  */
 public record RecoveryCheck(RecoveredState state, Set<Path> rejectedSnapshots, boolean awaitsData) {
@@ -48,7 +48,8 @@ public record RecoveryCheck(RecoveredState state, Set<Path> rejectedSnapshots, b
         }
         Recovery recovery = new Recovery(dir, options, new EpochFiles(dir), new EnsembleFile(dir));
         RecoveredState state = recovery.check();
-        // A real recovery writes the marker if it finds no snapshot, and deletes it if it finds "initialize".
+        // A real recovery writes the awaits-data marker if it finds no snapshot, and deletes it if it finds an
+        // "initialize" file.
         boolean marked = !dir.files().exists(dir.initializeMarker())
                 && (dir.files().exists(dir.awaitsDataMarker())
                         || (!options.autocreate() && dir.snapshotFiles().isEmpty()));

@@ -26,7 +26,7 @@ final class ReplacedFiles {
     private final String name;
     private final Set<Path> changed = new TreeSet<>();
 
-    /** @param zxid zxid at which the new history begins */
+    /** @param zxid the zxid at which the new history begins */
     ReplacedFiles(DataDir dir, long zxid) throws IOException {
         this(dir, PREFIX + Long.toHexString(zxid) + ".");
     }
@@ -40,7 +40,7 @@ final class ReplacedFiles {
         this.name = stem + number;
     }
 
-    /** Returns a directory for files that must never be deleted. */
+    /** Returns a directory for diverged files, which are never purged. */
     static ReplacedFiles diverged(DataDir dir, long zxid) {
         return new ReplacedFiles(dir, DIVERGED_PREFIX + Long.toHexString(zxid) + ".");
     }
@@ -50,13 +50,13 @@ final class ReplacedFiles {
                 || dir.files().exists(dir.logs().resolve(name));
     }
 
-    /** Moves a file into this directory. The caller syncs the directory from which the file came. */
+    /** Moves a file into this directory. The caller must sync the source directory. */
     void move(Path file) throws IOException {
         files.rename(file, target(file));
     }
 
     /**
-     * Copies the records after a position of a log file into a separate log file. The source may shrink during the
+     * Copies the records after a position in a log file into a separate log file. The source may shrink during the
      * copy, because the {@link LogFileAllocator} trims its trailing zeros.
      */
     void copyTail(Path log, long position, long firstZxid) throws IOException {
@@ -103,7 +103,7 @@ final class ReplacedFiles {
         }
     }
 
-    /** Returns the names of these directories. */
+    /** Returns the names of all directories with replaced files. */
     static List<String> names(DataDir dir) throws IOException {
         List<String> names = new ArrayList<>();
         for (Path parent : new TreeSet<>(List.of(dir.snapshots(), dir.logs()))) {

@@ -8,8 +8,8 @@ import java.util.Arrays;
 
 /**
  * Reads the framed Snappy streams in which ZooKeeper can compress snapshots. A stream has a magic number, two version
- * numbers, and blocks with their lengths. This server only reads Snappy, and this decoder is smaller than a library
- * with native code.
+ * numbers, and blocks with their lengths. The server only needs to read Snappy, so this small decoder avoids a
+ * dependency on native code.
  *
  * @protocol storage.md#52-file-naming-compression-validity
  */
@@ -61,11 +61,11 @@ final class SnappyInput extends InputStream {
         }
         int length = first << 24 | in.readUnsignedByte() << 16 | in.readUnsignedByte() << 8 | in.readUnsignedByte();
         if (length < 0 || length > BLOCK_BYTES_MAX) {
-            throw new IOException("Snappy block of " + length + " bytes");
+            throw new IOException("invalid Snappy block of " + length + " bytes");
         }
         input = in.readNBytes(length);
         if (input.length < length) {
-            throw new EOFException("Snappy stream ends within a block");
+            throw new EOFException("Snappy stream ends in the middle of a block");
         }
         try {
             decompress();
@@ -79,7 +79,7 @@ final class SnappyInput extends InputStream {
         inputAt = 0;
         int size = varint();
         if (size < 0 || size > BLOCK_BYTES_MAX) {
-            throw new IOException("Snappy block of " + size + " bytes uncompressed");
+            throw new IOException("invalid Snappy block of " + size + " bytes uncompressed");
         }
         block = new byte[size];
         blockAt = 0;
@@ -128,7 +128,7 @@ final class SnappyInput extends InputStream {
         blockEnd += length;
     }
 
-    /** Copies byte by byte, because source and target overlap when a sequence repeats. */
+    /** Copies a back-reference byte by byte, because source and target overlap when a sequence repeats. */
     private void copy(int length, int distance) {
         if (distance <= 0) {
             throw new IndexOutOfBoundsException(distance);

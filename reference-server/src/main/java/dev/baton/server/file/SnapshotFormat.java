@@ -1,24 +1,24 @@
 package dev.baton.server.file;
 
 /**
- * Constants of the snapshot file.
+ * Constants for the snapshot file format.
  *
  * @protocol storage.md#5-snapshot-file
  */
 final class SnapshotFormat {
-    /** "ZKSN". */
+    /** The magic number of a snapshot file: "ZKSN" in ASCII. */
     static final int MAGIC = 0x5A4B534E;
 
     static final int VERSION = 2;
     static final long DATABASE_ID = -1;
 
-    /** The text after every checksum. */
+    /** The string that follows every checksum. */
     static final String SEAL = "/";
 
-    /** Size of the last zxid with its checksum, at the end of a snapshot. */
+    /** The size of the last zxid and its checksum, at the end of a snapshot. */
     static final int LAST_ZXID_BYTES = 21;
 
-    /** Version of the tree's digest. */
+    /** The version of the tree digest algorithm. */
     static final int DIGEST_VERSION = 2;
 
     private SnapshotFormat() {}

@@ -38,9 +38,10 @@ final class SnapshotReader {
     private final long hashSeed;
 
     /**
-     * A snapshot in memory.
+     * A loaded snapshot.
      *
-     * @param digestZxid zxid of the recorded digest, 0 if no transaction had been applied, -1 if there is no digest
+     * @param digestZxid the zxid of the recorded digest; 0 if no transaction had been applied, or -1 if there is no
+     *     digest
      */
     record Loaded(DataTree tree, long digestZxid, boolean digestMatches) {
         static final long NO_DIGEST = -1;
@@ -89,7 +90,7 @@ final class SnapshotReader {
     /**
      * Reads the header and the body, and adds them to the checksum. Returns the bytes that the parser did not consume.
      *
-     * @param afterBatch runs after each {@link LoadThread#BATCH_BYTES}
+     * @param afterBatch called after every {@link LoadThread#BATCH_BYTES} bytes
      */
     private static InputStream readBody(InputStream in, SnapshotParser parser, Adler32 adler, Runnable afterBatch)
             throws IOException {
@@ -120,7 +121,8 @@ final class SnapshotReader {
         int sealBytes = Long.BYTES + SEAL_END.length;
         try (InputStream in = open(files, file)) {
             Adler32 adler = new Adler32();
-            // The last bytes read stay at the front of the buffer, because they may be the seal.
+            // Keep the last bytes read at the front of the buffer, because they may turn out to be the trailing
+            // checksum.
             byte[] buffer = new byte[sealBytes + PART_BYTES];
             if (in.readNBytes(buffer, 0, sealBytes) < sealBytes) {
                 return false;
@@ -164,7 +166,7 @@ final class SnapshotReader {
     /**
      * Reads one znode without loading the others. The method stops at the znode, so it does not detect damage after it.
      *
-     * @return null if the snapshot does not contain the znode
+     * @return the znode, or null if the snapshot does not contain the znode
      * @throws IOException if the file cannot be read
      * @throws MalformedRecordException if the snapshot is damaged before the znode
      */
@@ -176,13 +178,16 @@ final class SnapshotReader {
         }
     }
 
-    /** The bytes after the body. A checksum of all earlier bytes follows the body, the digest and the last zxid. */
+    /**
+     * The bytes after the snapshot body. The body, the digest and the last zxid are each followed by a checksum of all
+     * preceding bytes.
+     */
     private static final class Trailer {
         private final byte[] bytes;
         private final WireReader in;
         private final Adler32 adler;
 
-        /** The checksum covers the bytes before this index. */
+        /** The index up to which bytes have been added to the checksum. */
         private int summed;
 
         Trailer(byte[] bytes, Adler32 adler) {

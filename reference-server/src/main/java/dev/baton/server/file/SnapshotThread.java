@@ -57,7 +57,7 @@ final class SnapshotThread implements AutoCloseable {
         return pendingBytes.get();
     }
 
-    /** Counts the bytes of an operation that the log thread will pass to {@link #execute}. */
+    /** Adds an operation's bytes to the pending count before the log thread passes it to {@link #execute}. */
     void expect(StorageOp op) {
         if (op.kind() == StorageOp.Kind.SNAPSHOT_BYTES) {
             pendingBytes.addAndGet(((StorageOp.SnapshotBytes) op).bytes().length);
@@ -98,9 +98,10 @@ final class SnapshotThread implements AutoCloseable {
     }
 
     /**
-     * Begins to receive a complete snapshot file from an operator, as {@link #receive} does.
+     * Like {@link #receive}, but for a complete snapshot file from an operator.
      *
-     * @param checked receives on this thread the zxid of the restored state, or nothing if the file cannot be loaded
+     * @param checked called on the snapshot thread with the zxid of the restored state, or with an empty value if the
+     *     file cannot be loaded
      */
     SnapshotReceiver receiveFile(long zxid, Consumer<OptionalLong> checked) {
         return receive(new Receiver(zxid, checked));
@@ -146,7 +147,7 @@ final class SnapshotThread implements AutoCloseable {
     /**
      * A complete snapshot, synced under a temporary name.
      *
-     * @param restored the history that an operator's snapshot begins; null for a snapshot from another member
+     * @param restored the new history that an operator's snapshot starts, or null for a snapshot from another member
      */
     record Received(
             Path file, DataTree tree, long zxid, @Nullable NewHistory restored) {}
@@ -155,7 +156,7 @@ final class SnapshotThread implements AutoCloseable {
     private final class Receiver implements SnapshotReceiver {
         private final long zxid;
 
-        /** Receives the result for a whole file from an operator. Null for a snapshot from another member. */
+        /** Receives the result of checking an operator's file. Null for a snapshot from another member. */
         private final @Nullable Consumer<OptionalLong> operator;
 
         private @Nullable SnapshotWriter writer;

@@ -30,7 +30,7 @@ final class SnapshotWriter {
     private final Path tmp;
     private final FileChannel channel;
 
-    /** Whether the caller writes a whole file, with its header and its checksums. */
+    /** Whether the caller supplies a whole file, including the header and the checksums. */
     private final boolean whole;
 
     private final Adler32 adler = new Adler32();
@@ -60,7 +60,7 @@ final class SnapshotWriter {
         return open(dir, zxid, false, false, dir.receivedFile(zxid));
     }
 
-    /** Creates a writer for a complete snapshot file that an operator sends. */
+    /** Creates a writer for a complete snapshot file uploaded by an operator. */
     static SnapshotWriter receiveFile(DataDir dir, long zxid) throws IOException {
         return open(dir, zxid, false, true, dir.receivedFile(zxid));
     }
@@ -82,7 +82,7 @@ final class SnapshotWriter {
         }
     }
 
-    /** Writes a whole tree, which must not be modified concurrently. */
+    /** Writes a complete snapshot of a tree, which must not be modified concurrently. */
     static void write(DataDir dir, DataTree tree, long zxid, boolean compress) throws IOException {
         SnapshotWriter writer = begin(dir, zxid, compress);
         try {
@@ -94,7 +94,7 @@ final class SnapshotWriter {
         }
     }
 
-    /** Writes the body for a tree, which must not be modified concurrently. */
+    /** Writes the snapshot body for a tree, which must not be modified concurrently. */
     void writeBody(DataTree tree) throws IOException {
         TreeSnapshotter cursor = tree.beginSnapshot();
         WireWriter body = new WireWriter();
@@ -122,7 +122,7 @@ final class SnapshotWriter {
         out.write(bytes);
     }
 
-    /** Completes the snapshot after its body and makes it durable under its temporary name. */
+    /** Appends the checksum after the snapshot's body, and makes the file durable under its temporary name. */
     void seal() throws IOException {
         try (channel) {
             if (!whole) {

@@ -26,16 +26,16 @@ public final class StoredHistory {
     private final DataDir dir;
 
     /**
-     * A snapshot.
+     * A snapshot file.
      *
-     * @param zxid zxid in the name of the file
+     * @param zxid the zxid in the file's name
      */
     public record Snapshot(Path file, long zxid) {}
 
     /**
-     * The data tree at one moment.
+     * The data tree at a point in time.
      *
-     * @param digestMismatches number of transactions after which the tree differed from the digest in the log
+     * @param digestMismatches the number of transactions after which the tree differed from the digest in the log
      */
     public record State(DataTree tree, long zxid, long digestMismatches) {}
 
@@ -43,12 +43,15 @@ public final class StoredHistory {
         this.dir = dir;
     }
 
-    /** Returns the history in a data directory, which contains {@code version-2}. The directories may be the same. */
+    /**
+     * Returns the history in a data directory, which contains {@code version-2}. The log directory may be the same as
+     * the data directory.
+     */
     public static StoredHistory in(Path dataDir, Path logDir) {
         return in(dataDir, logDir, FileOpener.REAL);
     }
 
-    /** Returns the history in a data directory of another file system. */
+    /** Returns the history in a data directory, whose files are accessed through the given opener. */
     public static StoredHistory in(Path dataDir, Path logDir, FileOpener files) {
         return new StoredHistory(new DataDir(dataDir, logDir, files));
     }
@@ -126,7 +129,7 @@ public final class StoredHistory {
      * Passes encoded entries to the visitor in order, until it returns false. The first ones can be older than the
      * snapshot, because the method begins at the start of a file.
      *
-     * @param snapshotZxid snapshot that the entries continue
+     * @param snapshotZxid the zxid of the snapshot that the entries follow
      * @throws StorageException if the log is damaged, or transactions after the snapshot are missing
      */
     public void forEachEntry(long snapshotZxid, Predicate<byte[]> visitor) throws IOException {
@@ -159,9 +162,9 @@ public final class StoredHistory {
     }
 
     /**
-     * Rebuilds the tree after one transaction.
+     * Rebuilds the tree as of the given transaction.
      *
-     * @param zxid a transaction in the log, or that of a snapshot
+     * @param zxid the zxid of a transaction in the log, or of a snapshot
      * @throws StorageException if the files do not contain this state
      */
     public State stateAt(long zxid) throws IOException {
@@ -213,12 +216,12 @@ public final class StoredHistory {
                 && entry.digest().treeDigest() != tree.digest();
     }
 
-    /** Returns the bytes with which a log file begins. */
+    /** Returns the header of a log file. */
     public static byte[] logHeader() {
         return LogFormat.header().array();
     }
 
-    /** Returns an encoded entry as a record of a log file. */
+    /** Wraps an encoded entry in a log record. */
     public static byte[] recordOf(byte[] entry) {
         return LogFormat.record(entry).array();
     }
@@ -228,7 +231,7 @@ public final class StoredHistory {
         return LogFormat.zxidOf(entry);
     }
 
-    /** Returns the leader's clock time of an encoded entry, in milliseconds since 1970. */
+    /** Returns the leader's timestamp from an encoded entry, in milliseconds since the Unix epoch. */
     public static long timeOf(byte[] entry) {
         return LogFormat.timeOf(entry);
     }

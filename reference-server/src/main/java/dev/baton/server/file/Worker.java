@@ -15,11 +15,11 @@ public interface Worker extends AutoCloseable {
     /** Queues a task. */
     void execute(Runnable task);
 
-    /** Runs a task now and then after each interval, until the worker is closed. */
+    /** Runs a task now and then periodically, until the worker is closed. */
     void repeat(long intervalNanos, Runnable task);
 
     /**
-     * Waits until the worker has finished all tasks that are queued now.
+     * Waits until the worker has finished all currently queued tasks.
      *
      * @throws IOException if a task has failed with an error
      */

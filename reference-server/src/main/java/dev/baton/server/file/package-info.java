@@ -11,7 +11,7 @@
  *   <li>The <em>ahead thread</em> preallocates the next log file under light load, which makes syncs faster.
  * </ul>
  *
- * <p>A file becomes visible only by a rename, and the rename counts only after a sync of the directory. A failed write
+ * <p>A file becomes visible only by a rename, which is durable once the directory is synced. A failed write
  * or sync is fatal to the storage and is not retried, because the operating system may have dropped the data.
  *
  * @see dev.baton.server.storage.Storage

@@ -31,15 +31,15 @@ public class FaultHooks {
         return installed == null ? NONE : installed;
     }
 
-    /** Receives each file that the storage has opened, and returns the file that the storage uses in its place. */
+    /** Called with each file that the storage opens. Returns the file that the storage should use instead. */
     public FileChannel onFile(FileChannel file) {
         return file;
     }
 
-    /** Receives each listening socket and each outgoing connection, before the server adds its handlers. */
+    /** Called with each listening socket and each outgoing connection, before the server adds its handlers. */
     public void onChannel(Channel channel) {}
 
-    /** Receives the event loop of a server that has loaded its data and accepts no connections yet. */
+    /** Called with the server's event loop once it has loaded its data, before it accepts connections. */
     public void onStart(Executor eventLoop) {}
 
     /** Called when the server stops or fails to start. From then on, the hooks must not block any of its threads. */

@@ -1,4 +1,4 @@
-/** Hooks for the module {@code baton-testing}. Applications must not use them. */
+/** Hooks for the {@code baton-testing} module. Applications must not use them. */
 @NullMarked
 package dev.baton.server.internal;
 

@@ -51,7 +51,7 @@ final class AuditFile {
         return appender.isStarted();
     }
 
-    /** Formats a line that consists of the message. */
+    /** A layout that outputs only the message. */
     private static final class Message extends LayoutBase<ILoggingEvent> {
         @Override
         public String doLayout(ILoggingEvent event) {

@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
  * clients resume their sessions after a restart.
  *
  * <p>The exit code is 1 if the server fails, and 2 if the command line or the configuration is invalid. It is 4 if the
- * server cannot use its data. After a signal the JVM returns the code of the signal, 143 or 130.
+ * server cannot use its data. After a signal, the JVM exits with 143 (SIGTERM) or 130 (SIGINT).
  */
 @Command(
         name = "baton-server",
@@ -93,7 +93,7 @@ public final class BatonServerMain implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;
 
-    /** Prints the version of the jar. */
+    /** Provides the jar's version for {@code --version}. */
     static final class Version implements CommandLine.IVersionProvider {
         @Override
         public String[] getVersion() {
@@ -111,7 +111,8 @@ public final class BatonServerMain implements Callable<Integer> {
         } catch (RuntimeException | Error e) {
             // Halt explicitly, since other threads could otherwise keep the process alive.
             try {
-                // The logger can be the cause of the failure, or not be configured yet.
+                // Print to standard error, since the logger may be the cause of the failure or may not be configured
+                // yet.
                 e.printStackTrace();
             } finally {
                 Runtime.getRuntime().halt(FAILED);

@@ -16,9 +16,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads the classes that a server needs: starts one, sends requests to it and closes it. The script
- * {@code class-archive.sh} and the build of the container image call it. Java then stores these classes in a
- * class data sharing (CDS) archive, from which it loads them much faster.
+ * A training run that loads the classes a server needs, by starting one, sending it requests and closing it. It is run
+ * by {@code class-archive.sh} and by the container image build. The JVM then stores these classes in a class data
+ * sharing (CDS) archive, from which they load much faster.
  */
 final class ClassLoading {
     static final String OPTION = "--load-classes";
@@ -52,7 +52,10 @@ final class ClassLoading {
         }
     }
 
-    /** Writes the settings of a member, which loads more classes than a standalone server. */
+    /**
+     * Writes the configuration file for the training run. It describes an ensemble member, since that loads more
+     * classes than a standalone server.
+     */
     private static Path configuration() {
         try {
             String dir = Files.createTempDirectory("baton-server-").toString();

@@ -57,7 +57,10 @@ public final class ConsoleLogging extends ContextAwareBase implements Configurat
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 
-    /** Returns a value of the property that Logback can read, or null if there is no such file, URL or resource. */
+    /**
+     * Resolves a logging configuration to a location that Logback can read, or returns null if there is no such file,
+     * URL or resource.
+     */
     private static @Nullable String find(String file) {
         if (file.contains(":/") || ConsoleLogging.class.getClassLoader().getResource(file) != null) {
             return file;
@@ -68,7 +71,7 @@ public final class ConsoleLogging extends ContextAwareBase implements Configurat
         return new File(file).isFile() ? file : inArchive.isFile() ? inArchive.getPath() : null;
     }
 
-    /** Returns a started encoder for a new layout. */
+    /** Returns a started Logback encoder for the given layout. */
     static LayoutWrappingEncoder<ILoggingEvent> encoder(LoggerContext context, LayoutBase<ILoggingEvent> line) {
         line.setContext(context);
         line.start();

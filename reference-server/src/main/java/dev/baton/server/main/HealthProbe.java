@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The check sends {@code srvr} to the port in the configuration file. A server that only has a TLS port counts as
  * healthy if it accepts a connection, because the check has no certificate.
  *
- * <p>With {@code --tls} after the file name, the check asks a server that only has a TLS port. It takes its key and the
+ * <p>With {@code --tls} after the file name, the check also queries such a server, over TLS. It takes its key and the
  * trusted certificates from the system properties of Apache ZooKeeper's client.
  */
 public final class HealthProbe {
@@ -45,9 +45,9 @@ public final class HealthProbe {
     }
 
     /**
-     * The result of a check.
+     * The result of a health check.
      *
-     * @param text mode of a healthy server, or the problem
+     * @param text the mode of a healthy server, or else the problem
      */
     record Health(boolean serves, String text) {}
 

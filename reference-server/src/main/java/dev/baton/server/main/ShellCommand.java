@@ -25,8 +25,8 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Runs single commands of ZooKeeper's shell, for probes and scripts in a container. The output is that of the shell, and
- * the exit code is 1 if a command fails.
+ * Runs individual ZooKeeper shell commands, for probes and scripts in a container. The output matches that of the
+ * shell, and the exit code is 1 if a command fails.
  */
 public final class ShellCommand {
     private static final int TIMEOUT_MILLIS = 30_000;
@@ -59,7 +59,7 @@ public final class ShellCommand {
     }
 
     /**
-     * Runs one command, or each line of the standard input if there is none.
+     * Runs the given command or, if there is none, each line of standard input.
      *
      * @return the exit code
      */
@@ -78,7 +78,7 @@ public final class ShellCommand {
         IOException last = new IOException("no address was given");
         for (String server : servers.split("[,\\s]", -1)) {
             if (server.isEmpty()) {
-                continue; // an extra comma; an empty host name would mean localhost
+                continue; // skip an extra comma, since an empty host name would mean localhost
             }
             int colon = server.lastIndexOf(':');
             String host = colon < 0 ? server : server.substring(0, colon);

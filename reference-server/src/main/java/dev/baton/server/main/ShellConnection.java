@@ -21,7 +21,7 @@ final class ShellConnection implements AutoCloseable {
     private final DataInputStream in;
     private int xid;
 
-    /** The server refused a request. */
+    /** Thrown when the server rejects a request. */
     static final class RefusedException extends IOException {
         private static final long serialVersionUID = 1;
 

@@ -9,13 +9,17 @@ import java.nio.file.Path;
 import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
-/** Composes the first line of the log. It says which program runs here, and with which files. */
+/** Builds the first line of the log, which identifies the running program and the files that it uses. */
 final class StartLine {
     private static final int MEBIBYTE = 1 << 20;
 
     private StartLine() {}
 
-    /** @param config the configuration file, or null if the server has none */
+    /**
+     * Returns the startup log line.
+     *
+     * @param config the configuration file, or null if the server has none
+     */
     static String of(ServerOptions options, @Nullable Path config) {
         String version = StartLine.class.getPackage().getImplementationVersion();
         return "starting version=" + (version == null ? "dev" : version)
@@ -30,7 +34,7 @@ final class StartLine {
                 + " transport=" + Transport.best();
     }
 
-    /** Returns the commit from which the build made this jar, or "unknown". */
+    /** Returns the Git commit that this jar was built from, or "unknown". */
     private static String commit() {
         try (InputStream file = StartLine.class.getResourceAsStream("/dev/baton/server/build.properties")) {
             Properties build = new Properties();

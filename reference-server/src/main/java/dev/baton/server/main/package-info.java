@@ -1,4 +1,4 @@
-/** The command line of the server and the health check of its container. Only this package exits the process. */
+/** The server's command line and its container health check. Only this package exits the process. */
 @NullMarked
 package dev.baton.server.main;
 

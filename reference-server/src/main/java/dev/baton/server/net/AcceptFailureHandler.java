@@ -18,12 +18,12 @@ final class AcceptFailureHandler extends ChannelInboundHandlerAdapter {
     private final String port;
     private boolean failing;
 
-    /** @param port purpose of the port, for the log */
+    /** @param port what the port is used for, as shown in the log */
     AcceptFailureHandler(String port) {
         this.port = port;
     }
 
-    /** A server that moves to another address uses this handler for its next socket too. */
+    /** Returns true, because a server that moves to another address reuses this handler for its new socket. */
     @Override
     public boolean isSharable() {
         return true;

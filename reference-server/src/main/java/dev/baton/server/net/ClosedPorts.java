@@ -44,7 +44,10 @@ final class ClosedPorts {
         });
     }
 
-    /** Binds a socket that never listens, so that a copy of it cannot block the port in turn. */
+    /**
+     * Tests whether a port can be bound. The test socket never listens, so that an inherited copy of it cannot block
+     * the port in turn.
+     */
     private static boolean canBind(InetSocketAddress address) {
         try (Socket probe = new Socket()) {
             probe.setReuseAddress(true);

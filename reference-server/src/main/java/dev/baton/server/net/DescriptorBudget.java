@@ -15,10 +15,13 @@ import org.slf4j.LoggerFactory;
  * free ones. While none is free, it counts at most ten times per second.
  */
 public final class DescriptorBudget {
-    /** Descriptors that clients leave free for the storage, the members and a burst of accepted connections. */
+    /**
+     * The number of descriptors that client connections must leave free for the storage, other members and a burst of
+     * accepted connections.
+     */
     public static final int RESERVED_FROM_CLIENTS = 24;
 
-    /** Descriptors that members leave free for the storage. */
+    /** The number of descriptors that connections from other members must leave free for the storage. */
     public static final int RESERVED_FROM_MEMBERS = 12;
 
     private static final Logger LOG = LoggerFactory.getLogger(DescriptorBudget.class);
@@ -31,7 +34,7 @@ public final class DescriptorBudget {
     private boolean refusing;
     private long countedNanos;
 
-    /** @param reserved number of descriptors that stay free */
+    /** @param reserved the number of descriptors to keep free */
     public DescriptorBudget(int reserved) {
         this(reserved, DescriptorBudget::freeDescriptors, System::nanoTime);
     }

@@ -9,8 +9,8 @@ import java.net.UnknownHostException;
  * An address to bind or to connect to, as given in the configuration. The host name is resolved on each use, because
  * its address can change.
  *
- * @param host a name or an address, IPv6 without brackets; empty for all addresses of this machine
- * @param port port, or 0 for any free one
+ * @param host a host name or IP address (IPv6 without brackets), or empty for the wildcard address
+ * @param port the port, or 0 for any free port
  */
 public record Endpoint(String host, int port) {
     private static final String ALL_ADDRESSES = "0.0.0.0";
@@ -24,13 +24,13 @@ public record Endpoint(String host, int port) {
         return host.isEmpty();
     }
 
-    /** Returns whether the endpoint contains an address instead of a host name. */
+    /** Returns whether the host is a literal IP address rather than a name. */
     public boolean isLiteral() {
         return isEverywhere() || NetUtil.createByteArrayFromIpAddressString(host) != null;
     }
 
     /**
-     * Returns the current address of the host name. This method can block.
+     * Resolves the host name to its current address. This method can block.
      *
      * @throws UnknownHostException if the name has no address
      */

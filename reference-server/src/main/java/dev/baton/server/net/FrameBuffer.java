@@ -4,14 +4,17 @@ import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
 
 /**
- * Collects the bytes of a connection until they make complete frames. Usually a read contains only complete frames,
- * which pass through the event loop's shared array without being retained. Otherwise this buffer keeps the rest in its
- * own array, which grows with the received bytes.
+ * Accumulates a connection's bytes until they form complete frames. Usually a read contains only complete frames, which
+ * pass through the event loop's shared array without being retained. Otherwise this buffer keeps the rest in its own
+ * array, which grows with the received bytes.
  */
 public final class FrameBuffer {
     private static final byte[] NONE = new byte[0];
 
-    /** A connection may keep an array of four times the needed length plus this number of bytes. */
+    /**
+     * The slack for retained arrays: a connection may keep an array of up to four times the needed length plus this
+     * many bytes.
+     */
     private static final int KEPT_BYTES_SLACK_MAX = 4096;
 
     private byte[] kept = NONE;
@@ -51,22 +54,22 @@ public final class FrameBuffer {
         start = 0;
     }
 
-    /** Returns the array that contains the window. */
+    /** Returns the array that holds the readable bytes. */
     public byte[] array() {
         return window;
     }
 
-    /** Returns the position in {@link #array()} at which the unread part of the window begins. */
+    /** Returns the index in {@link #array()} of the first unread byte. */
     public int position() {
         return start;
     }
 
-    /** Returns the number of unread bytes in the window. */
+    /** Returns the number of unread bytes. */
     public int readable() {
         return end - start;
     }
 
-    /** Returns the next four bytes as a number. The window must contain them. */
+    /** Returns the next four bytes as an int, without consuming them. They must be readable. */
     public int peekInt() {
         return window[start] << 24
                 | (window[start + 1] & 0xFF) << 16
@@ -74,7 +77,7 @@ public final class FrameBuffer {
                 | window[start + 3] & 0xFF;
     }
 
-    /** Marks bytes at the front of the window as read. */
+    /** Skips the given number of unread bytes. */
     public void skip(int bytes) {
         start += bytes;
     }
@@ -99,7 +102,7 @@ public final class FrameBuffer {
         end = 0;
     }
 
-    /** Removes all bytes. */
+    /** Discards all buffered bytes. */
     public void clear() {
         start = end;
         keepRest();

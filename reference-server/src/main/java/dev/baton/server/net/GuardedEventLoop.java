@@ -68,7 +68,10 @@ final class GuardedEventLoop extends SingleThreadIoEventLoop implements ServerEv
         return guarded;
     }
 
-    /** Makes the loop also poll while a condition on the current time holds. Must be called on the loop. */
+    /**
+     * Makes the loop also busy-poll while a condition, which is given the current time, holds. Must be called on the
+     * loop.
+     */
     void pollWhile(LongPredicate condition) {
         expectsTask = condition;
     }
@@ -122,13 +125,13 @@ final class GuardedEventLoop extends SingleThreadIoEventLoop implements ServerEv
         try {
             execute(() -> closeChannelsAnd(() -> super.shutdownGracefully(quietPeriod, timeout, unit)));
         } catch (RejectedExecutionException ended) {
-            // The loop has already terminated.
+            // The loop has already terminated, so there is nothing left to close.
         }
         return terminationFuture();
     }
 
     private void closeChannelsAnd(Runnable end) {
-        // This bypasses the handlers, because TLS would wait for its peer.
+        // Bypass the handlers, because the TLS handler would wait for its peer.
         channels.forEach(channel -> channel.unsafe().close(channel.newPromise()));
         if (channels.isEmpty()) {
             end.run();

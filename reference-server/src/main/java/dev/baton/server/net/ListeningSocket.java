@@ -32,10 +32,10 @@ public final class ListeningSocket {
     private final long retryMillis;
     private volatile InetSocketAddress address = NOWHERE;
 
-    /** The address to which the socket must move, or null if it never moved. */
+    /** The address that the socket should move to, or null if no move was ever requested. */
     private @Nullable Endpoint wanted;
 
-    /** The current address with the actual port, or null while the socket does not listen. */
+    /** The current address with the actual port, or null while the socket is not listening. */
     private @Nullable Endpoint current;
 
     private @Nullable Channel channel;
@@ -50,7 +50,7 @@ public final class ListeningSocket {
     private boolean closed;
 
     /**
-     * @param name purpose of the socket, for the log
+     * @param name what the socket is used for, as shown in the log
      * @param bootstrap configures accepted connections
      */
     public ListeningSocket(ServerEventLoop eventLoop, String name, ServerBootstrap bootstrap) {
@@ -68,8 +68,8 @@ public final class ListeningSocket {
      * Binds the address. Called on the thread that starts the server, since resolving the name can block. If
      * {@link #move} was called before, the socket moves as soon as it listens.
      *
-     * @return completes with the actual address when the socket listens. It fails with an {@link IOException} if the
-     *     socket cannot bind the address.
+     * @return a future that completes with the actual address once the socket is listening, or fails with an
+     *     {@link IOException} if the address cannot be bound
      */
     @CheckReturnValue
     public CompletableFuture<InetSocketAddress> bind(Endpoint where) {
@@ -106,8 +106,8 @@ public final class ListeningSocket {
     }
 
     /**
-     * Begins to accept connections. Only a socket whose bootstrap turns {@link ChannelOption#AUTO_READ} off needs this
-     * call. Until then, the operating system keeps new connections waiting.
+     * Starts accepting connections. This is needed only if the bootstrap turns {@link ChannelOption#AUTO_READ} off, in
+     * which case new connections wait in the operating system's backlog until then.
      */
     public void accept() {
         bootstrap.option(ChannelOption.AUTO_READ, true);
@@ -117,7 +117,7 @@ public final class ListeningSocket {
         }
     }
 
-    /** Releases the address. The result completes when the socket no longer listens. */
+    /** Unbinds the socket. The future completes once it is no longer listening. */
     @CheckReturnValue
     public CompletableFuture<Void> unbind() {
         CompletableFuture<Void> done = new CompletableFuture<>();
@@ -140,9 +140,7 @@ public final class ListeningSocket {
         return old;
     }
 
-    /**
-     * Returns the current address or, while the socket does not listen, the last one. Any thread can call this method.
-     */
+    /** Returns the current address, or the last one if the socket is not listening. Thread-safe. */
     public InetSocketAddress address() {
         return address;
     }
@@ -172,7 +170,7 @@ public final class ListeningSocket {
         move(where, lookup);
     }
 
-    /** Takes the next step towards the requested address, unless one is in progress. */
+    /** Takes the next step toward the requested address, unless one is in progress. */
     private void pursue() {
         Endpoint where = wanted;
         NameLookup lookup = names;

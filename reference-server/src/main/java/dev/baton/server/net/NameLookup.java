@@ -29,13 +29,16 @@ import org.slf4j.LoggerFactory;
 public final class NameLookup {
     private static final Logger LOG = LoggerFactory.getLogger(NameLookup.class);
 
-    /** A healthy resolver answers much sooner, and an election must not wait for a broken one. */
+    /**
+     * How long to wait for the resolver before falling back to the last known address. A healthy resolver answers much
+     * sooner, and an election must not wait for a broken one.
+     */
     private static final long ANSWER_MILLIS_MAX = 250;
 
     /** The glibc and musl messages for EAI_AGAIN (no name server is reachable), which Java exposes in no other way. */
     private static final List<String> TEMPORARY = List.of("Temporary failure in name resolution", "Try again");
 
-    /** Returns the address of a name. */
+    /** Resolves a host name to an address. */
     public interface Resolver {
         InetAddress resolve(String host) throws UnknownHostException;
     }
@@ -49,7 +52,7 @@ public final class NameLookup {
     /** The names whose last lookup reached no name server. */
     private final Set<String> undecided = new HashSet<>();
 
-    /** A caller that waits for an address. */
+    /** A caller waiting for the result of a lookup. */
     private static final class Caller {
         private final int port;
         private @Nullable Consumer<@Nullable InetSocketAddress> found;
@@ -63,7 +66,7 @@ public final class NameLookup {
             return found != null;
         }
 
-        /** Answers once. Later answers have no effect. */
+        /** Delivers the result to the caller. Only the first call has an effect. */
         void answer(@Nullable InetAddress address) {
             Consumer<@Nullable InetSocketAddress> waiting = found;
             if (waiting != null) {
@@ -78,7 +81,7 @@ public final class NameLookup {
         this(eventLoop, blocking, InetAddress::getByName);
     }
 
-    /** @param resolver looks up names, on {@code blocking} */
+    /** @param resolver resolves host names; it is called on the {@code blocking} executor */
     public NameLookup(ServerEventLoop eventLoop, Executor blocking, Resolver resolver) {
         this.eventLoop = eventLoop;
         this.blocking = blocking;
@@ -129,7 +132,7 @@ public final class NameLookup {
         }
     }
 
-    /** Asks the resolver, on a thread for blocking work. */
+    /** Resolves a host name on a worker thread, since the resolver may block. */
     private void lookUp(String host) {
         try {
             InetAddress address = resolver.resolve(host);

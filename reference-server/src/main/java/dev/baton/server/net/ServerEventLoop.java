@@ -28,7 +28,10 @@ import java.util.function.LongPredicate;
 public final class ServerEventLoop implements AutoCloseable {
     private static final long SHUTDOWN_SECONDS_MAX = 10;
 
-    /** Slightly longer than a client on the same machine takes between a reply and its next request. */
+    /**
+     * How long to spin before sleeping: slightly longer than a client on the same machine takes between a reply and its
+     * next request.
+     */
     private static final long SPIN_NANOS = 50_000;
 
     private final Consumer<Throwable> onError;
@@ -86,7 +89,7 @@ public final class ServerEventLoop implements AutoCloseable {
         return create(onError, FaultHooks.NONE);
     }
 
-    /** Creates an event loop for rare work. It sleeps as soon as it has no work. */
+    /** Creates an event loop for infrequent work, which sleeps as soon as it is idle instead of spinning. */
     public static ServerEventLoop createIdle(String threadName, Consumer<Throwable> onError) {
         return create(threadName, 0, onError, FaultHooks.NONE);
     }
@@ -118,7 +121,7 @@ public final class ServerEventLoop implements AutoCloseable {
         };
     }
 
-    /** Loads the classes that {@link #create} needs. Another thread can do this early. */
+    /** Preloads the classes that {@link #create} needs. This can be done early, on another thread. */
     public static void preload() {
         Transport.best();
         ByteBufAllocator.DEFAULT.ioBuffer().release();
@@ -130,7 +133,7 @@ public final class ServerEventLoop implements AutoCloseable {
         void onInternalError(Throwable cause);
     }
 
-    /** Reports an exception or error that a handler did not expect to its event loop. */
+    /** Reports an unexpected exception or error in a handler to that handler's event loop. */
     public static void report(ChannelHandlerContext ctx, Throwable cause) {
         if (ctx.channel().eventLoop() instanceof InternalErrorListener listener) {
             listener.onInternalError(cause);
@@ -141,7 +144,7 @@ public final class ServerEventLoop implements AutoCloseable {
      * Keeps the thread awake while another thread is about to give it a task, unless there is only one core. Must be
      * called on the event loop.
      *
-     * @param expectsTask receives the time of the monotonic clock
+     * @param expectsTask tests whether a task is expected, given the current monotonic time
      */
     public void pollWhile(LongPredicate expectsTask) {
         if (loop instanceof GuardedEventLoop guarded && Runtime.getRuntime().availableProcessors() > 1) {
@@ -149,19 +152,19 @@ public final class ServerEventLoop implements AutoCloseable {
         }
     }
 
-    /** Returns the time of the monotonic clock that the event loop's timers use. */
+    /** Returns the current time of the monotonic clock that the event loop's timers use. */
     public long nanoTime() {
         return loop.ticker().nanoTime();
     }
 
-    /** Returns the thread of the event loop, for tasks without sockets. */
+    /** Returns the event loop as a plain executor, for tasks that involve no sockets. */
     public ScheduledExecutorService executor() {
         return loop;
     }
 
     /**
-     * Returns a factory of threads for blocking work. An uncaught error in such a thread terminates the server. A
-     * thread may finish its work after the event loop has shut down; the resulting rejection is not an error.
+     * Returns a thread factory for blocking work. An uncaught error in such a thread terminates the server. A thread
+     * may finish its work after the event loop has shut down; the resulting rejection is not an error.
      */
     public ThreadFactory workerThreads(String name) {
         return work -> {
@@ -176,17 +179,17 @@ public final class ServerEventLoop implements AutoCloseable {
         };
     }
 
-    /** Returns the event loop in the form that Netty's bootstraps need. */
+    /** Returns the event loop as a group, for use with Netty's bootstraps. */
     public EventLoopGroup group() {
         return group;
     }
 
-    /** Returns the factory of listening sockets. */
+    /** Returns the channel factory for listening sockets. */
     public ChannelFactory<? extends ServerChannel> serverChannels() {
         return serverChannels;
     }
 
-    /** Returns the factory of outgoing connections. */
+    /** Returns the channel factory for outgoing connections. */
     public ChannelFactory<? extends SocketChannel> socketChannels() {
         return socketChannels;
     }

@@ -55,7 +55,7 @@ public enum Transport {
         };
     }
 
-    /** Returns the name for the log. */
+    /** Returns the transport's name as shown in the log. */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT);

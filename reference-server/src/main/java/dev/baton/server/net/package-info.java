@@ -1,6 +1,4 @@
-/**
- * The common parts of all ports: the event loop and the buffers for received bytes. They do not depend on a protocol.
- */
+/** The protocol-independent parts shared by all ports: the event loop and the receive buffers. */
 @NullMarked
 package dev.baton.server.net;
 

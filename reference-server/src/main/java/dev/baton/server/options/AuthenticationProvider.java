@@ -33,7 +33,7 @@ public interface AuthenticationProvider {
      * the thread that serves other clients. The client's later requests wait for the result. If it takes longer than
      * the {@code handshakeTimeout} option allows, the server closes the connection.
      *
-     * @param client address of the client
+     * @param client the client's address
      * @param credentials the bytes that the client sent, possibly empty; do not log them
      * @return the authenticated IDs of the client, for access control lists; an empty set rejects the client. If this
      *     method throws an exception, the server also rejects the client and logs the exception.

@@ -74,7 +74,7 @@ public final class OptionTable {
             OptionType.ints(1, 100_000, "ticks"),
             5,
             "Ensembles: how long the leader and another member may go without hearing from each"
-                    + " other, and how long an acknowledgement may take.");
+                    + " other, and how long an acknowledgment may take.");
 
     public static final ServerOption<Integer> SILENCE_LIMIT = row(
             "silenceLimit",
@@ -82,7 +82,7 @@ public final class OptionTable {
             0,
             "Ensembles: how long the leader and another member may go without hearing from each"
                     + " other, if that must be shorter than syncLimit. syncLimit then limits only the delay of"
-                    + " acknowledgements. A value of 1 does not tolerate a lost ping. 0 means syncLimit.");
+                    + " acknowledgments. A value of 1 does not tolerate a lost ping. 0 means syncLimit.");
 
     // Ensembles
 
@@ -432,9 +432,9 @@ public final class OptionTable {
     private OptionTable() {}
 
     /**
-     * Accepts -1 for the default, and positive numbers.
+     * Returns a type that accepts positive numbers, and -1 for the default.
      *
-     * @param replacement what zero and smaller numbers become, or null if they fail startup
+     * @param replacement the value to use instead of zero and other negative numbers, or null if they fail startup
      */
     private static OptionType<Integer> sessionTimeouts(@Nullable Integer replacement) {
         return new OptionType<>(
@@ -453,8 +453,10 @@ public final class OptionTable {
                 : type.replacement().choose(parsed, standard));
     }
 
-    /** Returns all options in the order of the documentation, including those of {@link AdminOptions},
-     * {@link SecurityOptions}, {@link AuthOptions} and {@link PeerOptions}. */
+    /**
+     * Returns all options in documentation order, including those of {@link AdminOptions}, {@link SecurityOptions},
+     * {@link AuthOptions} and {@link PeerOptions}.
+     */
     public static List<ServerOption<?>> rows() {
         List<ServerOption<?>> all = new ArrayList<>(ROWS);
         all.addAll(AdminOptions.rows());

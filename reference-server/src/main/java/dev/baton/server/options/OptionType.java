@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param parser reads a value; throws {@link IllegalArgumentException} if the text cannot be parsed
  * @param printer returns the text of a value
  * @param accepted returns whether a value is in the allowed range
- * @param allowed description of the allowed values with their unit
+ * @param allowed a description of the allowed values, including their unit
  * @param replacement chooses the value to use instead of one that is not allowed
  */
 record OptionType<T>(
@@ -38,14 +38,14 @@ record OptionType<T>(
         /**
          * Returns the value to use, or null to fail startup.
          *
-         * @param parsed the value outside of the allowed range, or null if the text cannot be parsed
-         * @param standard the default of the option
+         * @param parsed the out-of-range value, or null if the text cannot be parsed
+         * @param standard the option's default
          */
         @Nullable
         T choose(@Nullable T parsed, T standard);
     }
 
-    /** Creates a type that replaces no value. */
+    /** Creates a type that rejects invalid values instead of replacing them. */
     OptionType(Function<String, T> parser, Function<T, String> printer, Predicate<T> accepted, String allowed) {
         this(parser, printer, accepted, allowed, (parsed, standard) -> null);
     }
@@ -80,7 +80,7 @@ record OptionType<T>(
         return value -> value >= min && value <= max;
     }
 
-    /** Accepts a decimal number in this range, and nothing else. */
+    /** Accepts a decimal number in this range, and rejects anything else. */
     static OptionType<Integer> exactInts(int min, int max, String unit) {
         return new OptionType<>(Integer::valueOf, asText(), from(min, max), wholeNumber(min, max, unit));
     }
@@ -118,13 +118,13 @@ record OptionType<T>(
         return "an integer from " + min + " to " + max + (unit.isEmpty() ? "" : " (" + unit + ")");
     }
 
-    /** Accepts true, false, yes and no, in any case. */
+    /** Accepts true, false, yes and no, ignoring case. */
     static OptionType<Boolean> flags() {
         return new OptionType<>(OptionType::parseFlag, asText(), anyValue(), "true, false, yes or no");
     }
 
     /**
-     * Accepts true and false, in any case. Any other text means false, as in Apache ZooKeeper for the options that it
+     * Accepts true and false, ignoring case. Any other text means false, as in Apache ZooKeeper for the options that it
      * reads from system properties.
      */
     static OptionType<Boolean> propertyFlags() {
@@ -132,7 +132,7 @@ record OptionType<T>(
     }
 
     /**
-     * Accepts yes and no in lower case. Any other text has the given meaning, as in Apache ZooKeeper, where each option
+     * Accepts yes and no in lowercase. Any other text has the given meaning, as in Apache ZooKeeper, where each option
      * of this type has a safe default.
      */
     static OptionType<Boolean> yesOrNo(boolean otherwise) {
@@ -192,7 +192,7 @@ record OptionType<T>(
         return secret.isEmpty() ? "" : "********";
     }
 
-    /** Accepts regular expressions of the JDK. */
+    /** Accepts a Java regular expression. */
     static OptionType<String> patterns() {
         return new OptionType<>(
                 Function.identity(), Function.identity(), OptionType::isPattern, "a regular expression");
@@ -212,7 +212,7 @@ record OptionType<T>(
         return oneOf(values, Function.identity());
     }
 
-    /** Accepts one of these values in any case. */
+    /** Accepts one of these values, ignoring case. */
     static OptionType<String> oneOfIgnoringCase(String... values) {
         List<String> allowed = List.of(values);
         return oneOf(

@@ -87,7 +87,7 @@ public final class PeerOptions {
             5_000,
             "How long a connecting member may take to send its first byte on a port that accepts TLS.");
 
-    // Authentication by SASL
+    // SASL authentication
 
     public static final ServerOption<Boolean> SASL = row(
             "quorum.auth.enableSasl",

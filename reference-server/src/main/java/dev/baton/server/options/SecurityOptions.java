@@ -119,7 +119,7 @@ public final class SecurityOptions {
             "Maximum number of concurrent TLS handshakes. The server closes further connections. 0"
                     + " and -1 mean no limit, which is Apache ZooKeeper's default.");
 
-    // Authentication of clients
+    // Client authentication
 
     public static final ServerOption<String> X509_SUPER_USER = row(
             "X509AuthenticationProvider.superUser",
@@ -206,13 +206,13 @@ public final class SecurityOptions {
         return supported.isEmpty() ? List.of(OLDEST_TLS) : supported;
     }
 
-    /** Accepts each version that Apache ZooKeeper accepts for {@code ssl.protocol}. */
+    /** Accepts any version that Apache ZooKeeper accepts for {@code ssl.protocol}. */
     static OptionType<String> newestTls() {
         return OptionType.oneOfIgnoringCase(NEWEST_TLS, OLDEST_TLS)
                 .withReplacement((parsed, standard) -> nearestTls(parsed));
     }
 
-    /** Accepts each list that Apache ZooKeeper accepts for {@code ssl.enabledProtocols}. */
+    /** Accepts any list that Apache ZooKeeper accepts for {@code ssl.enabledProtocols}. */
     static OptionType<List<String>> enabledTls() {
         return OptionType.wordsOf(NEWEST_TLS, OLDEST_TLS).withReplacement((parsed, standard) -> supportedTls(parsed));
     }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One option of the server: its names, its default, its allowed values and its description. Immutable.
  *
- * @param <T> type of the value
+ * @param <T> the type of the value
  */
 public final class ServerOption<T> {
     private final String key;
@@ -24,31 +24,31 @@ public final class ServerOption<T> {
         this.description = description;
     }
 
-    /** Returns the name in a configuration file, without the prefix {@code zookeeper.}. */
+    /** Returns the option's key in a configuration file, without the {@code zookeeper.} prefix. */
     public String key() {
         return key;
     }
 
-    /** Returns the name of the system property. */
+    /** Returns the name of the option's system property. */
     public String property() {
         return property;
     }
 
     /**
      * Returns all names of the system property, in order of precedence. Apache ZooKeeper reads some properties without
-     * its prefix, and operators set them with it too.
+     * the {@code zookeeper.} prefix, but operators often add it anyway.
      */
     public List<String> properties() {
         String prefixed = "zookeeper." + key;
         return property.equals(prefixed) ? List.of(property) : List.of(property, prefixed);
     }
 
-    /** Returns the value of an option that is not set. */
+    /** Returns the value that applies if the option is not set. */
     public T defaultValue() {
         return defaultValue;
     }
 
-    /** Returns one or more sentences that say what the option does. */
+    /** Returns a description of the option, in one or more sentences. */
     public String description() {
         return description;
     }
@@ -63,7 +63,7 @@ public final class ServerOption<T> {
      *
      * @param <T> the type of the value
      * @param value the value to use
-     * @param warning one line for the operator if the server replaced the given value, or null
+     * @param warning a warning for the operator if the server replaced the given value, or null
      */
     public record Reading<T>(T value, @Nullable String warning) {}
 
@@ -96,7 +96,7 @@ public final class ServerOption<T> {
     }
 
     /**
-     * Returns the value of {@link #read} without its warning.
+     * Like {@link #read}, but returns only the value and discards any warning.
      *
      * @throws InvalidOptionException if the value is not allowed
      */

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  * individual values; {@code BatonServer.start} checks that they are consistent with each other.
  */
 public final class ServerOptions {
-    /** The server ID of a standalone server. */
+    /** The placeholder server ID of a standalone server. */
     private static final long NO_ID = -1;
 
-    /** All options have their default values. */
+    /** The default options. */
     public static final ServerOptions DEFAULT = new ServerOptions(Map.of(), null, NO_ID, null);
 
     private final Map<ServerOption<?>, Object> values;
@@ -69,8 +69,7 @@ public final class ServerOptions {
     }
 
     /**
-     * Sets the directory for snapshots. The transaction log is there too, unless {@link OptionTable#DATA_LOG_DIR} is
-     * set.
+     * Sets the snapshot directory. It also holds the transaction log, unless {@link OptionTable#DATA_LOG_DIR} is set.
      */
     public ServerOptions withDataDir(Path dir) {
         return with(OptionTable.DATA_DIR, dir);
@@ -81,7 +80,7 @@ public final class ServerOptions {
         return with(OptionTable.CLIENT_PORT, port);
     }
 
-    /** Sets the length of a tick, from 1 ms to one day. Other timeouts of the server are multiples of it. */
+    /** Sets the length of a tick, from 1 ms to one day. The server's other timeouts are multiples of it. */
     public ServerOptions withTickTime(Duration tick) {
         return with(OptionTable.TICK_TIME, Math.toIntExact(tick.toMillis()));
     }
@@ -96,7 +95,7 @@ public final class ServerOptions {
      * Makes the server a member of an ensemble.
      *
      * @param config the configuration with every member, including this one. It must be the same on all members
-     * @param ownServerId server ID of this member
+     * @param ownServerId this member's server ID
      * @throws InvalidOptionException if the configuration has no member with this ID
      */
     public ServerOptions withEnsembleConfig(EnsembleConfig config, long ownServerId) {
@@ -109,14 +108,14 @@ public final class ServerOptions {
     }
 
     /**
-     * Sets the file that contained these options. After a reconfiguration the server updates this file, as Apache
-     * ZooKeeper does. Without a file the server stores the new configuration in the data directory.
+     * Sets the file that these options were read from. After a reconfiguration, the server updates this file, as Apache
+     * ZooKeeper does. Without a file, it stores the new configuration in the data directory.
      */
     public ServerOptions withConfigFile(Path file) {
         return new ServerOptions(values, ensembleConfig, serverId, file);
     }
 
-    /** Returns the file that contained the options, if there is one. */
+    /** Returns the file that the options were read from, if any. */
     public Optional<Path> configFile() {
         return Optional.ofNullable(configFile);
     }
@@ -204,7 +203,9 @@ public final class ServerOptions {
         return orTicks(get(OptionTable.MAX_SESSION_TIMEOUT), 20);
     }
 
-    /** Returns a timeout, or a number of ticks for the value -1. The milliseconds of the result fit into an int. */
+    /**
+     * Returns the given timeout, or the given number of ticks if it is -1. The result in milliseconds fits into an int.
+     */
     private Duration orTicks(int millis, long ticks) {
         return Duration.ofMillis(
                 millis == -1 ? Math.min(ticks * get(OptionTable.TICK_TIME), Integer.MAX_VALUE) : millis);

@@ -43,7 +43,7 @@ public final class AddressChangeHandler implements Consumer<EnsembleConfigChange
         this.version = started.version();
     }
 
-    /** Sets the network whose ports can move. Call this before the first configuration arrives. */
+    /** Sets the peer network whose ports are rebound. Call this before the first configuration arrives. */
     public void attach(PeerNetwork network) {
         peers = network;
     }

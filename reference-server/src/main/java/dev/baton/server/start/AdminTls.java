@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class AdminTls {
     private AdminTls() {}
 
-    /** Returns whether operators can use TLS. */
+    /** Returns whether TLS is enabled on the admin port. */
     static boolean isOn(ServerOptions options) {
         return options.get(AdminOptions.FORCE_HTTPS) || options.get(AdminOptions.PORT_UNIFICATION);
     }

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Determines when this server was built. Clients in other languages parse the date in the answer to {@code srvr}, so
- * there is always one. The build gives all files in the jar the same date.
+ * Determines when this server was built. Clients in other languages parse the date in the {@code srvr} response, so a
+ * date is always provided. The build gives all files in the jar the same timestamp.
  */
 final class BuildDate {
     private static final Logger LOG = LoggerFactory.getLogger(BuildDate.class);
@@ -21,12 +21,12 @@ final class BuildDate {
 
     private BuildDate() {}
 
-    /** The date is read once, when an operator first asks for it. */
+    /** Holds the build date, which is read lazily when an operator first asks for it. */
     private static final class Found {
         static final String TEXT = FORMAT.format(find());
     }
 
-    /** Returns the date in the format of Apache ZooKeeper, for example {@code 2026-02-11 20:18 UTC}. */
+    /** Returns the date in Apache ZooKeeper's format, for example {@code 2026-02-11 20:18 UTC}. */
     static String text() {
         return Found.TEXT;
     }

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Warns an operator once a day if the certificate of the server expires soon. */
+/** Logs a warning once a day if the server's certificate expires soon. */
 public final class CertificateMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateMonitor.class);
     private static final long WARNING_DAYS = 30;
@@ -22,7 +22,7 @@ public final class CertificateMonitor {
     private final ServerDriver driver;
     private final ThreadFactory threads;
 
-    /** @param file name of the file with the certificate, for the log */
+    /** @param file the name of the certificate file, for the log */
     public CertificateMonitor(TlsMaterial material, String file, ServerEventLoop eventLoop, ServerDriver driver) {
         this.material = material;
         this.file = file;
@@ -31,7 +31,7 @@ public final class CertificateMonitor {
         this.threads = eventLoop.workerThreads("baton-tls");
     }
 
-    /** Checks the certificate now and then once a day. The file may change, and reading it can block. */
+    /** Checks the certificate immediately and then once a day. The file may change, and reading it can block. */
     public void start() {
         threads.newThread(this::check).start();
     }

@@ -11,10 +11,10 @@ import dev.baton.server.zab.log.Zxid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The checks of a member whose server entries come from the Helm chart ({@code membershipOwner=helm}).
+ * The safety checks for a member whose server entries come from the Helm chart ({@code membershipOwner=helm}).
  *
- * <p>A StatefulSet starts all new pods, or deletes all surplus pods, before it restarts the others with the new list.
- * A change is therefore accepted only if the voters that stay are a majority of both lists. Otherwise the new, empty
+ * <p>A StatefulSet starts all new pods, or deletes all surplus pods, before it restarts the others with the new list. A
+ * change is therefore accepted only if the voters that stay are a majority of both lists. Otherwise the new, empty
  * members would be a quorum by themselves, or the remaining members could lack acknowledged writes. Helm cannot always
  * see the previous size, so each member checks the list that it has stored, and each list that it learns from others.
  */
@@ -26,7 +26,7 @@ public final class ChartMembership {
     }
 
     /**
-     * Checks that nothing else can change the members.
+     * Checks that only the Helm chart can change the membership.
      *
      * @throws InvalidOptionException if reconfiguration is enabled
      */
@@ -52,8 +52,8 @@ public final class ChartMembership {
             return state;
         }
         if (state.lastZxid() == Zxid.NONE && state.acceptedEpoch() == 0) {
-            // This member has no data and has accepted no epoch, so it only stored the list during an earlier start
-            // that it refused. The ensemble may have grown since, so forget the list and learn it again from the
+            // This member has no data and has accepted no epoch, so it can only have stored the list during an earlier
+            // start that was refused. The ensemble may have grown since, so forget the list and learn it again from the
             // others, like a member with a new disk.
             return state.withEnsemble(stored.withConfigs(null, null));
         }

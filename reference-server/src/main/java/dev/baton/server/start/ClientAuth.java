@@ -37,14 +37,14 @@ public final class ClientAuth {
             APACHE + "DigestAuthenticationProvider",
             APACHE + "IPAuthenticationProvider");
 
-    /** The schemes whose meaning no provider can change. */
+    /** The built-in schemes that no provider may redefine. */
     private static final Set<String> RESERVED_SCHEMES =
             Set.of("world", "auth", "super", "digest", "ip", "x509", "sasl", "key", "ensemble");
 
     private ClientAuth() {}
 
     /**
-     * Returns the providers that are not built in, by the names of their schemes.
+     * Returns the providers that are not built in, by scheme name.
      *
      * @throws InvalidOptionException if the server cannot use a class
      */
@@ -82,7 +82,10 @@ public final class ClientAuth {
         }
     }
 
-    /** An application with an embedded server can have its classes in a loader that the server's classes do not see. */
+    /**
+     * Returns the class loader for providers. An application that embeds the server may have its classes in a loader
+     * that the server's own loader cannot see.
+     */
     private static ClassLoader loader() {
         ClassLoader context = Thread.currentThread().getContextClassLoader();
         return context == null ? ClientAuth.class.getClassLoader() : context;
@@ -131,9 +134,9 @@ public final class ClientAuth {
     }
 
     /**
-     * Returns the policy for identities.
+     * Returns the authentication policy.
      *
-     * @param providers schemes of the providers that are not built in
+     * @param providers the schemes of the providers that are not built in
      */
     public static AuthPolicy policy(ServerOptions options, Set<String> providers) {
         String superDigest = options.get(OptionTable.SUPER_DIGEST);
@@ -153,7 +156,10 @@ public final class ClientAuth {
                         Set.copyOf(schemes(options, providers)), Set.copyOf(options.get(AuthOptions.ENSEMBLE_NAMES))));
     }
 
-    /** Returns the names of the schemes that the server has. Apache ZooKeeper has the same with these options. */
+    /**
+     * Returns the names of the enabled schemes, which are the same that Apache ZooKeeper would enable with these
+     * options.
+     */
     private static Set<String> schemes(ServerOptions options, Set<String> providers) {
         List<String> enabled = options.get(SecurityOptions.AUTH_PROVIDERS);
         Set<String> names = new TreeSet<>(providers);
@@ -176,7 +182,7 @@ public final class ClientAuth {
         return names;
     }
 
-    /** Returns whether some client can bypass all access checks. */
+    /** Returns whether any client can bypass all access checks, either as a super user or because ACLs are skipped. */
     public static boolean hasAdministrator(ServerOptions options) {
         Set<String> schemes = schemes(options, Set.of());
         return options.get(OptionTable.SKIP_ACL)

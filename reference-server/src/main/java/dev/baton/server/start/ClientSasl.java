@@ -34,7 +34,7 @@ final class ClientSasl {
     }
 
     /**
-     * Returns the mechanism for clients, or null if SASL is off.
+     * Returns the SASL mechanism for clients, or null if SASL is disabled.
      *
      * @throws InvalidOptionException if the server cannot use the JAAS file
      */
@@ -68,8 +68,8 @@ final class ClientSasl {
     }
 
     /**
-     * Returns the file that the value names. As in the JDK, the value is a path or a URL. The JDK allows a leading
-     * {@code =} to exclude other files; this server never reads others.
+     * Returns the JAAS file that an option value refers to. As in the JDK, the value is a path or a URL. The JDK allows
+     * a leading {@code =} to exclude other files; this server never reads others.
      */
     static Path file(String value) {
         String only = value.startsWith("=") ? value.substring(1) : value;

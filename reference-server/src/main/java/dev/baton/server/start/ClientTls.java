@@ -78,7 +78,7 @@ final class ClientTls {
         return options.isTlsEnabled() ? GROUP.material(options, trustStore(options)) : null;
     }
 
-    /** Returns the rule for the identity of clients, or null to use the subject of their certificates. */
+    /** Returns the rule that derives a client's identity from its certificate, or null to use the subject. */
     static @Nullable IdentityRule identityRule(ServerOptions options) {
         return options.get(SecurityOptions.IDENTITY_SOURCE).equals(SecurityOptions.SUBJECT)
                 ? null

@@ -46,7 +46,7 @@ public final class DirectoryOwner {
 
     /**
      * Returns the options for a start with {@code forceMembers}. This member's own server entries then take precedence,
-     * so a reconfiguration cannot change the members until the operator removes the option.
+     * so a reconfiguration cannot change the membership until the operator removes the option.
      */
     public static ServerOptions withForcedMembers(ServerOptions options) {
         if (!options.get(OptionTable.FORCE_MEMBERS) || !options.get(OptionTable.RECONFIG_ENABLED)) {
@@ -121,7 +121,7 @@ public final class DirectoryOwner {
      * Returns the state of a member that starts with an empty directory although {@code db.autocreate} is false. It
      * counts as a member that has lost its data, and gets it from the others.
      *
-     * @throws StorageException if the server is alone
+     * @throws StorageException for a standalone server
      */
     public static RecoveredState awaitData(ServerOptions options, RecoveredState empty) {
         if (options.ensembleConfig().isEmpty()) {
@@ -151,8 +151,8 @@ public final class DirectoryOwner {
     /**
      * Returns the state with the identity that the directory must store from now on.
      *
-     * @throws StorageException if the directory belongs to other members, and the option {@code ensembleName} does not
-     *     separate it from them
+     * @throws StorageException if the directory belongs to another ensemble, and {@code ensembleName} does not give it
+     *     a new identity
      */
     public static RecoveredState check(ServerOptions options, RecoveredState state) throws IOException {
         String name = options.get(OptionTable.ENSEMBLE_NAME);
@@ -227,7 +227,8 @@ public final class DirectoryOwner {
     }
 
     /**
-     * Returns the members in the data if this server would connect to them, or null if only the server entries apply.
+     * Returns the member list stored in the data if this server would connect to those members, or null if only the
+     * server entries apply.
      */
     private static @Nullable EnsembleConfig known(ServerOptions options, RecoveredState state) {
         if (options.get(OptionTable.RECONFIG_ENABLED)) {
@@ -308,7 +309,7 @@ public final class DirectoryOwner {
         return kept.withEnsembleConfig(inForce, kept.serverId());
     }
 
-    /** Warns of server entries that differ from the agreed configuration. */
+    /** Warns about server entries that differ from the agreed configuration. */
     private static void warnOfEdits(EnsembleConfig configured, EnsembleConfig agreed) {
         if (agreed.version() == 0) {
             return;

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the configuration of the ensemble to files for the next start, in the format of Apache ZooKeeper. If it cannot
- * write a file, it logs a warning: the transaction log contains the configuration too.
+ * Writes the ensemble configuration to files for the next start, in Apache ZooKeeper's format. A failed write only logs
+ * a warning, since the transaction log contains the configuration too.
  */
 public final class DynamicConfigWriter implements Consumer<EnsembleConfigChange> {
     private static final Logger LOG = LoggerFactory.getLogger(DynamicConfigWriter.class);

@@ -35,7 +35,7 @@ final class FileFactsReader {
 
     private long begunNanos;
 
-    /** @param tls the certificate of the server, or null if it does not use TLS */
+    /** @param tls the server's TLS material, or null if it does not use TLS */
     FileFactsReader(FileStorage storage, @Nullable TlsMaterial tls, ThreadFactory threads) {
         this.storage = storage;
         this.tls = tls;

@@ -40,7 +40,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Answers the parts of commands that concern this server's configuration and files. */
+/** Provides admin commands with information about this server's configuration and files. */
 public final class LocalServerInfo implements ServerInfo {
     /**
      * The release of Apache ZooKeeper whose protocol and output formats this server follows. Monitoring tools read this
@@ -63,7 +63,7 @@ public final class LocalServerInfo implements ServerInfo {
     private volatile @Nullable ClientAcceptor acceptor;
 
     /**
-     * @param tls the certificate of the server, or null if it does not use TLS
+     * @param tls the server's TLS material, or null if it does not use TLS
      * @param http the admin HTTP server, or null if there is none
      */
     public LocalServerInfo(
@@ -100,7 +100,7 @@ public final class LocalServerInfo implements ServerInfo {
                 eventLoop.workerThreads("baton-history"));
     }
 
-    /** Gives operators access to the snapshots of the storage. */
+    /** Gives the snapshot commands access to the file storage. */
     private record SnapshotStore(FileStorage storage) implements Snapshots.Store {
         @Override
         public Path fileOf(long zxid) {
@@ -118,12 +118,12 @@ public final class LocalServerInfo implements ServerInfo {
         }
     }
 
-    /** Sets the acceptor after it has bound its port. */
+    /** Sets the client acceptor once it has bound its port. */
     public void serving(ClientAcceptor clients) {
         acceptor = clients;
     }
 
-    /** Returns the 99th percentile of the recent syncs of the log, as {@link Server#sample} needs it. */
+    /** Returns the 99th percentile of recent log sync times in microseconds, for {@link Server#sample}. */
     public long syncMicros() {
         ServerView.Summary millis = logSyncTimes();
         return millis.count() == 0 ? PeerMessage.Sample.NONE : TimeUnit.MILLISECONDS.toMicros(millis.p99());

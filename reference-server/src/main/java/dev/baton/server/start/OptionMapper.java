@@ -46,10 +46,13 @@ import org.jspecify.annotations.Nullable;
 public final class OptionMapper {
     private static final long KIB = 1024;
 
-    /** The proposal window holds 1/16 of the heap. Large entries can occupy twice their size. */
+    /** The proposal window may use 1/16 of the heap. Large entries can occupy twice their size. */
     private static final int HEAP_PER_WINDOW = 16;
 
-    /** A small heap gives up to twice its share to reach this, so that writers slow down before a voter drops out. */
+    /**
+     * The preferred minimum size of the proposal window. A small heap may give up to twice its usual share to reach it,
+     * so that writers slow down before a voter drops out.
+     */
     private static final long SMALL_WINDOW_BYTES = 16 << 20;
 
     // Room for transactions that are larger than any request, such as closing a session with many ephemeral znodes.
@@ -178,7 +181,7 @@ public final class OptionMapper {
     }
 
     /**
-     * Returns the settings of ZAB. A session secret implies that every member is a Baton server, which allows a faster
+     * Returns the ZAB settings. A session secret implies that every member is a Baton server, which allows a faster
      * election.
      */
     static ZabConfig member(ServerOptions options, EnsembleConfig ensemble) {
@@ -229,8 +232,9 @@ public final class OptionMapper {
     }
 
     /**
-     * Returns the largest packet that this member accepts from another. This is far more than a leader proposes: the
-     * history can contain a larger transaction from an earlier version, and a member that refused it could never rejoin.
+     * Returns the size of the largest packet that this member accepts from another. This is far more than a leader
+     * proposes: the history can contain a larger transaction from an earlier version, and a member that refused it
+     * could never rejoin.
      */
     static int packetBytesMax(long heapBytes, int requestBytesMax) {
         return (int) Math.max(Math.max(PACKET_BYTES, 3L * requestBytesMax), Math.min(heapBytes / 4, 1 << 30));
@@ -239,10 +243,10 @@ public final class OptionMapper {
     /** Returns the four-letter words that the server answers. Like Apache ZooKeeper, it adds some to the whitelist. */
     public static List<String> fourLetterWords(ServerOptions options) {
         List<String> words = new ArrayList<>(options.get(OptionTable.FOUR_LETTER_WORDS));
-        // Status checks depend on it.
+        // Always allow srvr, since status checks depend on it.
         words.add("srvr");
         if (options.get(OptionTable.READ_ONLY_MODE)) {
-            // A read-only client sends it to find a server that accepts writes again.
+            // A read-only client sends isro to find a server that accepts writes again.
             words.add("isro");
         }
         return words;
@@ -266,23 +270,26 @@ public final class OptionMapper {
         return options.withEnsembleConfig(kept, options.serverId());
     }
 
-    /** Returns where this server accepts the votes of other members. */
+    /** Returns the endpoints on which this server accepts election connections. */
     public static List<Endpoint> electionEndpoints(ServerOptions options, EnsembleMember self) {
         return peerEndpoints(options, self, Address::electionPort);
     }
 
-    /** Returns where this server accepts learners. */
+    /** Returns the endpoints on which this server accepts learners. */
     public static List<Endpoint> quorumEndpoints(ServerOptions options, EnsembleMember self) {
         return peerEndpoints(options, self, Address::quorumPort);
     }
 
-    /** Returns where this server accepts observers as a follower. Only a voter with observerMasterPort does. */
+    /**
+     * Returns the endpoints on which this server accepts observers while it is a follower. Only a voter with
+     * {@code observerMasterPort} has any.
+     */
     public static List<Endpoint> observerEndpoints(ServerOptions options, EnsembleMember self) {
         int port = options.get(OptionTable.OBSERVER_MASTER_PORT);
         return port == 0 || !self.voter() ? List.of() : peerEndpoints(options, self, address -> port);
     }
 
-    /** Returns a port at each address of the server entry, or at all addresses of the machine. */
+    /** Returns an endpoint for each address in the server entry, or for the wildcard address. */
     private static List<Endpoint> peerEndpoints(
             ServerOptions options, EnsembleMember self, ToIntFunction<Address> port) {
         boolean everywhere = options.get(OptionTable.QUORUM_LISTEN_ON_ALL_IPS);
@@ -372,12 +379,12 @@ public final class OptionMapper {
         return new AuditLog(options.get(OptionTable.AUDIT_FORMAT).equals("json"));
     }
 
-    /** Returns where the server accepts clients, at startup and after a reconfiguration. */
+    /** Returns the endpoint on which the server accepts clients, at startup and after a reconfiguration. */
     public static Endpoint clientEndpoint(ServerOptions options) {
         return new Endpoint(options.clientHost(), options.clientPort());
     }
 
-    /** Returns where the server accepts clients with TLS, or null if there is no separate port for them. */
+    /** Returns the endpoint on which the server accepts TLS clients, or null if there is no separate port for them. */
     public static @Nullable Endpoint secureEndpoint(ServerOptions options) {
         int port = options.get(SecurityOptions.SECURE_CLIENT_PORT);
         return port == SecurityOptions.NO_PORT

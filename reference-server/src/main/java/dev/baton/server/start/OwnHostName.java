@@ -98,12 +98,12 @@ public final class OwnHostName {
         return problems.toString();
     }
 
-    /** Sleeps for some time. */
+    /** Sleeps between two attempts. */
     interface Pause {
         void nanos(long nanos);
     }
 
-    /** @param problem returns why the server has to wait, or null if it can go on. */
+    /** @param problem returns why the server has to wait, or null if it can continue */
     static void await(Supplier<@Nullable String> problem, LongSupplier clock, Pause pause)
             throws InterruptedIOException {
         long logNanos = clock.getAsLong();
@@ -120,7 +120,7 @@ public final class OwnHostName {
         }
     }
 
-    /** Returns why the server cannot listen at the address of this name yet, or null if it can. */
+    /** Returns why the server cannot listen on this host name's address yet, or null if it can. */
     private static @Nullable String problemOf(Endpoint endpoint) {
         InetAddress address;
         try {

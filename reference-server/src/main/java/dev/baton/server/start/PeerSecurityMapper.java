@@ -13,7 +13,7 @@ import dev.baton.server.options.ServerOptions;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the options for TLS and SASL between members, and converts them into the settings of the transport. */
+/** Checks the options for TLS and SASL between members, and converts them into transport settings. */
 final class PeerSecurityMapper {
     static final TlsOptionGroup TLS = new TlsOptionGroup(
             new TlsOptionGroup.Store(
@@ -91,7 +91,7 @@ final class PeerSecurityMapper {
     }
 
     /**
-     * Returns the settings. This method reads each file once to check it.
+     * Returns the TLS and SASL settings for connections between members. This method reads each file once to check it.
      *
      * @throws InvalidOptionException if a file cannot be used; the message names its option
      */
@@ -109,7 +109,7 @@ final class PeerSecurityMapper {
                 options.get(PeerOptions.PORT_UNIFICATION),
                 checksHosts,
                 checksHosts && options.get(PeerOptions.CLIENT_HOSTNAME_VERIFICATION),
-                // The chart trusts one authority for members and clients. Without this check, a client could connect
+                // The Helm chart trusts one CA for both members and clients. Without this check, a client could connect
                 // as an observer with its own certificate, and receive all data regardless of the ACLs.
                 ChartMembership.applies(options),
                 options.get(PeerOptions.DETECTION_TIMEOUT));

@@ -12,14 +12,17 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** Reads the secrets that the options keep in separate files, such as those of a mounted Kubernetes Secret. */
+/**
+ * Reads the secrets that are stored in separate files named by options, such as those of a mounted Kubernetes Secret.
+ */
 public final class SecretFiles {
     private SecretFiles() {}
 
     /**
-     * Returns the options with the session secret and the super user's digest from their files, if they name any.
+     * Returns the options with the session secret and the super user's digest read from their files, if any are
+     * configured.
      *
-     * @throws InvalidOptionException if a file cannot be read, or its content is not valid
+     * @throws InvalidOptionException if a file cannot be read, or its content is invalid
      */
     public static ServerOptions read(ServerOptions options) {
         ServerOptions result = options;

@@ -8,7 +8,10 @@ import dev.baton.server.storage.StorageException;
 import java.io.IOException;
 import java.util.Set;
 
-/** Gives tools the checks that a server runs after it has loaded its options. They change no file and open no port. */
+/**
+ * Lets tools run the checks that a server performs after loading its options. The checks modify no files and open no
+ * ports.
+ */
 public final class StartChecks {
     private StartChecks() {}
 

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Gives tools the key stores and trust stores of a configuration, so that they read them as the server does. */
+/** Exposes a configuration's key stores and trust stores to tools, so that they read them just as the server does. */
 public final class TlsStores {
     private TlsStores() {}
 
     /**
-     * Returns the configured key stores by the key of their location option.
+     * Returns the configured key stores by the name of their location option.
      *
      * @throws InvalidOptionException if the type of a store is not known
      */
@@ -21,7 +21,7 @@ public final class TlsStores {
     }
 
     /**
-     * Returns the configured trust stores by the key of their location option.
+     * Returns the configured trust stores by the name of their location option.
      *
      * @throws InvalidOptionException if the type of a store is not known
      */

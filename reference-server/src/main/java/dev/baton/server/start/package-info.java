@@ -7,7 +7,7 @@
  *   <li>{@link dev.baton.server.start.DirectoryOwner} checks that the data directory belongs to this server.
  *   <li>{@link dev.baton.server.start.LocalServerInfo} gives operators information about the process and its options.
  *   <li>{@link dev.baton.server.start.DynamicConfigWriter} and {@link dev.baton.server.start.AddressChangeHandler}
- *       follow a reconfiguration.
+ *       react to a reconfiguration.
  * </ul>
  */
 @NullMarked

@@ -4,7 +4,7 @@ import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
 import java.util.List;
 
-/** Tells the web console which ensemble it is showing: the {@code about} command. */
+/** The {@code about} command, which tells the web console which ensemble it is showing. */
 final class AboutCommand {
     /** The options that can name an ensemble, in order of preference. */
     private static final List<String> NAME_OPTIONS = List.of("admin.displayName", "ensembleName", "ensembleAuthName");

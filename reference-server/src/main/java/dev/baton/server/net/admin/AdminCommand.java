@@ -7,13 +7,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An admin command. One function computes its result, and two others write this result as JSON and as text.
+ * An admin command. One function computes its result, and two others format that result as JSON and as text.
  *
- * @param names the primary name, which responses contain, followed by the aliases
+ * @param names the primary name, which appears in responses, followed by the aliases
  * @param access who may use the command
- * @param run begins on the event loop and returns the result; throws {@link AdminException} if it refuses the request
- * @param answer returns the answer for HTTP
- * @param text returns the answer to the four-letter word, or null if the command has no such word
+ * @param run starts the command on the event loop and returns the result; throws {@link AdminException} if it rejects
+ *     the request
+ * @param answer builds the HTTP response
+ * @param text builds the four-letter-word response, or is null if the command has no four-letter word
  * @param needsFiles whether the text contains file statistics, which the server must read first
  */
 public record AdminCommand<R>(
@@ -27,20 +28,20 @@ public record AdminCommand<R>(
 
     /** Who may use a command over HTTP. {@link Operator} describes the permissions on the root znode. */
     public enum Access {
-        /** Everyone who can connect. */
+        /** Anyone who can connect may use the command. */
         OPEN(0),
         /**
          * Anyone on the server's machine, and others with the ADMIN permission on the root znode. The response contains
          * session IDs, from which Apache ZooKeeper's formula derives the session passwords.
          */
         SESSIONS(Perms.ADMIN),
-        /** Everyone who can connect. The ACLs of the znodes decide what the answer contains. */
+        /** Anyone who can connect may use the command, but the znodes' ACLs determine what the response contains. */
         ZNODES(0),
-        /** Operators with the ADMIN permission on the root znode. The command changes state. */
+        /** Requires the ADMIN permission on the root znode, because the command changes state. */
         CHANGE(Perms.ADMIN),
-        /** Operators with all permissions on the root znode. The response contains all data. */
+        /** Requires all permissions on the root znode, because the response contains all data. */
         EXPORT(Perms.ALL),
-        /** Operators with all permissions on the root znode. The request body replaces all data. */
+        /** Requires all permissions on the root znode, because the request body replaces all data. */
         IMPORT(Perms.ALL);
 
         private final int perms;
@@ -54,13 +55,13 @@ public record AdminCommand<R>(
             return perms;
         }
 
-        /** Returns whether the command changes something or answers with all data. */
+        /** Returns whether the command changes state or exports all data. */
         public boolean isCritical() {
             return this == CHANGE || this == EXPORT || this == IMPORT;
         }
     }
 
-    /** Returns a command with only a JSON answer. */
+    /** Returns a command that has only a JSON response. */
     static <R> AdminCommand<R> of(
             String names, Access access, Function<AdminContext, R> run, Function<R, JsonObject> json) {
         return ofFuture(
@@ -79,7 +80,7 @@ public record AdminCommand<R>(
         return new AdminCommand<>(List.of(names.split(" ")), access, run, answer, null, false);
     }
 
-    /** Returns this command with an answer to a four-letter word. */
+    /** Returns a copy with a four-letter-word response. */
     AdminCommand<R> withText(Function<R, String> writer) {
         return new AdminCommand<>(names, access, run, answer, writer, false);
     }
@@ -89,12 +90,12 @@ public record AdminCommand<R>(
         return new AdminCommand<>(names, access, run, answer, writer, true);
     }
 
-    /** Returns the name for JSON answers. */
+    /** Returns the command's primary name, which appears in JSON responses. */
     public String name() {
         return names.get(0);
     }
 
-    /** Returns the four-letter word, or null. */
+    /** Returns the command's four-letter word, or null if it has none. */
     @Nullable
     String word() {
         return text == null

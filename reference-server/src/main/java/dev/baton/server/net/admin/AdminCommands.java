@@ -30,7 +30,7 @@ public final class AdminCommands {
     private final ServerInfo info;
     private final AnswerMemory answerMemory = new AnswerMemory();
 
-    /** Completes when the event loop has done the work of the last request. */
+    /** Completes when the event loop has finished processing the most recent request. */
     private CompletableFuture<@Nullable Void> lastWork = CompletableFuture.completedFuture(null);
 
     /** @param allowedWords the four-letter words that the server answers, or {@code *} for all */
@@ -41,7 +41,7 @@ public final class AdminCommands {
         this.info = info;
     }
 
-    /** Returns the memory that all answers share while they are being sent. */
+    /** Returns the memory budget shared by all responses that are being sent. */
     public AnswerMemory answerMemory() {
         return answerMemory;
     }
@@ -50,7 +50,8 @@ public final class AdminCommands {
      * Answers a four-letter word. Must be called on the event loop.
      *
      * @param firstBytes the first four bytes of a connection
-     * @return null if they are not a word; otherwise the answer, which the event loop completes
+     * @return a future for the response, which is completed on the event loop, or null if the bytes are not a
+     *     four-letter word
      */
     public @Nullable CompletableFuture<String> answer(int firstBytes) {
         if (firstBytes >>> FIRST_BYTE_SHIFT < FIRST_LETTER) {
@@ -84,11 +85,11 @@ public final class AdminCommands {
     }
 
     /**
-     * Executes a command, unless its sender has stopped waiting before it begins. The parameter {@code member} selects
-     * another member to execute it. Any thread can call this method.
+     * Executes a command, unless its sender stops waiting before it starts. The {@code member} request parameter
+     * selects another member to execute it. Any thread can call this method.
      *
      * @param worker builds the response from the result, off the event loop
-     * @return fails with an {@link AdminException} if the command refuses the request
+     * @return a future for the response, which fails with an {@link AdminException} if the command rejects the request
      */
     public <R> CompletableFuture<CommandAnswer> run(AdminCommand<R> command, AdminRequest request, Executor worker) {
         return onEventLoop(request, worker, context -> {
@@ -118,7 +119,7 @@ public final class AdminCommands {
     /**
      * Executes a command whose permissions another member has checked.
      *
-     * @param encoder converts the answer, on the worker
+     * @param encoder encodes the response, on the worker thread
      */
     <R> CompletableFuture<byte[]> runRelayed(
             AdminCommand<R> command,
@@ -131,7 +132,7 @@ public final class AdminCommands {
                 .thenApplyAsync(command.answer().andThen(encoder), worker);
     }
 
-    /** Returns all metrics in the text format of Prometheus. Any thread can call this method. */
+    /** Returns all metrics in the Prometheus text format. Any thread can call this method. */
     public CompletableFuture<byte[]> metrics(Executor worker) {
         return onEventLoop(AdminRequest.ANONYMOUS, worker, Monitor::report)
                 .thenApplyAsync(report -> PrometheusText.of(report.all()), worker);
@@ -146,18 +147,19 @@ public final class AdminCommands {
      * Returns whether an operator has each of the permissions on the root znode, as {@link Operator} describes. Any
      * thread can call this method.
      *
-     * @return completes with null if the credentials are not valid, or not those that the server requires
+     * @return a future for the result, which is null if the credentials are invalid or not of a scheme that the server
+     *     requires
      */
     public CompletableFuture<@Nullable Boolean> hasPermissions(int perms, Operator operator) {
         return CompletableFuture.supplyAsync(() -> operator.hasRootPermissions(perms, view), eventLoop);
     }
 
-    /** Returns the message for an operator who is not authenticated. Any thread can call this method. */
+    /** Returns the error message for an unauthenticated operator. Any thread can call this method. */
     public String notAuthenticated() {
         return AdminContext.notAuthenticated(view);
     }
 
-    /** Reports to the audit log that an operator has sent a command. Any thread can call this method. */
+    /** Records an operator's command in the audit log. Any thread can call this method. */
     public void audit(AdminCommand<?> command, AdminRequest request, boolean ok) {
         Operator operator = request.operator();
         String shown = new TreeMap<>(request.parameters())
@@ -167,7 +169,10 @@ public final class AdminCommands {
         eventLoop.execute(() -> info.report(events -> events.operatorCommand(sent)));
     }
 
-    /** Reads the file statistics first, so that the event loop never blocks on a disk. */
+    /**
+     * Runs a command's work on the event loop. The file statistics are read first, on another thread, so that the event
+     * loop never blocks on a disk.
+     */
     private <R> CompletableFuture<R> onEventLoop(
             AdminRequest request, Executor worker, Function<AdminContext, R> work) {
         return info.readFiles()

@@ -10,28 +10,29 @@ import org.jspecify.annotations.Nullable;
 /**
  * The data sources available to a command, for use on the event loop.
  *
- * @param view view of the state machine
+ * @param view the view of the state machine
  * @param info information about the server outside the state machine
  * @param files the latest file statistics
- * @param request the request of the operator
+ * @param request the operator's request
  */
 record AdminContext(ServerView view, ServerInfo info, FileFacts files, AdminRequest request) {
-    /** The maximum number of entries in a list. The event loop needs about 1 ms for 1,000 of them. */
+    /** The maximum number of entries in a listing. The event loop needs about 1 ms per 1,000 entries. */
     static final int ENTRIES_MAX = 20_000;
 
     private static final int LIST_BYTES_MAX = 8 << 20;
 
-    /** The answer to most commands while a member has no leader. */
+    /** The response to most commands while a member has no leader. */
     static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests";
 
     boolean isServing() {
         return view.ensemble().mode() != ServerView.Mode.NOT_SERVING;
     }
 
-    /** @throws AdminException if the server does not serve clients */
+    /** @throws AdminException if the server is not serving clients */
     void requireServing() {
         if (!isServing()) {
-            // Without these lines, an operator cannot tell a routine start or a hung disk from a lost quorum.
+            // Add lines that explain the cause. Otherwise an operator cannot tell a routine start or a hung disk from a
+            // lost quorum.
             String catchingUp = view.isCatchingUp()
                     ? "Catching up: with member " + view.ensemble().leader() + "\n"
                     : "";
@@ -52,7 +53,7 @@ record AdminContext(ServerView view, ServerInfo info, FileFacts files, AdminRequ
         return problem == null ? "" : "Data problem: " + problem + "\n";
     }
 
-    /** Returns the name of the role that monitoring tools expect. */
+    /** Returns this server's role, under the name that monitoring tools expect. */
     String mode() {
         return view.ensemble().mode().name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
@@ -92,7 +93,7 @@ record AdminContext(ServerView view, ServerInfo info, FileFacts files, AdminRequ
         }
     }
 
-    /** Returns a parameter of the request, or null. */
+    /** Returns a request parameter, or null if it is absent. */
     @Nullable
     String parameter(String name) {
         return request.parameters().get(name);
@@ -115,13 +116,13 @@ record AdminContext(ServerView view, ServerInfo info, FileFacts files, AdminRequ
                 return member;
             }
         } catch (NumberFormatException e) {
-            // The error below quotes the invalid value.
+            // Fall through to the error below, which quotes the invalid value.
         }
         throw AdminException.badRequest("Parameter " + name + ": '" + text + "' is not a member ID.");
     }
 
     /**
-     * Returns the data tree as the operator may read it.
+     * Returns the data tree restricted to what the operator may read.
      *
      * @throws AdminException if the credentials are not valid
      */

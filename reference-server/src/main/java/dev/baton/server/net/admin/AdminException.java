@@ -19,67 +19,67 @@ public final class AdminException extends RuntimeException {
         this.status = status;
     }
 
-    /** A request parameter is invalid or missing. */
+    /** Returns an exception for an invalid or missing request parameter. */
     public static AdminException badRequest(String message) {
         return new AdminException(BAD_REQUEST, message);
     }
 
-    /** The credentials of the operator are not valid. */
+    /** Returns an exception for invalid operator credentials. */
     static AdminException unauthorized(String message) {
         return new AdminException(UNAUTHORIZED, message);
     }
 
-    /** The operator lacks the required permission. */
+    /** Returns an exception for an operator who lacks the required permission. */
     static AdminException forbidden(String message) {
         return new AdminException(FORBIDDEN, message);
     }
 
-    /** The request names something that does not exist. */
+    /** Returns an exception for a request that refers to something that does not exist. */
     static AdminException notFound(String message) {
         return new AdminException(NOT_FOUND, message);
     }
 
-    /** Another client has made a conflicting change. */
+    /** Returns an exception for a conflicting change by another client. */
     static AdminException conflict(String message) {
         return new AdminException(CONFLICT, message);
     }
 
-    /** The body of the request is too long. */
+    /** Returns an exception for a request body that is too large. */
     public static AdminException tooLarge(String message) {
         return new AdminException(TOO_LARGE, message);
     }
 
-    /** The command's rate limit is exceeded. */
+    /** Returns an exception for a command that has exceeded its rate limit. */
     static AdminException tooMany(String message) {
         return new AdminException(TOO_MANY_REQUESTS, message);
     }
 
-    /** The command failed during execution. */
+    /** Returns an exception for a command that failed during execution. */
     static AdminException failed(String message) {
         return new AdminException(FAILED, message);
     }
 
-    /** The server cannot execute the command in its current state. */
+    /** Returns an exception for a command that the server cannot execute in its current state. */
     static AdminException unavailable(String message) {
         return new AdminException(UNAVAILABLE, message);
     }
 
-    /** The connection on which the command was relayed has closed, so its outcome is unknown. */
+    /** Returns an exception for a relayed command whose connection has closed, so that its outcome is unknown. */
     static AdminException disconnected(String message) {
         return new AdminException(BAD_GATEWAY, message);
     }
 
-    /** Another member has rejected or failed a relayed command. */
+    /** Returns an exception for a relayed command that another member rejected or failed to execute. */
     static AdminException relayed(int status, String message) {
         return new AdminException(status >= BAD_REQUEST && status <= UNAVAILABLE ? status : FAILED, message);
     }
 
-    /** Returns whether this exception means {@link #disconnected}. */
+    /** Returns whether this exception was created by {@link #disconnected}. */
     boolean isDisconnected() {
         return status == BAD_GATEWAY;
     }
 
-    /** Returns the status of the HTTP response. */
+    /** Returns the HTTP status code for the response. */
     public int status() {
         return status;
     }

@@ -5,12 +5,12 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The request of an operator.
+ * An operator's request.
  *
  * @param parameters the parameters by name
  * @param operator the sender
- * @param body the body for a command that reads one, else null
- * @param waiting returns whether the sender still waits for the answer. Any thread can ask
+ * @param body the request body if the command reads one, otherwise null
+ * @param waiting returns whether the sender is still waiting for the response; must be thread-safe
  */
 public record AdminRequest(
         Map<String, String> parameters,

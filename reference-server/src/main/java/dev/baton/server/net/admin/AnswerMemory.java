@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * responses share the JVM's direct memory with client replies and messages between members. Thread-safe.
  */
 public final class AnswerMemory {
-    /** The message for a rejected request. */
+    /** The error message for a request that is rejected because of the memory limit. */
     public static final String BUSY =
             "The server is still sending large responses to other connections. Try again in a minute.";
 
@@ -19,7 +19,10 @@ public final class AnswerMemory {
 
     private final AtomicLong used = new AtomicLong();
 
-    /** Returns whether an answer may be sent. If so, the caller must {@link #release} it when its connection closes. */
+    /**
+     * Reserves memory for a response, and returns whether it may be sent. If so, the caller must {@link #release} the
+     * memory when the connection closes.
+     */
     public boolean reserve(int bytes) {
         return bytes <= FREE_BYTES || used.getAndUpdate(now -> now < BYTES_MAX ? now + bytes : now) < BYTES_MAX;
     }

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the answer to the command {@code backups}. */
+/** Builds the response to the {@code backups} command. */
 final class BackupList {
     private BackupList() {}
 

@@ -5,11 +5,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to a command over HTTP.
+ * The HTTP response to a command.
  *
- * @param json the answer without the fields {@code command} and {@code error}
- * @param headers additional headers of the response
- * @param file a file that the server sends instead of the JSON object, or null
+ * @param json the JSON body, without the {@code command} and {@code error} fields
+ * @param headers additional response headers
+ * @param file a file to send instead of the JSON object, or null
  */
 public record CommandAnswer(
         JsonObject json,

@@ -134,7 +134,7 @@ public final class CommandTable {
         return actsAsOperator(command) || command.name().equals("move_leader");
     }
 
-    /** Returns whether a member may send a command to another one. Neither credentials nor files are relayed. */
+    /** Returns whether a member may relay a command to another member. Neither credentials nor files are relayed. */
     static boolean isRelayable(AdminCommand<?> command) {
         return !actsAsOperator(command) && command.access() != EXPORT && command.access() != IMPORT;
     }
@@ -146,7 +146,7 @@ public final class CommandTable {
                 || command.name().equals("release_lock");
     }
 
-    /** Describes this member to a tool that cannot reach its client port, or read the headers of its responses. */
+    /** Describes this member for tools that cannot reach its client port or read its response headers. */
     private static JsonObject memberSummary(AdminContext context) {
         String srvr;
         try {

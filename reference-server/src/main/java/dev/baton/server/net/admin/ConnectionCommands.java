@@ -3,7 +3,7 @@ package dev.baton.server.net.admin;
 import dev.baton.server.statemachine.ServerView.ConnectionStats;
 import java.util.List;
 
-/** Lists the connections of clients: {@code connections}, {@code cons}, and a part of {@code stats}. */
+/** Lists client connections for {@code connections}, {@code cons}, and part of {@code stats}. */
 final class ConnectionCommands {
     private ConnectionCommands() {}
 
@@ -16,7 +16,7 @@ final class ConnectionCommands {
         return json(connections, true);
     }
 
-    /** @param sessions whether the result describes the sessions too */
+    /** @param sessions whether to include each connection's session in the result */
     static JsonObject json(List<ConnectionStats> connections, boolean sessions) {
         return new JsonObject()
                 .with("connections", members(connections, false, sessions))
@@ -75,8 +75,8 @@ final class ConnectionCommands {
     }
 
     /**
-     * Returns the first part of the line, without the session. The number in brackets is 1 if the server reads from the
-     * connection.
+     * Returns the first part of a connection's line, without the session. The number in brackets is 1 if the server is
+     * reading from the connection.
      */
     static String shortText(ConnectionStats c) {
         return " " + c.channel().peer() + "[1](queued=" + c.queuedCount() + ",recved=" + c.receivedCount() + ",sent="

@@ -1,15 +1,15 @@
 package dev.baton.server.net.admin;
 
 /**
- * Counts the connections and bytes of the client ports since the start of the server.
+ * Connection and byte counts for the client ports since startup.
  *
- * @param receivedBytes bytes from clients, excluding TLS overhead
- * @param rejectedCount connections that the server refused, because of limits or malformed data
- * @param droppedCount connections that the client closed, or that the network lost
- * @param silentCount connections that sent no session request in time
- * @param handshakeCount TLS handshakes that are in progress now
- * @param handshakeRefusedCount connections that the server refused because of too many handshakes
- * @param handshakeFailedCount TLS handshakes that failed
+ * @param receivedBytes the bytes received from clients, excluding TLS overhead
+ * @param rejectedCount the connections that the server rejected because of limits or malformed data
+ * @param droppedCount the connections that were closed by the client or lost by the network
+ * @param silentCount the connections that sent no session request in time
+ * @param handshakeCount the TLS handshakes currently in progress
+ * @param handshakeRefusedCount the connections that the server rejected because of too many handshakes
+ * @param handshakeFailedCount the TLS handshakes that failed
  */
 public record ConnectionTotals(
         long receivedBytes,

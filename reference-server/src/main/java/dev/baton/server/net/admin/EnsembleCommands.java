@@ -25,7 +25,7 @@ final class EnsembleCommands {
      * The ensemble and this member's place in it.
      *
      * @param config the active configuration
-     * @param self server ID of this member
+     * @param self this member's server ID
      * @param clientAddress the address where this member accepts clients
      * @param lastZxid the last transaction that this member has applied
      */
@@ -86,7 +86,7 @@ final class EnsembleCommands {
             }
         }
         JsonObject view = new JsonObject().with("current_config", voters);
-        // With groups, the voters alone do not show how many of them may fail.
+        // With groups, include the configuration, since the list of voters alone does not show how many may fail.
         return ensemble.config().groups().isEmpty()
                 ? view
                 : view.with("hierarchical_config", ensemble.config().text());

@@ -13,10 +13,10 @@ public final class EventRecorder implements ServerEvents {
     private static final int EVENTS_MAX = 1_000;
     private static final int TEXT_CHARS_MAX = 1_000;
 
-    /** The name of the events that differ only in their text. */
+    /** The event name for quorum protocol problems, which differ only in their text. */
     private static final String PROBLEM = "ensemble-problem";
 
-    /** An event that repeats within this time extends the previous one. */
+    /** An event that recurs within this time is merged into its previous occurrence. */
     private static final long REPEAT_MILLIS_MAX = 90_000;
 
     private final ArrayDeque<Slow> slowWrites = new ArrayDeque<>();
@@ -27,13 +27,13 @@ public final class EventRecorder implements ServerEvents {
     /**
      * A slow write.
      *
-     * @param wallMillis time of its reply, in milliseconds since 1970
+     * @param wallMillis the time of the reply, in milliseconds since the Unix epoch
      */
     record Slow(long wallMillis, SlowWrite write) {}
 
     /** How an event affects the ensemble's clients. */
     enum Severity {
-        /** The server or the ensemble works again, or is changing as planned. */
+        /** The server or the ensemble has recovered, or is changing as planned. */
         GOOD,
         /** Clients are served, but an operator should look at the cause. */
         WARNING,
@@ -44,12 +44,12 @@ public final class EventRecorder implements ServerEvents {
     /**
      * An event in the history of this server.
      *
-     * @param since time of its first occurrence, in milliseconds since 1970
-     * @param until time of its last occurrence
-     * @param count number of occurrences
-     * @param name the kind of the event, for example {@code member-lost}
-     * @param subject the member, directory or file that it concerns; empty for this server
-     * @param text the event in a few words
+     * @param since the time of its first occurrence, in milliseconds since the Unix epoch
+     * @param until the time of its last occurrence
+     * @param count the number of occurrences
+     * @param name the kind of event, for example {@code member-lost}
+     * @param subject the member, directory or file that it concerns, or empty for this server
+     * @param text a short description
      */
     record Event(long since, long until, long count, Severity severity, String name, String subject, String text) {}
 
@@ -191,7 +191,7 @@ public final class EventRecorder implements ServerEvents {
         history.add(new Event(now, now, 1, severity, name, subject, text));
     }
 
-    /** Returns the last slow writes, oldest first. */
+    /** Returns the most recent slow writes, oldest first. */
     List<Slow> slowWrites() {
         return List.copyOf(slowWrites);
     }
@@ -216,7 +216,7 @@ public final class EventRecorder implements ServerEvents {
                 .with("members_behind", write.behind());
     }
 
-    /** Returns the last events of this server, oldest first. */
+    /** Returns this server's most recent events, oldest first. */
     List<Event> history() {
         return List.copyOf(history);
     }

@@ -42,7 +42,10 @@ final class HealthCommands {
         return metrics;
     }
 
-    /** Returns the line for {@code srvr}. It is empty without conditions, so the usual output is Apache ZooKeeper's. */
+    /**
+     * Returns the conditions line for {@code srvr}. It is empty if there are no conditions, so that the normal output
+     * matches Apache ZooKeeper's.
+     */
     static String line(Set<Condition> conditions) {
         return conditions.isEmpty() ? "" : "Conditions: " + String.join(" ", labelsOf(conditions)) + "\n";
     }

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Shows the history of a znode and restores an earlier state of it: {@code history} and {@code undo}. */
+/** The {@code history} and {@code undo} commands, which show a znode's history and restore an earlier state. */
 final class HistoryCommands {
     private static final int HEX = 16;
 
@@ -34,7 +34,7 @@ final class HistoryCommands {
     /**
      * The history of a znode.
      *
-     * @param stored where the command line finds the same history
+     * @param stored the files in which the command-line tool can find the same history
      * @param sessions whether the operator may see who made the changes
      */
     record Past(String path, StoredData stored, ZnodeHistory history, boolean sessions) {}
@@ -247,7 +247,7 @@ final class HistoryCommands {
                 return Long.parseUnsignedLong(text.startsWith("0x") ? text.substring(2) : text, HEX);
             }
         } catch (NumberFormatException e) {
-            // The error below lists the valid values.
+            // Fall through to the error below, which describes the valid values.
         }
         throw AdminException.badRequest(
                 "Parameter " + name + " is missing or not a number. Expected a zxid, for example 0x1c.");

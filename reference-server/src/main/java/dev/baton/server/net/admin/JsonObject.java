@@ -20,7 +20,7 @@ public final class JsonObject {
 
     private final Map<String, @Nullable Object> members = new LinkedHashMap<>();
 
-    /** Adds a field. */
+    /** Adds a field, and returns this object. */
     public JsonObject with(String name, @Nullable Object value) {
         members.put(name, value);
         return this;
@@ -67,7 +67,7 @@ public final class JsonObject {
         };
     }
 
-    /** Returns the JSON with line breaks, for reading in a terminal. */
+    /** Returns the JSON encoding, with line breaks for readability in a terminal. */
     public byte[] toBytes() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try (JsonGenerator generator = FACTORY.createGenerator(out).useDefaultPrettyPrinter()) {

@@ -16,23 +16,23 @@ public final class LeaderMoves implements ServerEvents {
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long ANSWER_SECONDS_MAX = 30;
 
-    /** The target of a forwarded move for which the leader chooses the follower. */
+    /** The target of a forwarded transfer request that leaves the choice of follower to the leader. */
     private static final long ANY = -1;
 
-    /** A move whose result is not known yet. */
+    /** A leadership transfer whose result is not known yet. */
     private record Move(long from, long to, long beganNanos, CompletableFuture<Moved> result) {}
 
     /**
-     * A complete move.
+     * A completed leadership transfer.
      *
-     * @param millis time from the request until this member served clients again
+     * @param millis the time from the request until this member was serving clients again
      */
     record Moved(long from, long leader, long millis) {}
 
     private @Nullable Move running;
 
     /**
-     * Moves the leadership to the member in the parameter {@code to}, or to the best follower.
+     * Transfers leadership to the member in the {@code to} parameter, or else to the best follower.
      *
      * @throws AdminException if that is not possible
      */
@@ -69,8 +69,8 @@ public final class LeaderMoves implements ServerEvents {
     }
 
     /**
-     * Moves the leadership to the best follower before this member stops. The future completes when this member follows
-     * the new leader, and immediately if it does not lead or no follower can take over.
+     * Transfers leadership to the best follower before this member stops. The future completes once this member follows
+     * the new leader, or immediately if it is not the leader or no follower can take over.
      */
     public static CompletableFuture<?> handOver(ServerView view, ServerInfo info) {
         long to = view.bestFollower();
@@ -91,7 +91,8 @@ public final class LeaderMoves implements ServerEvents {
         Move move = begin(leader, to == null ? ANY : to);
         reply.whenComplete((body, failure) -> {
             if (failure == null) {
-                // A transfer closes the connection, so a successful reply means that the leader has not changed.
+                // A completed transfer would have closed the connection, so a successful reply means that the leader
+                // has not changed.
                 move.result().complete(new Moved(leader, leader, 0));
             } else if (!(failure instanceof AdminException refusal && refusal.isDisconnected())) {
                 move.result().completeExceptionally(failure);

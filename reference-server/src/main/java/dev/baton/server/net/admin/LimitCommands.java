@@ -11,16 +11,16 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Shows how close the server is to its limits: {@code limits}. */
+/** The {@code limits} command, which shows how close the server is to its limits. */
 final class LimitCommands {
     private LimitCommands() {}
 
     /**
      * The current usage of the limits.
      *
-     * @param busiest address with the most connections, or null if there is none
-     * @param ofBusiest number of its connections
-     * @param perAddressMax maximum number of connections from one address, 0 for no limit
+     * @param busiest the client address with the most connections, or null if there is none
+     * @param ofBusiest the number of connections from that address
+     * @param perAddressMax the maximum number of connections per address, or 0 for no limit
      */
     record Usage(@Nullable IpAddress busiest, int ofBusiest, int perAddressMax, FileFacts files) {}
 

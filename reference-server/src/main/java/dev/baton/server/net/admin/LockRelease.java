@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Forcibly releases a lock: {@code release_lock}. */
+/** The {@code release_lock} command, which forcibly releases a lock. */
 final class LockRelease {
     private LockRelease() {}
 
@@ -51,7 +51,7 @@ final class LockRelease {
         return new JsonObject().with("path", path).with("released", released);
     }
 
-    /** Returns false if the holder had already released the lock. */
+    /** Returns whether the delete released the lock, or false if the holder had already released it. */
     private static boolean isReleased(String holder, ErrorCode code) {
         return switch (code) {
             case OK -> true;

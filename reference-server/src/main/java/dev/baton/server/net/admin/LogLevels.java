@@ -25,10 +25,14 @@ public final class LogLevels {
     private final ScheduledExecutorService timer;
     private final Map<String, Change> changes = new HashMap<>();
 
-    /** @param former the level before the first change, or null if the logger had the level of its parent */
+    /**
+     * A temporary change to a logger's level.
+     *
+     * @param former the level before the first change, or null if the logger inherited its parent's level
+     */
     private record Change(@Nullable Level former, Future<?> end) {}
 
-    /** @param timer the event loop */
+    /** @param timer the event loop, which runs the timers that restore the levels */
     public LogLevels(ScheduledExecutorService timer) {
         this.timer = timer;
     }

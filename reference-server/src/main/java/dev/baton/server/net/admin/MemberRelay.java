@@ -68,7 +68,7 @@ public final class MemberRelay implements ServerEvents {
     private static final int CONGESTED_REPLY_BYTES_MAX = 1 << 10;
     private static final int JSON_BYTES_MAX = 32 << 20;
 
-    /** A call that waits for a reply from {@code peer}, the first hop on the way to {@code member}. */
+    /** A call awaiting a reply from {@code peer}, the first hop on the way to {@code member}. */
     private record Pending(long peer, long member, long sentNanos, CompletableFuture<byte[]> reply) {}
 
     private record Service(AdminCommands commands, Executor worker) {}
@@ -82,7 +82,10 @@ public final class MemberRelay implements ServerEvents {
     private @Nullable Future<?> timer;
     private int executingCount;
 
-    /** Starts at an arbitrary value, so that a late reply to this member's previous process matches no call. */
+    /**
+     * The last call ID. It starts at an arbitrary value, so that a late reply to this member's previous process matches
+     * no call.
+     */
     private long lastId = System.nanoTime();
 
     /**
@@ -109,7 +112,7 @@ public final class MemberRelay implements ServerEvents {
     /**
      * Executes a command on another member.
      *
-     * @return the reply, for {@link #decode}; fails with an {@link AdminException}
+     * @return a future for the reply, to be passed to {@link #decode}, which may fail with an {@link AdminException}
      * @throws AdminException if there is no route to the member
      */
     CompletableFuture<byte[]> call(long member, String name, Map<String, String> parameters) {
@@ -316,13 +319,13 @@ public final class MemberRelay implements ServerEvents {
     }
 
     /**
-     * Returns the content of a reply. Any thread can call this method.
+     * Decodes the reply to a relayed command. Any thread can call this method.
      *
      * @throws AdminException if the reply is malformed or too large
      */
     static JsonObject decode(byte[] reply) {
         try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(reply))) {
-            // A longer text is cut off, and then fails to parse.
+            // Oversized JSON is truncated here, and then fails to parse.
             return JsonObject.parse(in.readNBytes(JSON_BYTES_MAX));
         } catch (IOException e) {
             throw AdminException.failed("Cannot read the response of the other member: " + e.getMessage());

@@ -7,21 +7,21 @@ import org.jspecify.annotations.Nullable;
  * A metric with its current value.
  *
  * @param name the name that Apache ZooKeeper uses, or a name that begins with {@code baton_}
- * @param label the name of the label and its value, or null
+ * @param label the metric's label, or null if it has none
  * @param value a string, a number, a {@link ServerView.Summary}, {@link Seconds} or a {@link Total}
  */
 record Metric(String name, Type type, @Nullable Label label, Object value) {
-    /** How the value changes. */
+    /** The type of a metric. */
     enum Type {
         /** A string, which Prometheus does not support. */
         TEXT,
         GAUGE,
-        /** A number that only grows while the process lives. */
+        /** A number that only increases while the process is running. */
         COUNTER,
         SUMMARY
     }
 
-    /** A summary of microseconds, which Prometheus receives as seconds. */
+    /** A summary of durations in microseconds, which is exported to Prometheus in seconds. */
     record Seconds(ServerView.Summary micros) {
         static final double PER_MICRO = 1e-6;
     }
@@ -29,7 +29,7 @@ record Metric(String name, Type type, @Nullable Label label, Object value) {
     /** A summary without quantiles. */
     record Total(long count, double sum) {}
 
-    /** Distinguishes metrics with the same name. */
+    /** A label, which distinguishes metrics with the same name. */
     record Label(String name, String value) {}
 
     static Metric text(String name, String value) {

@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Lists the metrics of the server for {@code monitor}, {@code mntr} and Prometheus. Names and meanings are those of
- * Apache ZooKeeper. Metrics about parts that only Apache ZooKeeper has are missing; {@code docs/reference/metrics.md}
- * names them.
+ * Collects the server's metrics for {@code monitor}, {@code mntr} and Prometheus. Their names and meanings match Apache
+ * ZooKeeper's. Metrics for components that only Apache ZooKeeper has are omitted; {@code docs/reference/metrics.md}
+ * lists them.
  */
 final class Monitor {
     private static final long MILLIS_PER_SECOND = 1000;
@@ -30,15 +30,15 @@ final class Monitor {
     private Monitor() {}
 
     /**
-     * The metrics at one moment.
+     * A snapshot of the metrics.
      *
-     * @param serving whether the server serves clients
-     * @param state metrics that {@code mntr} lists first
-     * @param durations metrics that {@code mntr} lists last
-     * @param own metrics that Apache ZooKeeper does not have, or that {@code mntr} does not list
+     * @param serving whether the server is serving clients
+     * @param state the metrics that {@code mntr} lists first
+     * @param durations the metrics that {@code mntr} lists last
+     * @param own the metrics that Apache ZooKeeper does not have, or that {@code mntr} does not list
      */
     record Report(boolean serving, List<Metric> state, List<Metric> durations, List<Metric> own) {
-        /** Returns the metrics of {@code mntr}. May be slow, because it counts the open files. */
+        /** Returns the metrics that {@code mntr} lists. May be slow, because it counts the open files. */
         List<Metric> listed() {
             List<Metric> all = new ArrayList<>(state);
             if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
@@ -49,7 +49,7 @@ final class Monitor {
             return all;
         }
 
-        /** Returns all metrics, with those of the process. This method may be slow. */
+        /** Returns all metrics, including the process metrics. May be slow. */
         List<Metric> all() {
             List<Metric> all = listed();
             all.addAll(own);
@@ -277,7 +277,7 @@ final class Monitor {
         out.add(Metric.seconds(name, stages.quorum()).labelled("stage", "quorum"));
     }
 
-    /** Returns the answer to {@code mntr}, with a key and a value in each line. */
+    /** Returns the response to {@code mntr}, with one key and value per line. */
     static String text(Report report) {
         if (!report.serving()) {
             return AdminContext.NOT_SERVING + "\n";

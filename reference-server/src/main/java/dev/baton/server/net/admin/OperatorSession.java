@@ -19,15 +19,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A session in which the server changes znodes for an operator. The ACLs, the quotas and the audit log see a client
- * with the operator's address and credentials. A follower forwards the changes to the leader.
+ * A session in which the server changes znodes on an operator's behalf. To ACLs, quotas and the audit log, it looks
+ * like a client with the operator's address and credentials. A follower forwards the changes to the leader.
  *
  * <p>Confined to the event loop.
  */
 final class OperatorSession extends LoopClientChannel {
     private static final int TIMEOUT_MILLIS = 10_000;
 
-    /** Negative, so that it cannot collide with the ID of a socket channel. */
+    /** The channel ID, which is negative so that it cannot collide with that of a socket channel. */
     private static final long CHANNEL = -1;
 
     private final Consumer<Consumer<Server>> server;
@@ -45,9 +45,9 @@ final class OperatorSession extends LoopClientChannel {
     }
 
     /**
-     * Opens a session with the identity of the operator.
+     * Opens a session with the operator's identity.
      *
-     * @throws AdminException if the server does not serve clients
+     * @throws AdminException if the server is not serving clients
      */
     static OperatorSession open(AdminContext context) {
         context.requireServing();
@@ -67,8 +67,8 @@ final class OperatorSession extends LoopClientChannel {
     /**
      * Sends a request.
      *
-     * @return the error code of the reply, {@link ErrorCode#OK} after a success; fails with an {@link AdminException} if
-     *     the server stops serving meanwhile
+     * @return a future for the reply's error code, which is {@link ErrorCode#OK} on success. It fails with an
+     *     {@link AdminException} if the server stops serving meanwhile
      */
     CompletableFuture<ErrorCode> call(OpRequest request) {
         return send(++lastXid, request);
@@ -85,7 +85,7 @@ final class OperatorSession extends LoopClientChannel {
         return reply;
     }
 
-    /** Closes the session after the requests already sent. */
+    /** Closes the session once the requests already sent have been processed. */
     void close() {
         send(++lastXid, new CloseSession.Request());
     }
@@ -146,7 +146,7 @@ final class OperatorSession extends LoopClientChannel {
 
     @Override
     protected void resume() {
-        // See pause().
+        // Nothing to resume, since this session is never paused.
     }
 
     @Override

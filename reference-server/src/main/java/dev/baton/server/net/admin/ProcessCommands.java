@@ -32,7 +32,7 @@ final class ProcessCommands {
     private static final int MIB = 1 << 20;
     private static final long MILLIS_PER_SECOND = 1000;
 
-    /** Names of system properties whose values are secrets, or could be. */
+    /** Matches the names of system properties whose values are, or could be, secrets. */
     private static final Pattern SECRET =
             Pattern.compile("passw|secret|superdigest|token|credential|apikey|api\\.key", Pattern.CASE_INSENSITIVE);
 
@@ -44,7 +44,7 @@ final class ProcessCommands {
         return context.info().configuration(context.files());
     }
 
-    /** Returns the settings that Apache ZooKeeper reports over HTTP, with its names. */
+    /** Returns the settings that Apache ZooKeeper reports over HTTP, under the same names. */
     static JsonObject configurationJson(Map<String, Object> settings) {
         return new JsonObject()
                 .with("client_port", settings.get("clientPort"))
@@ -85,7 +85,7 @@ final class ProcessCommands {
         return out.toString();
     }
 
-    /** Returns all system properties, without the values of secrets. */
+    /** Returns all system properties, with secret values masked. */
     static Map<String, String> systemProperties(AdminContext context) {
         Map<String, String> properties =
                 new TreeMap<>(ManagementFactory.getRuntimeMXBean().getSystemProperties());

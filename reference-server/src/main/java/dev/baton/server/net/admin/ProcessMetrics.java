@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the metrics of the process and its JVM. Apache ZooKeeper takes them from a library, whose newer versions have
- * other names. Dashboards use the names below.
+ * Reads the process and JVM metrics. Apache ZooKeeper gets them from a library whose newer versions have renamed them;
+ * this class uses the names that dashboards expect.
  */
 final class ProcessMetrics {
     private static final double MILLIS_PER_SECOND = 1000.0;
@@ -32,7 +32,7 @@ final class ProcessMetrics {
 
     private ProcessMetrics() {}
 
-    /** Reads all metrics. This takes some milliseconds, so the event loop must not call this method. */
+    /** Reads all metrics. This takes a few milliseconds, so the event loop must not call this method. */
     static List<Metric> read() {
         List<Metric> out = new ArrayList<>();
         addThreads(out, ManagementFactory.getThreadMXBean());

@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Whether clients can read and write through this server. A leader with {@code leaderServes=no} is ready too, because a
- * rolling restart must not wait for it. Its answer says that it accepts no clients.
+ * rolling restart must not wait for it. Its response says that it accepts no clients.
  *
- * @param ready whether they can
- * @param json the response, which includes the reason if they cannot
+ * @param ready whether the server is ready
+ * @param json the response, which includes the reason if it is not
  */
 public record Readiness(boolean ready, JsonObject json) {
     static Readiness of(ServerView view) {

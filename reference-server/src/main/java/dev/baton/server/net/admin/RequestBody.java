@@ -7,11 +7,11 @@ import java.util.function.LongSupplier;
 /** A request body that is too large to hold in memory. */
 public interface RequestBody {
     /**
-     * Copies the body. Any thread can call this method, once.
+     * Copies the body to a snapshot receiver. May be called once, from any thread.
      *
-     * @param pendingBytes returns how many bytes the target has not written yet. Used for backpressure
+     * @param pendingBytes returns how many bytes the target has not written yet, for backpressure
      * @param bytesMax the maximum body size
-     * @return fails with an {@link AdminException} if the body is too long or ends early
+     * @return a future that fails with an {@link AdminException} if the body is too long or is truncated
      */
     CompletableFuture<Void> copyTo(SnapshotReceiver target, LongSupplier pendingBytes, long bytesMax);
 }

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /** Information about the server outside of the state machine. All methods are called on the event loop. */
 public interface ServerInfo {
     /**
-     * Returns the text after {@code Zookeeper version:}. It has the compatible ZooKeeper version first, then the
-     * version of Baton.
+     * Returns the text that follows {@code Zookeeper version:}, which is the compatible ZooKeeper version followed by
+     * Baton's own.
      */
     String version();
 
@@ -30,10 +30,10 @@ public interface ServerInfo {
     /** Returns all options with their values. */
     List<Setting> settings();
 
-    /** Returns the settings that {@code conf} lists, in this order. */
+    /** Returns the settings that {@code conf} lists, in display order. */
     Map<String, Object> configuration(FileFacts files);
 
-    /** Returns the members with which this server started, if they can change while it runs, or null. */
+    /** Returns the member list that this server started with, or null if the membership cannot change at runtime. */
     @Nullable
     String initialConfiguration();
 
@@ -43,7 +43,7 @@ public interface ServerInfo {
     /** Returns the fsync latencies of the transaction log. */
     ServerView.Summary logSyncTimes();
 
-    /** Returns how long the server took to read its data. */
+    /** Returns how long the server took to load its data at startup. */
     StartTimes startTimes();
 
     /** Returns the scheduling delays in this process, as a measure of JVM and machine pauses. */
@@ -52,25 +52,25 @@ public interface ServerInfo {
     /** Resets {@link #logSyncTimes()}. */
     void resetLogSyncTimes();
 
-    /** Returns the events since the start. */
+    /** Returns the recorder of the server events since startup. */
     EventRecorder events();
 
-    /** Returns the object that moves the leadership. */
+    /** Returns the handler for leadership transfers. */
     LeaderMoves leaderMoves();
 
-    /** Returns the object that relays commands to other members. */
+    /** Returns the relay that forwards commands to other members. */
     MemberRelay relay();
 
-    /** Returns the object that expires sessions. */
+    /** Returns the handler for operator requests to expire sessions. */
     SessionEnds sessionEnds();
 
-    /** Returns the object that takes and restores snapshots. */
+    /** Returns the handler for taking and restoring snapshots. */
     Snapshots snapshots();
 
-    /** Returns the object that reads the history and the backups. */
+    /** Returns the reader for znode histories and backups. */
     StoredData storedData();
 
-    /** Returns the levels of the loggers. */
+    /** Returns the handler for temporary log level changes. */
     LogLevels logLevels();
 
     /** Reads the file statistics on another thread. Any thread can call this method. */
@@ -79,14 +79,14 @@ public interface ServerInfo {
     /**
      * Closes some client connections. The clients then reconnect, possibly to another member.
      *
-     * @param percentage share of all connections, from 0 to 100
-     * @return number of closed connections
+     * @param percentage the percentage of connections to close, from 0 to 100
+     * @return the number of connections closed
      */
     int shedConnections(int percentage);
 
-    /** Passes an input to the state machine, for a command of an operator. */
+    /** Submits an input to the state machine on behalf of an operator command. */
     void submit(Consumer<Server> input);
 
-    /** Passes an event to the listeners of the server. */
+    /** Reports an event to the server's listeners. */
     void report(Consumer<ServerEvents> event);
 }

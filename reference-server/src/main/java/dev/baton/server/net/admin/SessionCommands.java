@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Shows sessions: {@code dump} and {@code sessions}. */
+/** The {@code dump} and {@code sessions} commands, which list sessions. */
 final class SessionCommands {
     private static final DateTimeFormatter DATE =
             DateTimeFormatter.ofPattern("EEE MMM dd HH:mm:ss zzz yyyy", Locale.ENGLISH);

@@ -3,9 +3,9 @@ package dev.baton.server.net.admin;
 import java.util.List;
 
 /**
- * An option of the server with its value. Secrets are masked.
+ * A server option and its value. Secrets are masked.
  *
- * @param isSet whether the operator has set it, even if the value is the default
+ * @param isSet whether the operator has set the option, even if to its default value
  */
 public record Setting(String name, String value, String defaultValue, boolean isSet, String description) {
     static JsonObject json(List<Setting> settings) {

@@ -19,39 +19,41 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a snapshot for an operator, and restores one: {@code snapshot} and {@code restore}. Confined to the event loop.
+ * The {@code snapshot} and {@code restore} commands, which take and restore snapshots for an operator. Confined to the
+ * event loop.
  */
 public final class Snapshots implements ServerEvents {
     private static final long ANSWER_MINUTES_MAX = 60;
 
     /**
-     * The settings of both commands.
+     * The settings for the {@code snapshot} and {@code restore} commands.
      *
      * @param intervalMillis the minimum interval between two executions of each command
      */
     public record Settings(boolean snapshotEnabled, boolean restoreEnabled, long intervalMillis) {}
 
-    /** The storage of the server. */
+    /** The storage operations that the snapshot commands need. */
     public interface Store {
         /** Returns where the storage writes the snapshot that begins at {@code zxid}. */
         Path fileOf(long zxid);
 
         /**
-         * Begins to receive a snapshot file.
+         * Starts receiving a snapshot file.
          *
-         * @param zxid the last transaction of this server
-         * @param checked receives on another thread the zxid of the restored state, or nothing if the file is unusable
+         * @param zxid this server's last zxid
+         * @param checked called on another thread with the zxid of the restored state, or with an empty value if the
+         *     file is unusable
          */
         SnapshotReceiver receive(long zxid, Consumer<OptionalLong> checked);
 
-        /** Returns how many received bytes are not written yet. Any thread can call this method. */
+        /** Returns how many received bytes have not been written yet. Any thread can call this method. */
         long pendingBytes();
     }
 
     /**
-     * A snapshot on the disk.
+     * A snapshot that has been written to disk.
      *
-     * @param sent whether the answer contains the file
+     * @param sent whether the response contains the file
      */
     record Taken(long zxid, Path file, boolean sent) {}
 
@@ -61,7 +63,7 @@ public final class Snapshots implements ServerEvents {
     private final RateLimiter snapshotRate;
     private final RateLimiter restoreRate;
 
-    /** The requests whose snapshot has not begun. */
+    /** The requests whose snapshot has not started yet. */
     private final List<CompletableFuture<Long>> wanted = new ArrayList<>();
 
     /** The requests whose snapshot the storage is writing. */
@@ -70,7 +72,7 @@ public final class Snapshots implements ServerEvents {
     /** Whether a snapshot is being uploaded or installed. */
     private boolean uploading;
 
-    /** The request whose snapshot replaces the data, or null. */
+    /** The pending restore request whose snapshot is replacing the data, or null. */
     private @Nullable CompletableFuture<Long> restoring;
 
     public Snapshots(Settings settings, Store store, Executor eventLoop) {
@@ -108,7 +110,7 @@ public final class Snapshots implements ServerEvents {
 
     // ---- snapshot ----
 
-    /** Takes a snapshot. The answer contains the file, unless the parameter {@code streaming} is false. */
+    /** Takes a snapshot. The response contains the file, unless the {@code streaming} parameter is false. */
     static CompletableFuture<Taken> take(AdminContext context) {
         context.requireServing();
         return context.info().snapshots().take(context, !"false".equalsIgnoreCase(context.parameter("streaming")));
@@ -147,7 +149,7 @@ public final class Snapshots implements ServerEvents {
         }
     }
 
-    /** Describes a snapshot as Apache ZooKeeper does, in headers. */
+    /** Builds the response, which describes the snapshot in HTTP headers as Apache ZooKeeper does. */
     static CommandAnswer answer(Taken taken) {
         String zxid = TextFormat.hex(taken.zxid());
         try {
@@ -163,7 +165,7 @@ public final class Snapshots implements ServerEvents {
 
     // ---- restore ----
 
-    /** Replaces all data of a standalone server by the snapshot in the body of the request. */
+    /** Replaces all data of a standalone server with the snapshot in the request body. */
     static CompletableFuture<Long> restore(AdminContext context) {
         return context.info().snapshots().replace(context);
     }

@@ -6,14 +6,14 @@ import dev.baton.server.statemachine.ServerView.ServerStats;
 import dev.baton.server.statemachine.ServerView.Sizes;
 import java.util.List;
 
-/** Reports summary statistics of the server: {@code server_stats} and {@code stats}. */
+/** The {@code server_stats} and {@code stats} commands, which report the server's summary statistics. */
 final class StatsCommands {
     private StatsCommands() {}
 
     /**
-     * The statistics of the server.
+     * The server's statistics.
      *
-     * @param connections empty for {@code server_stats}
+     * @param connections the per-connection statistics; empty for {@code server_stats}
      */
     record Report(
             String version,

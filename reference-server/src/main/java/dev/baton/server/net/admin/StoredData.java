@@ -32,7 +32,7 @@ public final class StoredData {
     private final Executor eventLoop;
     private final ThreadPoolExecutor reader;
 
-    /** @param backupDir directory with backups, or empty for none */
+    /** @param backupDir the backup directory, or empty for none */
     public StoredData(Path dataDir, Path logDir, String backupDir, Executor eventLoop, ThreadFactory threads) {
         this.dataDir = dataDir;
         this.logDir = logDir;
@@ -44,9 +44,9 @@ public final class StoredData {
     }
 
     /**
-     * The backups of this machine.
+     * The backups on this machine.
      *
-     * @param directory null if the server does not know where backups are
+     * @param directory the backup directory, or null if none is configured
      */
     record Backups(@Nullable Path directory, List<Backup> all) {}
 

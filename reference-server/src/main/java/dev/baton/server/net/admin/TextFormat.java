@@ -1,6 +1,6 @@
 package dev.baton.server.net.admin;
 
-/** Formats numbers for the answers. */
+/** Formats numbers for admin command responses. */
 final class TextFormat {
     private static final double DECIMALS = 10_000.0;
 
@@ -10,7 +10,7 @@ final class TextFormat {
         return "0x" + Long.toHexString(value);
     }
 
-    /** Rounds a mean to four decimals. */
+    /** Rounds a mean to four decimal places. */
     static double mean(double value) {
         return Math.round(value * DECIMALS) / DECIMALS;
     }

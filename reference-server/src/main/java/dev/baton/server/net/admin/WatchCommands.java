@@ -5,7 +5,7 @@ import dev.baton.server.statemachine.ServerView.SessionWatches;
 import dev.baton.server.statemachine.ServerView.WatchSummary;
 import java.util.List;
 
-/** Shows the watches: {@code watch_summary}, {@code watches} and {@code watches_by_path}. */
+/** The {@code watch_summary}, {@code watches} and {@code watches_by_path} commands, which list watches. */
 final class WatchCommands {
     private WatchCommands() {}
 

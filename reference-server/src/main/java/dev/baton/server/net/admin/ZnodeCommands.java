@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Shows znodes: {@code znode} and {@code locks}. The ACLs decide what the operator may see. */
+/** The {@code znode} and {@code locks} commands, which show znodes. The ACLs determine what the operator may see. */
 final class ZnodeCommands {
-    /** The server appends this number of digits to the name of a sequential znode. */
+    /** The number of digits that the server appends to the name of a sequential znode. */
     private static final int SEQUENCE_DIGITS = 10;
 
     /** The maximum total data size of all lock participants. Further participants are listed without their data. */
@@ -26,12 +26,12 @@ final class ZnodeCommands {
     private ZnodeCommands() {}
 
     /**
-     * A znode.
+     * A znode as shown to an operator.
      *
      * @param lastZxid the last transaction that this server has applied
-     * @param data null if there is none, or if the request does not want it
-     * @param children null if the request does not want them
-     * @param skipped number of children before those in the list
+     * @param data the znode's data, or null if it has none or the data was not requested
+     * @param children one page of children, or null if they were not requested
+     * @param skipped the number of children that precede this page
      */
     record View(
             String path,
@@ -42,13 +42,13 @@ final class ZnodeCommands {
             @Nullable List<Child> children,
             int skipped) {}
 
-    /** A child in a list. */
+    /** An entry in a znode's list of children. */
     private record Child(String name, int childCount, boolean ephemeral) {}
 
     /**
      * A participant in a queue of ephemeral sequential znodes.
      *
-     * @param data null if the operator may not read it, or if there is too much data
+     * @param data the znode's data, or null if the operator may not read it, or if there is too much data
      * @param childrenZxid the last transaction that added or removed a child of the parent
      */
     record Participant(String parent, long childrenZxid, String name, Stat stat, byte @Nullable [] data) {
@@ -88,7 +88,7 @@ final class ZnodeCommands {
         return text == null ? 0 : Integer.parseInt(text);
     }
 
-    /** Returns the parameter {@code path}. */
+    /** Returns the request's {@code path} parameter. */
     static String pathOf(AdminContext context) {
         String path = context.parameter("path");
         if (path == null || !path.startsWith("/")) {
@@ -163,7 +163,7 @@ final class ZnodeCommands {
                 .with("ephemeral", child.ephemeral());
     }
 
-    /** Returns data in Base64, or null. */
+    /** Returns the data encoded in Base64, or null if there is none. */
     static @Nullable String text(byte @Nullable [] data) {
         return data == null ? null : Base64.getEncoder().encodeToString(data);
     }
@@ -204,7 +204,7 @@ final class ZnodeCommands {
         return start >= 0 && name.chars().skip(start).allMatch(c -> c >= '0' && c <= '9');
     }
 
-    /** Returns the participants by parent, in the order of their sequence numbers. */
+    /** Returns the participants grouped by parent znode, and ordered by sequence number. */
     static JsonObject locksJson(Participants participants) {
         Map<String, List<Participant>> byParent = new TreeMap<>();
         participants

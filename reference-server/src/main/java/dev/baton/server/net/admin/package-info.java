@@ -1,8 +1,8 @@
 /**
  * The admin commands. {@link dev.baton.server.net.admin.CommandTable} lists them,
- * {@link dev.baton.server.net.admin.AdminCommands} executes them, and the other classes compute and format the answers.
- * The client port answers some commands as four-letter words, and {@code net.http} answers all of them over HTTP.
- * Names, texts and JSON fields are those of Apache ZooKeeper, so existing scripts and exporters can read them.
+ * {@link dev.baton.server.net.admin.AdminCommands} executes them, and the other classes compute and format the
+ * responses. The client port answers some commands as four-letter words, and {@code net.http} answers all of them over
+ * HTTP. Names, texts and JSON fields are those of Apache ZooKeeper, so existing scripts and exporters can read them.
  *
  * <p>Commands run on the event loop and read the view of the state machine. They do no I/O there.
  *

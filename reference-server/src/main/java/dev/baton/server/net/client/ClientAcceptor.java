@@ -43,8 +43,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientAcceptor {
     /**
-     * Number of connections that the server accepts before it checks them. Each of them needs a file descriptor, even
-     * if it is then refused.
+     * The maximum number of connections accepted in one batch, before the server checks them. Each needs a file
+     * descriptor, even if it is then refused.
      */
     private static final int ACCEPTED_TOGETHER_MAX = 4;
 
@@ -133,7 +133,7 @@ public final class ClientAcceptor {
         return socket.bind(where);
     }
 
-    /** Binds the port for clients with TLS, as {@link #bind} does. TLS must be enabled. */
+    /** Binds the TLS client port, like {@link #bind}. TLS must be enabled. */
     @CheckReturnValue
     public CompletableFuture<InetSocketAddress> bindSecure(Endpoint where) {
         Objects.requireNonNull(handshakes, "TLS is not enabled");
@@ -145,9 +145,7 @@ public final class ClientAcceptor {
         return socket.address();
     }
 
-    /**
-     * Returns the address of the port for clients with TLS, as {@link #address()} does. Its port is 0 if there is none.
-     */
+    /** Returns the address of the TLS client port, like {@link #address()}. The port number is 0 if there is none. */
     public InetSocketAddress secureAddress() {
         return secureSocket.address();
     }
@@ -196,13 +194,13 @@ public final class ClientAcceptor {
                 : admit(connection, List.of());
     }
 
-    /** An accepted connection whose client has not proven an identity yet. */
+    /** An accepted connection whose client has not been authenticated yet. */
     static final class PendingConnection {
         private final SocketChannel channel;
         private final InetSocketAddress remote;
         private final long acceptedNanos;
 
-        /** The reason why the connection can only send a four-letter word, or null. */
+        /** The reason why the connection is restricted to four-letter words, or null if it is not. */
         private final @Nullable RefusalReason probeOnly;
 
         private PendingConnection(
@@ -225,7 +223,7 @@ public final class ClientAcceptor {
         return TimeUnit.NANOSECONDS.toMillis(driver.nanoTime() - connection.acceptedNanos);
     }
 
-    /** Creates the handler for the requests of a client that has proven these identities. */
+    /** Creates the request handler for a client that has been authenticated with these identities. */
     ClientHandler admit(PendingConnection connection, List<AclId> proved) {
         IpAddress address = IpAddress.of(connection.remote.getAddress().getAddress());
         RemoteClient peer = new RemoteClient(address, connection.remote.getPort(), proved);
@@ -240,7 +238,7 @@ public final class ClientAcceptor {
         channel.close();
     }
 
-    /** Counts a refused connection, and logs it if no other class does. */
+    /** Counts a refused connection, and logs it unless the refusal is logged elsewhere. */
     void refuse(RefusalReason reason, Object remote) {
         if (reason == RefusalReason.DESCRIPTORS) {
             refusals.addSilently(reason);
@@ -267,7 +265,7 @@ public final class ClientAcceptor {
         return commands;
     }
 
-    /** Returns a new SASL exchange, or null if SASL is off. */
+    /** Returns a new SASL exchange, or null if SASL is disabled. */
     @Nullable
     SaslExchange saslExchange() {
         return security.sasl() == null ? null : new SaslExchange(security.sasl());
@@ -299,7 +297,7 @@ public final class ClientAcceptor {
         return refusals;
     }
 
-    /** Counts bytes from a client. */
+    /** Counts bytes received from a client. */
     void received(int bytes) {
         receivedBytes += bytes;
     }
@@ -309,7 +307,7 @@ public final class ClientAcceptor {
         droppedCount++;
     }
 
-    /** Returns the totals for operators. */
+    /** Returns the connection and byte counts, for operators. */
     public ConnectionTotals totals() {
         long refused = 0;
         for (RefusalReason reason : RefusalReason.values()) {
@@ -325,16 +323,16 @@ public final class ClientAcceptor {
                 refusals.count(RefusalReason.TLS_HANDSHAKE));
     }
 
-    /** Returns how many connections the server has refused for this reason since its start. */
+    /** Returns how many connections have been refused for this reason since startup. */
     public long refusedCount(RefusalReason reason) {
         return refusals.count(reason);
     }
 
     /**
-     * Closes a share of the connections, spread evenly by age. The sessions stay open.
+     * Closes a percentage of the connections, spread evenly by age. The sessions stay open.
      *
-     * @param percentage from 0 to 100
-     * @return number of closed connections
+     * @param percentage the percentage to close, from 0 to 100
+     * @return the number of connections closed
      */
     public int shed(int percentage) {
         int closed = 0;

@@ -50,9 +50,9 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Reques
         FIRST_BYTES,
         HANDSHAKE,
         OPEN,
-        /** The server answers a four-letter word and ignores the rest. */
+        /** The server is answering a four-letter word, and ignores further input. */
         WORD,
-        /** The server closes the connection. With TLS, bytes can still arrive. */
+        /** The server is closing the connection. With TLS, bytes can still arrive. */
         REFUSED
     }
 
@@ -69,20 +69,20 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Reques
     private boolean progressWatched;
     private boolean drainScheduled;
 
-    /** Whether the next frame is large, and waits for memory or for its turn to be decoded. */
+    /** Whether the next frame is a large one that is waiting for memory or for its turn to be decoded. */
     private boolean frameWaits;
 
-    /** Whether the next frame is large and has asked for its memory. */
+    /** Whether the next frame is a large one for which memory has been requested. */
     private boolean frameReserved;
 
-    /** The size of the last frame that was incomplete, with its length field. */
+    /** The size of the last incomplete frame, including its length field. */
     private int incompleteBytes;
 
     /** The timeout for a credential check. Non-null while one is in progress. */
     private @Nullable Future<?> checkTimer;
 
     /**
-     * @param handshakeMillis remaining time until the end of the first frame
+     * @param handshakeMillis the time left to receive the first frame
      * @param probeOnly the reason to refuse a session request, or null to accept it
      */
     ClientHandler(
@@ -268,7 +268,10 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Reques
         }
     }
 
-    /** Returns the request in the rest of the frame, or null if its operation is unknown or its body is malformed. */
+    /**
+     * Decodes the request from the rest of the frame. Returns null if its operation is unknown or its body is
+     * malformed.
+     */
     private @Nullable OpRequest decode(@Nullable OpCode op) {
         try {
             return op == null ? null : op.decodeRequest(reader);
@@ -381,7 +384,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Reques
     }
 
     /**
-     * Closes the connection if the client reads nothing for a long time. Otherwise the waiting bytes would stay in
+     * Closes the connection if the client reads nothing for a long time. Otherwise the unsent bytes would stay in
      * memory forever.
      */
     private void watchProgress(ChannelHandlerContext ctx) {

@@ -3,13 +3,13 @@ package dev.baton.server.net.client;
 /**
  * The limits of the client port.
  *
- * @param frameBytesMax maximum frame length
- * @param perAddressMax maximum number of connections from one address, 0 for no limit
- * @param totalMax maximum number of connections, 0 for no limit
- * @param handshakeMillis timeout for the first frame, measured from accepting the connection
- * @param backlog number of connections that can wait in the kernel, -1 for the default of the platform
- * @param stalledMillis time after which the server disconnects a client that reads none of its replies
- * @param largeFramesBytesMax memory for the large frames that all connections together are receiving
+ * @param frameBytesMax the maximum frame length
+ * @param perAddressMax the maximum number of connections per address, or 0 for no limit
+ * @param totalMax the maximum number of connections, or 0 for no limit
+ * @param handshakeMillis the timeout for the first frame, measured from when the connection is accepted
+ * @param backlog the size of the kernel's accept queue, or -1 for the platform default
+ * @param stalledMillis the time after which the server disconnects a client that reads none of its replies
+ * @param largeFramesBytesMax the total memory for large frames being received, across all connections
  */
 public record ClientLimits(
         int frameBytesMax,

@@ -9,19 +9,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * The security protocols that clients can use.
  *
- * @param tls settings for TLS, or null if TLS is off
- * @param sasl the SASL mechanism, or null if SASL is off
- * @param providers checks of auth packets outside of the state machine, by the names of their schemes
+ * @param tls the TLS settings, or null if TLS is disabled
+ * @param sasl the SASL mechanism, or null if SASL is disabled
+ * @param providers the authentication providers that check auth packets outside the state machine, by scheme name
  */
 public record ClientSecurity(@Nullable Tls tls, @Nullable SaslMechanism sasl, Map<String, CredentialCheck> providers) {
     /**
-     * The settings for TLS.
+     * The TLS settings.
      *
-     * @param material creates the engines
+     * @param material creates the SSL engines
      * @param unified whether the plaintext port also accepts TLS
-     * @param handshakesMax maximum number of concurrent handshakes; less than 1 for no limit
-     * @param detectionMillis timeout for the first byte of a connection
-     * @param identity chooses the identity of a client from its certificate; null for the subject
+     * @param handshakesMax the maximum number of concurrent handshakes, or less than 1 for no limit
+     * @param detectionMillis the timeout for the first byte of a connection
+     * @param identity derives a client's identity from its certificate, or null to use the subject
      */
     public record Tls(
             TlsMaterial material,

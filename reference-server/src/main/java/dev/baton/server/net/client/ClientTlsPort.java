@@ -9,7 +9,7 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admits a client after its TLS handshake, with the identity that its certificate proves.
+ * Admits a client after its TLS handshake, with the identity from its certificate.
  *
  * @param admitsPlain whether the port also admits clients without TLS
  */

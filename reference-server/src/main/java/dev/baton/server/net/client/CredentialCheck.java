@@ -7,6 +7,6 @@ import java.util.List;
 /** Checks the auth packets of one scheme outside of the state machine. Must be thread-safe. */
 @FunctionalInterface
 public interface CredentialCheck {
-    /** Returns the identities that the client has proved, or an empty list to refuse it. Must not throw. */
+    /** Returns the client's authenticated identities, or an empty list to reject it. Must not throw. */
     List<AclId> check(InetAddress client, byte[] credentials);
 }

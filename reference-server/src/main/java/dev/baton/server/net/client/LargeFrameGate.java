@@ -10,7 +10,10 @@ import java.util.concurrent.TimeUnit;
  * loop.
  */
 final class LargeFrameGate {
-    /** Smaller frames always pass. They are limited by what one read takes from a socket. */
+    /**
+     * The size at which a frame counts as large. Smaller frames always pass, since they are bounded by the size of one
+     * socket read.
+     */
     static final int LARGE_BYTES = 64 << 10;
 
     private static final int ROUND_BYTES_MAX = 1 << 20;
@@ -39,7 +42,7 @@ final class LargeFrameGate {
         return true;
     }
 
-    /** Runs an action as soon as a large frame can pass, in the order of these calls. */
+    /** Runs an action as soon as a large frame may pass. Actions run in the order in which they were registered. */
     void await(Runnable retry) {
         waiting.add(retry);
     }

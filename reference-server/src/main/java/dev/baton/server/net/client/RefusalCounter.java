@@ -11,12 +11,12 @@ final class RefusalCounter {
     private final RefusalLogLimiter limiter = new RefusalLogLimiter();
     private final long[] counts = new long[RefusalReason.values().length];
 
-    /** Returns how many connections the server has refused for this reason since its start. */
+    /** Returns how many connections have been refused for this reason since startup. */
     long count(RefusalReason reason) {
         return counts[reason.ordinal()];
     }
 
-    /** Counts a refused connection without a log line, because another class logs it. */
+    /** Counts a refused connection without logging it, because it is logged elsewhere. */
     void addSilently(RefusalReason reason) {
         counts[reason.ordinal()]++;
     }

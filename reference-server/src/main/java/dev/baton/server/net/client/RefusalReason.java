@@ -1,20 +1,23 @@
 package dev.baton.server.net.client;
 
-/** The reasons for which the network layer closes a connection on its own, without a command from the state machine. */
+/** The reasons why the network layer closes a connection on its own, without a command from the state machine. */
 public enum RefusalReason {
     /** A frame length is zero, negative or over the limit. The data is malformed or belongs to another protocol. */
     BAD_LENGTH,
     /** The first frame is not a session request, or a later frame has no header. */
     BAD_FRAME,
-    /** The first frame was not complete in time. */
+    /** The first frame did not arrive in full before the timeout. */
     HANDSHAKE_TIMEOUT,
     /** The client's address has too many connections. */
     ADDRESS_LIMIT,
     /** The server has too many connections. */
     TOTAL_LIMIT,
-    /** The process needs its remaining file descriptors for itself. */
+    /** The server needs its remaining file descriptors for its storage and for other members. */
     DESCRIPTORS,
-    /** The client does not read its replies, or keeps others waiting with a large request that it does not complete. */
+    /**
+     * The client is not reading its replies, or is holding up others with a large request that it does not finish
+     * sending.
+     */
     STALLED,
     /** The client does not use TLS on a port that requires it. */
     NOT_TLS,
@@ -25,6 +28,6 @@ public enum RefusalReason {
     TLS_HANDSHAKE,
     /** Too many TLS handshakes are in progress. */
     HANDSHAKE_LIMIT,
-    /** The client began another TLS handshake on its connection. */
+    /** The client tried to renegotiate TLS on its connection. */
     RENEGOTIATION
 }

@@ -9,9 +9,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits the memory of the large requests of all connections together, from their first bytes until the state machine
- * has taken them. A connection that cannot reserve memory stops reading and waits. Meanwhile, connections that hold
- * memory without completing their requests are closed, and the client addresses take turns. Confined to the event loop.
+ * Limits the total memory of large requests across all connections, from their first byte until the state machine has
+ * accepted them. A connection that cannot reserve memory stops reading and waits. Meanwhile, connections that hold
+ * memory without completing their requests are closed, and waiting connections are served round-robin by client
+ * address. Confined to the event loop.
  */
 final class RequestMemory {
     static final long POLL_MILLIS = 20;
@@ -23,13 +24,13 @@ final class RequestMemory {
 
     private static final int POLLS_PER_KEEP_ALIVE = 5;
 
-    /** What a connection does with the memory that it has reserved. */
+    /** What a connection is doing with the memory that it has reserved. */
     enum Use {
-        /** The memory is no longer needed. */
+        /** The connection no longer needs the memory. */
         NONE,
-        /** It waits for the server, for example for room among the proposals. */
+        /** The connection is waiting for the server, for example for proposal capacity. */
         WAITS_FOR_SERVER,
-        /** It waits for the client to send the rest of a request, or to read earlier replies. */
+        /** The connection is waiting for the client to send the rest of a request, or to read earlier replies. */
         WAITS_FOR_CLIENT
     }
 
@@ -40,13 +41,13 @@ final class RequestMemory {
 
         Use use();
 
-        /** Continues after the memory was reserved. */
+        /** Called once the memory has been reserved, so that the connection can resume reading. */
         void reserved();
 
         /** Keeps the session alive. The server does not read the client's pings while the connection waits. */
         void keepAlive();
 
-        /** Closes the connection of a client that keeps others waiting. */
+        /** Closes the connection of a client that is holding up others. */
         void evict();
     }
 
@@ -115,7 +116,10 @@ final class RequestMemory {
         }
     }
 
-    /** Lets other machines go first, so that they need not wait for each of one machine's stalled connections. */
+    /**
+     * Moves an address's connections to the back of the queue, so that other machines need not wait for each of its
+     * stalled connections.
+     */
     private void moveToBack(IpAddress address) {
         for (Receiver receiver : List.copyOf(waiting.keySet())) {
             if (receiver.address().equals(address)) {

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A client's connection with its socket. Frames stay here while the socket is full, so the state machine sees how many
- * bytes wait for a slow client, and limits them.
+ * A client connection backed by a socket. Frames stay here while the socket is full, so that the state machine can see
+ * and limit how many bytes are queued for a slow client.
  */
 final class SocketClientChannel extends LoopClientChannel {
     private static final Logger LOG = LoggerFactory.getLogger(SocketClientChannel.class);
@@ -141,7 +141,7 @@ final class SocketClientChannel extends LoopClientChannel {
 
     @Override
     protected void discard() {
-        // The output may now end in the middle of a frame, so nothing more must follow it.
+        // The output may now end in the middle of a frame, so nothing more may be sent.
         discarded = true;
         super.discard();
         pieces.forEach(ByteBuf::release);
@@ -166,7 +166,10 @@ final class SocketClientChannel extends LoopClientChannel {
         return paused;
     }
 
-    /** Stops reading while the handler cannot take the next frame. The state machine can pause reading meanwhile. */
+    /**
+     * Stops reading while the handler cannot accept the next frame. This is independent of the state machine's own
+     * pausing.
+     */
     void holdInput(boolean on) {
         inputHeld = on;
         if (!ending) {
@@ -194,7 +197,9 @@ final class SocketClientChannel extends LoopClientChannel {
         closeWhenStalled(progress());
     }
 
-    /** Closes the connection if the client reads nothing more. A slow client still receives everything. */
+    /**
+     * Closes the connection if the client has stopped reading. A client that is merely slow still receives everything.
+     */
     private void closeWhenStalled(long before) {
         if (!channel.isActive()) {
             return;

@@ -5,7 +5,7 @@
  *
  * <p>The server copies received bytes once, from the socket's buffer into an array, and decodes them there. Buffers
  * grow with the received bytes, never with an announced length. After malformed data the server closes the connection
- * without an answer. It counts these connections by reason and logs each reason at most once a second.
+ * without a reply. It counts these connections by reason and logs each reason at most once a second.
  */
 @NullMarked
 package dev.baton.server.net.client;

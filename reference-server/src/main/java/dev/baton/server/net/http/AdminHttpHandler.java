@@ -97,9 +97,9 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
     }
 
     /**
-     * An answer with its headers.
+     * An HTTP response with its headers.
      *
-     * @param file sent instead of {@code body}, or null
+     * @param file a file to send instead of {@code body}, or null
      */
     private record Answer(
             HttpResponseStatus status,
@@ -182,7 +182,7 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
                         ctx.executor());
     }
 
-    /** Returns the answer, or a refusal if too many long answers are still unread. */
+    /** Returns the response, or an error response if too many large ones are still unread. */
     private Answer withinMemory(ChannelHandlerContext ctx, Answer answer) {
         AdminHttpServer.Service service = server.service();
         if (service == null) {
@@ -408,7 +408,7 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
     }
 
     /**
-     * Returns the sender of a request. The header {@code Authorization} has the form of Apache ZooKeeper: the scheme, a
+     * Returns the sender of a request. The {@code Authorization} header uses Apache ZooKeeper's format: the scheme, a
      * space, and what a client would send in an auth packet.
      */
     private static Operator operator(ChannelHandlerContext ctx, FullHttpRequest request) {

@@ -40,7 +40,7 @@ public final class AdminHttpServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AdminHttpServer.class);
     private static final int CONNECTIONS_MAX = 32;
 
-    /** The maximum number of authorized connections, which leaves room for the others. */
+    /** The maximum number of authorized connections, which leaves room for unauthorized ones such as health checks. */
     private static final int PRIVILEGED_MAX = 8;
 
     private static final int LINE_BYTES_MAX = 4 << 10;
@@ -48,14 +48,14 @@ public final class AdminHttpServer implements AutoCloseable {
     private static final int BODY_BYTES_MAX = 64 << 10;
 
     /**
-     * The addresses of the server.
+     * The addresses of the admin server.
      *
-     * @param commands address for commands, health checks and metrics, or null for none
+     * @param commands the address for commands, health checks and metrics, or null for none
      * @param loopbackOnly whether that address answers only probes, unless a client connects to a loopback address
-     * @param commandPath path of the commands, for example {@code /commands}
-     * @param metrics another address that serves only metrics and health checks, or null for none
-     * @param tls TLS for the first address, or null if it does not use TLS
-     * @param hostNames the names of this server besides {@code localhost} and its addresses, in lower case
+     * @param commandPath the URL path of the commands, for example {@code /commands}
+     * @param metrics a second address that serves only metrics and health checks, or null for none
+     * @param tls the TLS settings for the command address, or null if it does not use TLS
+     * @param hostNames the names of this server besides {@code localhost} and its addresses, in lowercase
      */
     public record Settings(
             @Nullable Endpoint commands,
@@ -66,11 +66,11 @@ public final class AdminHttpServer implements AutoCloseable {
             Set<String> hostNames) {}
 
     /**
-     * The use of TLS.
+     * The TLS settings of the admin port.
      *
-     * @param material key and trusted certificates
-     * @param admitsPlain whether connections without TLS are possible too
-     * @param identity where the identity of an operator is in the certificate; null for its subject
+     * @param material the key and the trusted certificates
+     * @param admitsPlain whether plaintext connections are also accepted
+     * @param identity derives an operator's identity from the certificate, or null to use the subject
      */
     public record Tls(
             TlsMaterial material,
@@ -80,8 +80,8 @@ public final class AdminHttpServer implements AutoCloseable {
     /**
      * The parts of the server that answer requests.
      *
-     * @param commands the table of commands
-     * @param liveness probe of the event loop
+     * @param commands executes the admin commands
+     * @param liveness checks that the event loop is running
      */
     record Service(AdminCommands commands, LivenessProbe liveness) {}
 
@@ -96,13 +96,16 @@ public final class AdminHttpServer implements AutoCloseable {
     private final CompletableFuture<Integer> port = new CompletableFuture<>();
     private final CompletableFuture<Integer> metricsPort = new CompletableFuture<>();
 
-    /** Null until the server has read its data. */
+    /** The service that answers requests, or null until the server has loaded its data. */
     private volatile @Nullable Service service;
 
     /** The connections that can send commands and that a new one may evict, oldest first. */
     private final Set<Channel> replaceable = new LinkedHashSet<>();
 
-    /** The same for connections that can only send probes or read metrics. Anyone on the network can open them. */
+    /**
+     * The evictable connections that can only send probes or read metrics, oldest first. Anyone on the network can open
+     * them.
+     */
     private final Set<Channel> probes = new LinkedHashSet<>();
 
     private int privilegedCount;
@@ -173,7 +176,7 @@ public final class AdminHttpServer implements AutoCloseable {
 
     private void accept(Channel channel, boolean metricsOnly) {
         if (replaceable.size() + probes.size() + privilegedCount == CONNECTIONS_MAX) {
-            // Evicting from the larger group keeps a flood of one kind from locking out the other.
+            // Evict from the larger group, so that a flood of probes cannot lock out commands, or vice versa.
             Set<Channel> larger = probes.size() > replaceable.size() ? probes : replaceable;
             Channel oldest = larger.iterator().next();
             larger.remove(oldest);
@@ -200,7 +203,7 @@ public final class AdminHttpServer implements AutoCloseable {
     /**
      * Protects an authorized connection from eviction until it closes.
      *
-     * @return false if there are too many of them
+     * @return false if there are already too many authorized connections
      */
     boolean keep(Channel channel) {
         if (privilegedCount == PRIVILEGED_MAX) {
@@ -214,9 +217,9 @@ public final class AdminHttpServer implements AutoCloseable {
     }
 
     /**
-     * Begins to answer commands. The server has read its data and accepts clients.
+     * Starts answering commands, once the server has loaded its data and is accepting clients.
      *
-     * @param node event loop of the server
+     * @param node the server's event loop
      */
     public void serve(AdminCommands commands, Executor node) {
         service = new Service(commands, new LivenessProbe(node, System::nanoTime));
@@ -258,7 +261,7 @@ public final class AdminHttpServer implements AutoCloseable {
         return System.nanoTime() - startNanos;
     }
 
-    /** Returns the pauses of the process in milliseconds. Any thread can call this method. */
+    /** Returns a summary of the process's pause times in milliseconds. Any thread can call this method. */
     public ServerView.Summary pauses() {
         return pauses.pauses();
     }
@@ -268,7 +271,7 @@ public final class AdminHttpServer implements AutoCloseable {
         return port.join();
     }
 
-    /** Returns the port that serves only metrics, as {@link #port()} does. */
+    /** Returns the metrics-only port, or 0 if there is none. Like {@link #port()}, it waits until the port is bound. */
     public int metricsPort() {
         return metricsPort.join();
     }

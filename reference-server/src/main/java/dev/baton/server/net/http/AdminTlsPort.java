@@ -15,16 +15,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Admits a connection of an operator after its TLS handshake.
+ * Admits an operator's connection after its TLS handshake.
  *
- * @param lines limits the log lines about refused connections
+ * @param lines rate-limits the log lines about refused connections
  */
 record AdminTlsPort(Channel channel, AdminHttpServer.Tls tls, LogRateLimiter lines) implements TlsPort {
     private static final Logger LOG = LoggerFactory.getLogger(AdminTlsPort.class);
     private static final AttributeKey<List<AclId>> IDENTITIES = AttributeKey.valueOf("baton.admin.identities");
     private static final long TIME_MILLIS_MAX = 10_000;
 
-    /** Returns the identities that the operator's certificate has proved. */
+    /** Returns the identities authenticated by the operator's certificate. */
     static List<AclId> identities(Channel channel) {
         List<AclId> proved = channel.attr(IDENTITIES).get();
         return proved == null ? List.of() : proved;

@@ -36,9 +36,9 @@ public final class ConsoleFiles {
     }
 
     /**
-     * A file of the console.
+     * A file of the web console.
      *
-     * @param type its media type
+     * @param type the file's media type
      */
     public record File(String type, byte[] content) {}
 
@@ -47,7 +47,7 @@ public final class ConsoleFiles {
         return path.equals(START) || path.startsWith(FOLDER);
     }
 
-    /** Returns the file at a path, or null. */
+    /** Returns the console file at a URL path, or null if there is none. */
     public @Nullable File find(String path) {
         String name = path.equals(START) || path.equals(FOLDER) ? "index.html" : path.substring(FOLDER.length());
         return NAME.matcher(name).matches() ? files.computeIfAbsent(name, this::read) : null;

@@ -17,13 +17,13 @@ final class LivenessProbe {
     private volatile boolean answered = true;
     private long askedNanos;
 
-    /** @param clock returns the nanoseconds of a monotonic clock */
+    /** @param clock supplies the monotonic time in nanoseconds */
     LivenessProbe(Executor eventLoop, LongSupplier clock) {
         this.eventLoop = eventLoop;
         this.clock = clock;
     }
 
-    /** Returns false if the event loop has not run a task of this probe for 10 s, or has terminated. */
+    /** Returns false if the event loop has terminated, or has left a probe task pending for 10 s. */
     boolean isAlive() {
         long now = clock.getAsLong();
         if (!answered) {

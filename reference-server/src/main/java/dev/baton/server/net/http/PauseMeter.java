@@ -15,7 +15,11 @@ final class PauseMeter {
     private final DurationSummary pauses = new DurationSummary();
     private long dueNanos;
 
-    /** @param executor a thread that has little other work */
+    /**
+     * Starts measuring pauses.
+     *
+     * @param executor runs the timer, and should have little other work
+     */
     void start(ScheduledExecutorService executor) {
         dueNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(INTERVAL_MILLIS);
         executor.schedule(() -> fired(executor), INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
@@ -29,7 +33,7 @@ final class PauseMeter {
         start(executor);
     }
 
-    /** Returns the pauses since the start in milliseconds. Any thread can call this method. */
+    /** Returns a summary of the pause times since startup, in milliseconds. Any thread can call this method. */
     ServerView.Summary pauses() {
         synchronized (pauses) {
             return pauses.view();

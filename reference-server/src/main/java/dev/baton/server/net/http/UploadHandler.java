@@ -60,7 +60,7 @@ final class UploadHandler extends ChannelInboundHandlerAdapter implements Reques
     /** Whether the rest of the body is being discarded. */
     private boolean discards;
 
-    /** Whether the client has received its answer, so that the connection closes after the body. */
+    /** Whether the response has been sent, so that the connection closes once the body has been read. */
     private boolean answered;
 
     private boolean complete;

@@ -21,11 +21,11 @@ public final class WebPages {
     }
 
     /**
-     * Returns why a request may come from another site, or null if it does not.
+     * Returns why a request looks like a cross-site request, or null if it does not.
      *
-     * @param origin the header {@code Origin}, or null
-     * @param host the header {@code Host}, or an empty string
-     * @param change whether the request changes something
+     * @param origin the {@code Origin} header, or null
+     * @param host the {@code Host} header, or an empty string
+     * @param change whether the request changes state
      */
     public @Nullable String problemOf(@Nullable String origin, String host, boolean change) {
         if (origin != null && !origin.equals("http://" + host) && !origin.equals("https://" + host)) {

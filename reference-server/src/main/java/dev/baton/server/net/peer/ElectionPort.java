@@ -44,7 +44,10 @@ final class ElectionPort extends PeerPort {
     private static final int RETRY_MILLIS_MAX = 1_000;
     private static final int PORT_MAX = 65_535;
 
-    /** If a peer replaces a live connection this often within the window, two servers are using its ID. */
+    /**
+     * The number of times that a peer may replace a live connection within the window before its ID counts as
+     * duplicated.
+     */
     private static final int REPLACED_MAX = 3;
 
     /**
@@ -75,7 +78,7 @@ final class ElectionPort extends PeerPort {
 
     private final SortedMap<Long, Peer> peers = new TreeMap<>();
 
-    /** The hello messages of the anonymous connections that wait for a login. */
+    /** The hello messages of the anonymous connections that are waiting for a login. */
     private final Map<PeerConnection, ElectionHello> hellos = new HashMap<>();
 
     ElectionPort(PeerNetwork network) {
@@ -94,7 +97,7 @@ final class ElectionPort extends PeerPort {
         return network.settings().isPeer(serverId) && network.settings().shareElections(serverId);
     }
 
-    /** Begins to connect to the other members. */
+    /** Starts connecting to the other members. */
     void start() {
         peers.values().forEach(Peer::connect);
     }
@@ -103,7 +106,7 @@ final class ElectionPort extends PeerPort {
      * Applies a changed list of members. A removed member keeps its connection until it closes it.
      *
      * @param before the settings before the change
-     * @param proposed addresses of members in a proposed configuration
+     * @param proposed the members' addresses in a proposed configuration
      */
     void configure(PeerSettings before, SortedMap<Long, EnsembleMember> proposed) {
         PeerSettings settings = network.settings();
@@ -137,7 +140,7 @@ final class ElectionPort extends PeerPort {
         }
     }
 
-    /** Returns the address at the other end of the connection to a member, or null if there is none. */
+    /** Returns the remote address of the election connection to a member, or null if there is none. */
     @Nullable
     InetAddress connectedAddress(long serverId) {
         Peer peer = peers.get(serverId);
@@ -169,7 +172,10 @@ final class ElectionPort extends PeerPort {
         }
     }
 
-    /** Returns the peer that uses a connection, or null if the connection is anonymous, replaced or only a request. */
+    /**
+     * Returns the peer that is using a connection, or null if the connection is anonymous, has been replaced, or only
+     * requests a call back.
+     */
     private @Nullable Peer userOf(PeerConnection connection) {
         Peer peer = peers.get(connection.peer());
         return peer != null && peer.connection == connection ? peer : null;
@@ -312,7 +318,7 @@ final class ElectionPort extends PeerPort {
         return true;
     }
 
-    /** Returns the usable addresses in a hello message. They have no quorum port. */
+    /** Returns the usable addresses in a hello message, which carry only the election port. */
     private static List<Address> addressesIn(ElectionHello hello) {
         return hello.addresses().stream()
                 .limit(EnsembleMember.ADDRESSES_MAX)
@@ -346,7 +352,7 @@ final class ElectionPort extends PeerPort {
         }
         int length = frames.peekInt();
         if (length < 1 || length > ElectionCodec.FRAME_BYTES_MAX) {
-            throw new MalformedRecordException("notification frame of " + length + " bytes");
+            throw new MalformedRecordException("invalid notification frame of " + length + " bytes");
         }
         if (frames.readable() < Integer.BYTES + length) {
             return false;
@@ -418,7 +424,7 @@ final class ElectionPort extends PeerPort {
 
         private int retryMillis = RETRY_MILLIS_MIN;
 
-        /** Why the last attempt failed, or empty. */
+        /** Why the last connection attempt failed, or empty. */
         private String failure = "";
 
         /**
@@ -436,22 +442,24 @@ final class ElectionPort extends PeerPort {
         /** When the first vote arrived on the current connection. */
         private long firstVoteNanos;
 
-        /** Until when a new connection from the peer may be its response to this member's request. */
+        /**
+         * The time until which a new connection from the peer may be a response to this member's connection request.
+         */
         private long requestedUntilNanos = Long.MIN_VALUE;
 
-        /** How often the peer has replaced an open connection in the last {@link #REPLACED_WINDOW_MILLIS}. */
+        /** How many times the peer has replaced an open connection in the last {@link #REPLACED_WINDOW_MILLIS}. */
         private int replacedCount;
 
         /** The newest vote, held back while the peer reads too slowly. */
         @Nullable
         Notification unsent;
 
-        /** Number of votes that this member has sent in one round since the last vote of the peer. */
+        /** The number of votes that this member has sent in the current round since the peer last voted. */
         private int unansweredCount;
 
         private long unansweredRound;
 
-        /** When this member sent the first of these votes. */
+        /** When this member sent the first of the unanswered votes. */
         private long unansweredSinceNanos;
 
         Peer(long serverId) {
@@ -474,7 +482,10 @@ final class ElectionPort extends PeerPort {
             }
         }
 
-        /** Returns the addresses for the next attempt. The attempts alternate between the listed and the other ones. */
+        /**
+         * Returns the addresses for the next attempt. Attempts alternate between the configured addresses and the
+         * peer's other known ones.
+         */
         private List<Address> nextAddresses() {
             PeerSettings settings = network.settings();
             if (!settings.isPeer(serverId)) {
@@ -543,7 +554,7 @@ final class ElectionPort extends PeerPort {
             peers.remove(serverId);
         }
 
-        /** Uses an open connection in place of an earlier one. */
+        /** Starts using a newly opened connection in place of any earlier one. */
         void use(PeerConnection opened) {
             if (network.settings().tcpKeepAlive()) {
                 opened.channel().config().setKeepAlive(true);
@@ -655,7 +666,7 @@ final class ElectionPort extends PeerPort {
                     && nowNanos - unansweredSinceNanos >= TimeUnit.MILLISECONDS.toNanos(limitMillis);
         }
 
-        /** Reads one vote. It skips a malformed one, because the next one can be valid (ZOOKEEPER-3769). */
+        /** Reads one vote. A malformed one is skipped, because the next one may be valid (ZOOKEEPER-3769). */
         void receive(WireReader frame) {
             unansweredCount = 0;
             Notification vote;

@@ -12,14 +12,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads a part of the log for a learner, one slice at a time. It reads the next slice when the connection has sent the
- * previous one. It reads on a thread for blocking work, and does everything else on the event loop.
+ * Streams a range of the log to a learner, one slice at a time. The next slice is read once the connection has sent the
+ * previous one. Reads run on a worker thread, and everything else on the event loop.
  */
 final class LogStreamer {
     private static final Logger LOG = LoggerFactory.getLogger(LogStreamer.class);
     private static final int SLICE_BYTES = 256 << 10;
 
-    /** Notified of completion, on the event loop. */
+    /** A listener that is notified on the event loop when streaming completes. */
     interface Listener {
         /** Reports that the streamer has sent all entries, or that it could not read them. */
         void done(long zxid, boolean ok);
@@ -51,7 +51,7 @@ final class LogStreamer {
         this.upToZxid = upToZxid;
     }
 
-    /** Reads the next slice, unless a read is in progress or all slices are read. */
+    /** Reads the next slice, unless a read is in progress or all slices have been read. */
     void next() {
         if (!reading && !ended && !cancelled) {
             reading = true;

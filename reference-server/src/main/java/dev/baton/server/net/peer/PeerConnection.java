@@ -24,21 +24,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection to another member, on either port. It buffers the bytes of both directions and checks who the peer is.
- * Its {@link PeerPort} knows what the bytes mean. An accepted connection is anonymous until its first message contains
- * a member's server ID.
+ * One connection to another member, on either port. It buffers data in both directions and verifies the peer's
+ * identity, while its {@link PeerPort} interprets the bytes. An accepted connection is anonymous until its first
+ * message contains a member's server ID.
  *
- * <p>A connection with a {@link ResumableStream} can move to another socket. It stays the handler of its earlier socket
- * until that is closed, and ignores its events.
+ * <p>A connection with a {@link ResumableStream} can move to another socket. It remains the previous socket's handler
+ * until that socket is closed, but ignores its events.
  */
 @ChannelHandler.Sharable
 final class PeerConnection extends ChannelInboundHandlerAdapter {
-    /** The peer of an anonymous connection. */
+    /** The peer ID of a connection whose peer has not identified itself yet. */
     static final long ANONYMOUS = -1;
 
     /**
-     * A port flushes {@link #out()} when it has this many bytes. The buffer keeps an array of up to twice this length,
-     * because there are few peers.
+     * The size at which a port flushes {@link #out()}. The buffer may retain an array of up to twice this size, which
+     * is affordable because there are few peers.
      */
     static final int BURST_BYTES = 1 << 17;
 
@@ -50,7 +50,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
 
-    /** The name of the socket that has accepted this connection, or else of the port. */
+    /** The name of the socket that accepted this connection, or the port's name for an outgoing one. */
     final String socketName;
 
     /** When this member accepted or opened the connection, by the clock of the event loop. */
@@ -74,10 +74,10 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
     private boolean waitsForDisk;
 
-    /** The number of reports in which the peer said that it is busy with its synchronization. */
+    /** The number of times that the peer has reported being busy with synchronization. */
     private long progressReports;
 
-    /** Non-null once this member has started sending frames. */
+    /** The resumable stream, or null until this member has started sending frames. */
     private @Nullable ResumableStream stream;
 
     private boolean receivesFrames;
@@ -109,7 +109,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         return addressOf(channel.localAddress());
     }
 
-    /** Returns the address of the socket's other end, or null if the socket is closed. */
+    /** Returns the socket's remote address, or null if the socket is closed. */
     @Nullable
     InetAddress peerAddress() {
         return addressOf(channel.remoteAddress());
@@ -143,9 +143,10 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Reads the login, and refuses a wrong one. Returns whether the peer has logged in or needs no login.
+     * Processes the peer's login, and refuses the connection if it fails. Returns whether the peer has logged in or
+     * needs no login.
      *
-     * @param who names the peer in the log
+     * @param who the peer's name for the log
      */
     boolean takeLogin(String who) {
         PeerLoginCheck.Result result = login.take(frames);
@@ -224,7 +225,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Passes the received bytes to the port, together with those that have waited. */
+    /** Passes the received bytes to the port, along with any that were buffered earlier. */
     private void deliver(ByteBuf read) {
         if (closed) {
             return;
@@ -270,7 +271,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         progressReports++;
     }
 
-    /** Takes the next received bytes. The result is valid until the next call. */
+    /** Consumes the next received bytes. The returned reader is valid until the next call. */
     WireReader take(int length) {
         reader.reset(frames.array(), frames.position(), length);
         frames.skip(length);
@@ -279,7 +280,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
     // Sending
 
-    /** Returns the buffer for messages. They wait there until {@link #flush()}. */
+    /** Returns the output buffer for messages, which are sent on {@link #flush()}. */
     WireWriter out() {
         return out;
     }
@@ -295,7 +296,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         write(bytes);
     }
 
-    /** Sends the waiting messages and then these bytes. The caller must not change the array afterwards. */
+    /** Sends the buffered messages, followed by these bytes. The caller must not modify the array afterwards. */
     void sendRaw(byte[] bytes) {
         flush();
         write(stream == null ? Unpooled.wrappedBuffer(bytes) : stream.send(bytes));
@@ -306,7 +307,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         channel.writeAndFlush(bytes, channel.voidPromise());
     }
 
-    /** Returns whether the peer reads fast enough to get more bytes now. */
+    /** Returns whether the connection can accept more output now, that is, the peer is keeping up. */
     boolean isWritable() {
         return channel.isWritable();
     }
@@ -465,7 +466,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         return !closed && channel.isActive();
     }
 
-    /** Counts and logs the reason, and closes the connection. */
+    /** Closes the connection, and counts and logs the reason. */
     void refuse(PeerRefusalReason reason, String detail) {
         network.refused(reason, isAnonymous() ? channel.remoteAddress() : peer, detail);
         frames.clear();

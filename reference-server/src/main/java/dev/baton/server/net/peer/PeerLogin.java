@@ -44,20 +44,20 @@ final class PeerLogin extends ByteToMessageDecoder {
     private @Nullable Consumer<String> done;
     private @Nullable Future<?> timer;
 
-    /** Owned by the worker thread while {@link #working} is true. */
+    /** The SASL client, which is owned by the worker thread while {@link #working} is true. */
     private @Nullable SaslClient mechanism;
 
     private boolean working;
 
     /**
-     * The result of the mechanism's next step.
+     * The result of one step of the SASL mechanism.
      *
-     * @param token for the other member, or null for none
+     * @param token the token to send to the other member, or null for none
      * @param failure the reason for a failure, or an empty string
      */
     private record Step(byte @Nullable [] token, String failure) {}
 
-    /** @param done receives the reason for a failure, or an empty string */
+    /** @param done called when the login finishes, with the reason for a failure or an empty string on success */
     PeerLogin(
             SocketChannel channel,
             SaslLogin login,
@@ -83,7 +83,7 @@ final class PeerLogin extends ByteToMessageDecoder {
         work(ctx, NO_TOKEN, token -> send(ctx, token));
     }
 
-    /** Passes a token to the mechanism. This member reads nothing until the answer is ready. */
+    /** Passes a token to the SASL mechanism. This member reads nothing until the response is ready. */
     private void work(ChannelHandlerContext ctx, byte[] received, Consumer<byte @Nullable []> next) {
         working = true;
         channel.config().setAutoRead(false);
@@ -102,7 +102,7 @@ final class PeerLogin extends ByteToMessageDecoder {
         });
     }
 
-    /** Runs the mechanism. This is the only method that runs on another thread. */
+    /** Runs one step of the SASL mechanism. This is the only method that runs on another thread. */
     private Step step(byte[] received) {
         try {
             SaslClient running = mechanism;

@@ -43,8 +43,8 @@ final class PeerLoginCheck {
     private String refusal = "";
 
     /**
-     * @param replies receives the bytes for the peer
-     * @param proceed runs after each step of the check; it passes the received bytes to the check again
+     * @param replies receives the bytes to send to the peer
+     * @param proceed runs after each step of the check, and feeds the received bytes to the check again
      */
     PeerLoginCheck(SocketChannel channel, PeerNetwork network, Consumer<byte[]> replies, Runnable proceed) {
         this.channel = channel;
@@ -60,7 +60,7 @@ final class PeerLoginCheck {
         return exchange != null;
     }
 
-    /** Returns why the login is refused. */
+    /** Returns why the login was refused. */
     String refusal() {
         return refusal;
     }
@@ -130,10 +130,11 @@ final class PeerLoginCheck {
     }
 
     /**
-     * Returns why a Kerberos principal cannot be a member, or an empty string. It must contain the host of a member.
-     * Without a host it must be the principal of this member, because each user of the realm has such a principal.
+     * Returns why a Kerberos principal cannot belong to a member, or an empty string if it can. The principal must
+     * contain a member's host. One without a host must be this member's own, because every user of the realm has such a
+     * principal.
      *
-     * @param own the principal of this member, or null if it does not authenticate to others
+     * @param own this member's principal, or null if it does not authenticate to others
      */
     static String objectionTo(String principal, @Nullable String own, PeerSettings members) {
         int slash = principal.indexOf('/');

@@ -52,9 +52,9 @@ public final class PeerNetwork implements PeerConnections {
     /**
      * The executors and the resolver for work that can block the event loop. The simulator replaces them.
      *
-     * @param workers looks up names and reads the log for learners, each on a separate thread. Each name has at most one
-     *     lookup at a time, and each learner one read. This bounds the threads
-     * @param configThread writes the configurations in their order
+     * @param workers runs name lookups and log reads for learners, each on its own thread. The number of threads is
+     *     bounded, because there is at most one lookup per name and one read per learner
+     * @param configThread writes the configuration files, in order
      * @param resolver looks up host names
      */
     public record Blocking(ExecutorService workers, ExecutorService configThread, NameLookup.Resolver resolver) {
@@ -97,9 +97,10 @@ public final class PeerNetwork implements PeerConnections {
     private boolean staticMembership;
 
     /**
-     * @param storage source of the log for learners, and target of received snapshots
-     * @param snapshotBytesPending returns how many bytes of a received snapshot wait for the disk
-     * @param stateMachine receives the events on the event loop: {@code ServerDriver.input}, which calls the {@code Server}
+     * @param storage provides the log for learners, and stores received snapshots
+     * @param snapshotBytesPending returns how many bytes of a received snapshot are waiting to be written
+     * @param stateMachine receives the events on the event loop: {@code ServerDriver.input}, which calls the
+     *     {@code Server}
      * @param configWriter receives new configurations, on a separate thread
      */
     public PeerNetwork(
@@ -119,7 +120,7 @@ public final class PeerNetwork implements PeerConnections {
                 Blocking.threads(eventLoop, InetAddress::getByName));
     }
 
-    /** Creates the network with other executors for blocking work. */
+    /** Creates a network with custom executors for blocking work. */
     public PeerNetwork(
             ServerEventLoop eventLoop,
             PeerSettings settings,
@@ -159,8 +160,8 @@ public final class PeerNetwork implements PeerConnections {
     /**
      * Binds both ports, or neither of them. One endpoint of each port is enough, because a network can be down.
      *
-     * @return completes when both ports listen; fails with an {@link java.io.IOException} if the member cannot bind one
-     *     of them
+     * @return a future that completes when both ports are listening, or fails with an {@link java.io.IOException} if
+     *     the member cannot bind one of them
      */
     @CheckReturnValue
     public CompletableFuture<Void> bind(List<Endpoint> forElections, List<Endpoint> forLearners) {
@@ -179,7 +180,7 @@ public final class PeerNetwork implements PeerConnections {
         election.start();
     }
 
-    /** Begins to accept connections of other members. */
+    /** Starts accepting connections from other members. */
     void accept() {
         election.sockets.accept();
         quorum.sockets.accept();
@@ -233,15 +234,15 @@ public final class PeerNetwork implements PeerConnections {
     }
 
     /**
-     * Listens for observers at these addresses from now on. If one is in use, this member warns and retries. Observers
-     * use other members meanwhile.
+     * Listens for observers at these addresses from now on. If an address is in use, this member logs a warning and
+     * retries, while observers use other members.
      */
     public void listenForObservers(List<Endpoint> where) {
         quorum.observerSockets.accept();
         quorum.observerSockets.listenAt(where);
     }
 
-    /** Returns the lookup of host names. */
+    /** Returns the host name resolver. */
     public NameLookup names() {
         return names;
     }
@@ -261,7 +262,7 @@ public final class PeerNetwork implements PeerConnections {
         return refusalCounts.getOrDefault(reason, 0L);
     }
 
-    /** Closes both ports and all connections. The state machine receives no events for that. */
+    /** Closes both ports and all connections, without notifying the state machine. */
     public void close() {
         closed = true;
         election.close();
@@ -275,7 +276,7 @@ public final class PeerNetwork implements PeerConnections {
         configThread.shutdown();
     }
 
-    // For the ports and their connections
+    // Support for the ports and their connections
 
     boolean isClosed() {
         return closed;
@@ -286,7 +287,7 @@ public final class PeerNetwork implements PeerConnections {
         return settings;
     }
 
-    /** Passes an event to the state machine. It can execute commands before this method returns. */
+    /** Passes an event to the state machine, which may issue commands before this method returns. */
     void report(Consumer<PeerListener> event) {
         if (!closed) {
             stateMachine.accept(event);
@@ -300,7 +301,7 @@ public final class PeerNetwork implements PeerConnections {
         }
     }
 
-    /** Returns the address at the other end of the election connection to a member, or null if there is none. */
+    /** Returns the remote address of the election connection to a member, or null if there is none. */
     @Nullable
     InetAddress connectedAddress(long peer) {
         return election.connectedAddress(peer);
@@ -312,9 +313,9 @@ public final class PeerNetwork implements PeerConnections {
     }
 
     /**
-     * Counts a connection that this member closes, and logs it.
+     * Counts a connection that this member has refused, and logs it.
      *
-     * @param who the server ID of the peer, or its address
+     * @param who the peer's server ID, or its address
      */
     void refused(PeerRefusalReason reason, Object who, String detail) {
         long total = refusalCounts.merge(reason, 1L, Long::sum);
@@ -323,12 +324,12 @@ public final class PeerNetwork implements PeerConnections {
         }
     }
 
-    /** Returns the time of the event loop's clock, which a simulation replaces. */
+    /** Returns the current time of the event loop's clock, which is virtual in a simulation. */
     long nanoTime() {
         return eventLoop.nanoTime();
     }
 
-    /** Runs a task on the event loop after a time. */
+    /** Runs a task on the event loop after a delay. */
     Future<?> schedule(long millis, Runnable task) {
         return eventLoop.executor().schedule(task, millis, TimeUnit.MILLISECONDS);
     }

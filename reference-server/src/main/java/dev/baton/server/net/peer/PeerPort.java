@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A port for other members. It accepts connections, and opens connections to the same port of other members.
- * {@link ElectionPort} and {@link QuorumPort} add their rules in the methods that begin with "on", and in {@link #read}.
+ * {@link ElectionPort} and {@link QuorumPort} implement their protocols in {@link #read} and the {@code on*} callbacks.
  */
 abstract class PeerPort {
     private static final int ANONYMOUS_MAX = 64;
@@ -44,7 +44,7 @@ abstract class PeerPort {
     final PeerNetwork network;
     final PortSockets sockets;
 
-    /** The purpose of the port, for the log. */
+    /** The port's name, as shown in the log. */
     final String name;
 
     private final PeerConnectionType type;
@@ -86,17 +86,17 @@ abstract class PeerPort {
 
     // Port-specific behavior
 
-    /** Receives an accepted connection, which is anonymous. */
+    /** Called with a newly accepted connection, which is still anonymous. */
     abstract void onAccepted(PeerConnection connection);
 
-    /** Receives the connection of a successful {@link #dial}. It may read nothing until its auto-read is on. */
+    /** Called with the connection from a successful {@link #dial}. It may read nothing until auto-read is enabled. */
     abstract void onConnected(PeerConnection connection, Address address);
 
-    /** Receives a short reason for a failed {@link #dial}. */
+    /** Called with a short reason when a {@link #dial} fails. */
     abstract void onConnectFailed(long peer, String reason);
 
     /**
-     * Takes the next message from the received bytes, if it is complete. Returns whether another one can follow.
+     * Reads the next message from the received bytes, if it is complete. Returns whether another one may follow.
      *
      * @throws dev.baton.wire.io.MalformedRecordException if the connection must be closed
      */
@@ -156,12 +156,14 @@ abstract class PeerPort {
         return connection;
     }
 
-    /** Forgets a connection without a report, because another one has taken its socket. */
+    /**
+     * Removes a connection without notifying the state machine, because another connection has taken over its socket.
+     */
     final void removeSilently(PeerConnection connection) {
         open.remove(connection);
     }
 
-    /** Forgets a closed connection. */
+    /** Removes a closed connection. */
     final void remove(PeerConnection connection) {
         open.remove(connection);
         if (!network.isClosed()) {
@@ -169,7 +171,7 @@ abstract class PeerPort {
         }
     }
 
-    /** Stops accepting connections, and closes all of them. */
+    /** Stops accepting connections, and closes the existing ones. */
     void close() {
         sockets.close();
         cancelDials();
@@ -183,8 +185,8 @@ abstract class PeerPort {
      * @param addresses the member's addresses, best first; if empty, the attempt fails in a later task
      * @param seenAt the address at which the member is known to be right now, or null. It is dialed second if the
      *     member's only host name resolves to something else
-     * @param timeoutMillis timeout for each of the steps TCP, TLS and login
-     * @param hello bytes that go before the login, or null
+     * @param timeoutMillis the timeout for each step: TCP, TLS and login
+     * @param hello the bytes to send before the login, or null
      */
     final void dial(
             long peer,
@@ -213,8 +215,8 @@ abstract class PeerPort {
     }
 
     /**
-     * Cancels the attempt to connect to a member, without a report. A login is aborted immediately; other steps finish
-     * first.
+     * Cancels the attempt to connect to a member, without reporting a failure. A login is aborted immediately; other
+     * steps finish first.
      */
     final void cancelDial(long peer) {
         Attempt attempt = attempts.remove(peer);
@@ -230,7 +232,8 @@ abstract class PeerPort {
     /**
      * An address to dial.
      *
-     * @param resolved replaces the lookup of the host name, or null. TLS and Kerberos still verify the name
+     * @param resolved the IP address to use instead of resolving the host name, or null. TLS and Kerberos still verify
+     *     the name
      */
     private record Target(Address address, @Nullable InetAddress resolved) {}
 
@@ -296,8 +299,9 @@ abstract class PeerPort {
             Endpoint endpoint = new Endpoint(address.host(), port);
             network.names().find(endpoint, found -> {
                 if (seenAt != null && !endpoint.isLiteral() && (found == null || !seenAt.equals(found.getAddress()))) {
-                    // DNS caches keep the old address of a restarted pod, by default for 30 s. The name still goes
-                    // first, because behind NAT or a proxy it is the source address that leads nowhere.
+                    // Also try the address that the member was seen at, since DNS caches keep a restarted pod's old
+                    // address, by default for 30 s. The name still goes first, because behind NAT or a proxy the source
+                    // address is unreachable.
                     waiting.add(new Target(address, seenAt));
                     callNextSoon();
                 }
@@ -417,7 +421,7 @@ abstract class PeerPort {
                 }
             }
 
-            /** Aborts the call if the attempt is cancelled or the last step failed, and returns whether it did. */
+            /** Aborts the call if the attempt is canceled or the last step failed, and returns whether it did. */
             private boolean endsAfter(SocketChannel channel, String failure) {
                 boolean ends = isCancelled() || !failure.isEmpty();
                 if (ends) {

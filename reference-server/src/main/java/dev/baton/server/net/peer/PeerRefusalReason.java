@@ -1,6 +1,6 @@
 package dev.baton.server.net.peer;
 
-/** The reasons for which this member closes a peer connection on its own, without a command from the state machine. */
+/** The reasons why this member closes a peer connection on its own, without a command from the state machine. */
 public enum PeerRefusalReason {
     /** The peer is not a member. */
     UNLISTED,
@@ -8,21 +8,21 @@ public enum PeerRefusalReason {
     BAD_HELLO,
     /** A packet is malformed or has an impossible length. */
     BAD_PACKET,
-    /** The first message was not complete in time. */
+    /** The first message did not arrive in full before the timeout. */
     HANDSHAKE_TIMEOUT,
-    /** Too many connections have not sent their first message. */
+    /** Too many connections have yet to send their first message. */
     TOO_MANY,
-    /** A learner connected while this member follows a leader. */
+    /** A learner connected while this member was following another leader. */
     NOT_LEADING,
     /** A learner tried to resume a stream that has been closed. */
     UNKNOWN_STREAM,
     /** A received snapshot is incomplete or cannot be used. */
     BAD_SNAPSHOT,
-    /** The peer does not read what this member sends. */
+    /** The peer has stopped reading. */
     STALLED,
     /** The peer does not use TLS, but this member requires it. */
     NOT_TLS,
-    /** The TLS handshake failed, usually because this member does not trust the certificate of the peer. */
+    /** The TLS handshake failed, usually because this member does not trust the peer's certificate. */
     TLS_HANDSHAKE,
     /** The peer's certificate does not match the host in its server entry. */
     WRONG_CERTIFICATE,

@@ -6,26 +6,26 @@ import dev.baton.server.net.tls.TlsMaterial;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How members encrypt their connections and prove their identity to each other.
+ * How members encrypt their connections and authenticate each other.
  *
- * @param tls settings for TLS, or null if this member neither uses nor accepts it
- * @param sasl settings for SASL, or null if it is off
+ * @param tls the TLS settings, or null if this member neither uses nor accepts TLS
+ * @param sasl the SASL settings, or null if SASL is disabled
  */
 public record PeerSecurity(@Nullable Tls tls, @Nullable Sasl sasl) {
-    /** Neither TLS nor SASL. */
+    /** No security: neither TLS nor SASL. */
     public static final PeerSecurity NONE = new PeerSecurity(null, null);
 
     /**
-     * The settings for TLS.
+     * The TLS settings.
      *
-     * @param material creates the engines
+     * @param material creates the SSL engines
      * @param connects whether this member uses TLS for the connections that it opens
      * @param admitsPlain whether it also accepts connections without TLS
      * @param checksHost whether the certificate must contain the host to which this member connects
      * @param checksCallers whether the certificate of a connecting member must contain the host of its server entry
      * @param sharedCertificate whether all members have the same certificate, so that the certificate of an unlisted
      *     member must contain this member's own host
-     * @param detectionMillis timeout for the first byte of a connection
+     * @param detectionMillis the timeout for the first byte of a connection
      */
     public record Tls(
             TlsMaterial material,
@@ -37,11 +37,11 @@ public record PeerSecurity(@Nullable Tls tls, @Nullable Sasl sasl) {
             long detectionMillis) {}
 
     /**
-     * The settings for SASL.
+     * The SASL settings.
      *
-     * @param login the credentials with which this member authenticates to others, or null if it connects without one
-     * @param accepted the logins that it accepts
-     * @param required whether it refuses members without a login
+     * @param login the credentials with which this member authenticates to others, or null if it connects without any
+     * @param accepted the mechanism that checks other members' logins
+     * @param required whether this member refuses members that do not log in
      */
     public record Sasl(@Nullable SaslLogin login, SaslMechanism accepted, boolean required) {}
 }

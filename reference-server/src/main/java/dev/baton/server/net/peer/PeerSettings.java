@@ -6,21 +6,21 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The settings of the connections between members.
+ * The settings for the connections between members.
  *
- * @param self server ID of this member
+ * @param self this member's server ID
  * @param members all members by server ID, including this member
- * @param connectMillis timeout for opening an election connection
- * @param leaderConnectMillis timeout for opening a quorum connection
- * @param handshakeMillis timeout for the first message of an accepted connection
- * @param replyMillis timeout for the reply to a vote, and for silence on a resumable stream; afterwards this member
- *     opens another socket
- * @param packetBytesMax maximum packet length on a quorum connection
- * @param unlistedAllowed whether members that are not in the list can connect; such a member will join or was removed,
- *     and has no vote
- * @param tcpKeepAlive whether the operating system sends packets on idle election connections
+ * @param connectMillis the timeout for opening an election connection
+ * @param leaderConnectMillis the timeout for opening a quorum connection
+ * @param handshakeMillis the timeout for the first message on an accepted connection
+ * @param replyMillis the timeout for the reply to a vote, and for silence on a resumable stream, after which this
+ *     member opens another socket
+ * @param packetBytesMax the maximum packet length on a quorum connection
+ * @param unlistedAllowed whether members that are not in the list can connect; such a member is about to join or has
+ *     been removed, and has no vote
+ * @param tcpKeepAlive whether TCP keepalive is enabled on election connections
  * @param multiAddress whether this member offers its learners a {@link ResumableStream}
- * @param security encryption and authentication between members
+ * @param security the encryption and authentication between members
  */
 public record PeerSettings(
         long self,
@@ -41,7 +41,7 @@ public record PeerSettings(
         }
     }
 
-    /** Creates settings that allow only the listed members, without encryption and authentication. */
+    /** Creates settings that allow only the listed members, without encryption or authentication. */
     public PeerSettings(
             long self,
             SortedMap<Long, EnsembleMember> members,
@@ -115,7 +115,7 @@ public record PeerSettings(
                         .noneMatch(id -> EnsembleMember.lastByte(id) == EnsembleMember.lastByte(sid));
     }
 
-    /** Returns whether a member has this host in the list of members. */
+    /** Returns whether any listed member has this host. */
     boolean hasHost(String host) {
         return members.values().stream()
                 .flatMap(member -> member.hosts().stream())
@@ -140,7 +140,10 @@ public record PeerSettings(
         return member;
     }
 
-    /** Returns a quarter of {@link #replyMillis}: the time between two heartbeats, and between calls of two addresses. */
+    /**
+     * Returns a quarter of {@link #replyMillis}, which is both the heartbeat interval and the delay before dialing a
+     * member's next address.
+     */
     int heartbeatMillis() {
         return Math.max(1, replyMillis / ResumableStream.SILENT_HEARTBEATS_MAX);
     }

@@ -38,12 +38,14 @@ final class PeerTls {
                 new TlsHandshakeLimiter(settings.material(), 0, network.eventLoop.workerThreads("baton-peer-tls"));
     }
 
-    /** Prepares an accepted connection whose handlers are complete. They receive only decrypted bytes. */
+    /**
+     * Adds TLS to an accepted connection whose other handlers are already in place. They receive only decrypted bytes.
+     */
     void accept(SocketChannel channel) {
         channel.pipeline().addFirst(new TlsDetector(handshakes, new Accepted(channel)));
     }
 
-    /** The rules for one accepted connection. */
+    /** The TLS policy for one accepted connection. */
     private final class Accepted implements TlsPort {
         private final SocketChannel channel;
 
@@ -89,10 +91,10 @@ final class PeerTls {
     }
 
     /**
-     * Begins TLS on a connection that this member has opened, if the settings say so.
+     * Starts TLS on a connection that this member has opened, if it is configured to.
      *
-     * @param host the host that the certificate of the other member must contain
-     * @param done receives the reason for a failure, or an empty string
+     * @param host the host that the other member's certificate must contain
+     * @param done called with the reason for a failure, or with an empty string on success
      */
     void connect(SocketChannel channel, String host, int timeoutMillis, Consumer<String> done) {
         if (!settings.connects()) {

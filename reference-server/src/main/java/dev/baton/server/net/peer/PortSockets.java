@@ -16,7 +16,10 @@ final class PortSockets {
     private final PeerNetwork network;
     private final Supplier<ListeningSocket> factory;
 
-    /** Set first by the thread that starts the server and later by the event loop. The maps are never modified. */
+    /**
+     * The sockets by endpoint. Set first by the thread that starts the server and later by the event loop. The map is
+     * replaced, never modified.
+     */
     private volatile Map<Endpoint, ListeningSocket> sockets = Map.of();
 
     private boolean accepting;
@@ -27,8 +30,8 @@ final class PortSockets {
     }
 
     /**
-     * Binds the endpoints, on the thread that starts the server. The result fails only if all of them fail. Otherwise
-     * each failed socket warns and retries every second.
+     * Binds the endpoints, on the thread that starts the server. The future fails only if all of them fail. Otherwise
+     * each failed socket logs a warning and retries every second.
      */
     CompletableFuture<Void> bind(List<Endpoint> endpoints) {
         Map<Endpoint, ListeningSocket> created = new LinkedHashMap<>();

@@ -37,13 +37,13 @@ import org.slf4j.LoggerFactory;
 /**
  * Implements the quorum port: the connections from learners to this member, and the one from this member to its leader.
  * The port always listens, because a learner can finish the election before this member does. While this member follows
- * a leader, it refuses learners. It then accepts observers at a second socket, if it has {@code observerMasterPort}.
+ * a leader, it refuses learners. If {@code observerMasterPort} is set, it then accepts observers on a second socket.
  *
- * <p>A connection begins with the login of the learner. Then it transports packets, and between them the byte stream of
- * a snapshot. Sent packets wait for {@link #flush()}, so each turn of the event loop causes one write.
+ * <p>A connection begins with the learner's login. It then carries packets, with a snapshot sent as a raw byte stream
+ * between them. Outgoing packets are buffered until {@link #flush()}, so each turn of the event loop causes one write.
  *
- * <p>With {@code multiAddress.enabled}, the accepting member puts the connection of a Baton learner into a
- * {@link ResumableStream}. If its socket is silent, the learner opens another one. This is transparent to the state
+ * <p>With {@code multiAddress.enabled}, the accepting member wraps a Baton learner's connection in a
+ * {@link ResumableStream}. If the socket goes silent, the learner opens another one. This is transparent to the state
  * machine.
  *
  * @protocol quorum-wire.md#4-quorum-stream-quorumpacket
@@ -76,7 +76,7 @@ final class QuorumPort extends PeerPort {
     /** The connection on which a leader has begun to send its history, until UPTODATE. */
     private @Nullable PeerConnection synchronizing;
 
-    /** The list of members in the last vote of each peer. */
+    /** The member list in each peer's most recent vote. */
     private final Map<Long, String> votedLists = new HashMap<>();
 
     /** The addresses that peers advertise for themselves, where they differ from this server's file. */
@@ -218,7 +218,7 @@ final class QuorumPort extends PeerPort {
         reportDown(leader);
     }
 
-    // The connections of learners
+    // Connections from learners
 
     @Override
     void onAccepted(PeerConnection connection) {
@@ -227,7 +227,7 @@ final class QuorumPort extends PeerPort {
                 () -> connection.refuse(PeerRefusalReason.HANDSHAKE_TIMEOUT, "no packet"));
     }
 
-    /** Handles the first packet of a learner. The connection replaces an earlier one of the same learner. */
+    /** Handles a learner's first packet. The connection replaces any earlier one from the same learner. */
     private void admit(PeerConnection connection, @Nullable PeerMessage first) {
         if (!(first instanceof PeerMessage.LearnerInfo info)) {
             throw new MalformedRecordException("expected a learner's first packet, but received " + first);
@@ -295,7 +295,7 @@ final class QuorumPort extends PeerPort {
 
     // Sending
 
-    /** Executes a command of the state machine. A command for a peer without a connection has no effect. */
+    /** Executes a command from the state machine. A command for a peer without a connection has no effect. */
     void execute(PeerCommand command) {
         PeerConnection connection = connections.get(command.peer());
         if (connection == null) {
@@ -329,7 +329,7 @@ final class QuorumPort extends PeerPort {
         }
     }
 
-    /** Sends a part of the log to a learner. The state machine sends it nothing else until that is finished. */
+    /** Streams a range of the log to a learner. The state machine sends it nothing else until that has finished. */
     private void streamLog(PeerConnection connection, PeerCommand.StreamLog command) {
         LogStreamer streamer =
                 new LogStreamer(storage, workers, connection, command.afterZxid(), command.upToZxid(), (zxid, ok) -> {
@@ -408,7 +408,7 @@ final class QuorumPort extends PeerPort {
             case UP_TO_DATE -> synchronizing = connection == synchronizing ? null : synchronizing;
             case PROGRESS -> connection.onProgressReport();
             default -> {
-                // The other packets need no log line.
+                // Other packets are not logged.
             }
         }
         // Hand the message to the state machine, by way of ServerDriver.input.
@@ -445,7 +445,10 @@ final class QuorumPort extends PeerPort {
             return other == connection && !complete;
         }
 
-        /** Passes the received part to the storage. Returns whether packets can follow in the received bytes. */
+        /**
+         * Passes the received snapshot bytes to the storage. Returns whether the snapshot is complete, so that packets
+         * may follow.
+         */
         boolean read(FrameBuffer frames) {
             int body = parser.parse(frames.array(), frames.position(), frames.readable());
             if (body > 0) {
@@ -467,7 +470,7 @@ final class QuorumPort extends PeerPort {
             return complete;
         }
 
-        /** Stops reading while the disk is too slow. */
+        /** Pauses reading until the disk has caught up. */
         private void waitForDisk() {
             boolean full = snapshotBytesPending.getAsLong() > SNAPSHOT_BYTES_PENDING_MAX;
             connection.setWaitsForDisk(full);

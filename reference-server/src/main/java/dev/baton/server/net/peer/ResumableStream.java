@@ -10,16 +10,16 @@ import java.util.List;
 import java.util.Queue;
 
 /**
- * One end of a stream of bytes that can continue on another socket. It has no I/O and no clock.
+ * One end of a byte stream that can be resumed on another socket. This class does no I/O and reads no clock.
  *
- * <p>The bytes travel in frames. Each frame says where its bytes lie in the stream, and acknowledges the bytes of the
- * other direction. The sender keeps each byte until its acknowledgement, and retransmits these bytes on a new socket.
- * The receiver skips bytes that it already has and rejects a gap, so it delivers each byte exactly once and in order.
+ * <p>The bytes travel in frames. Each frame carries its offset in the stream, and acknowledges the bytes received in
+ * the other direction. The sender keeps unacknowledged bytes, and retransmits them on a new socket. The receiver skips
+ * bytes that it already has and rejects a gap, so it delivers each byte exactly once and in order.
  *
  * @protocol quorum-wire.md#resumable-streams
  */
 final class ResumableStream {
-    /** A socket is silent if this end sends this many heartbeats without receiving a byte. */
+    /** The number of heartbeats without any received byte after which a socket counts as silent. */
     static final int SILENT_HEARTBEATS_MAX = 4;
 
     private static final int HEADER_BYTES = Long.BYTES + Long.BYTES + Integer.BYTES;
@@ -39,7 +39,7 @@ final class ResumableStream {
     private long acknowledgedToPeer;
     private int silentHeartbeats;
 
-    // The frame that is arriving.
+    // The state of the frame being received.
     private final ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
     private long frameOffset;
     private int frameRest;
@@ -48,7 +48,7 @@ final class ResumableStream {
         this.id = id;
     }
 
-    /** Returns the frame for the next bytes. The caller must not change the array afterwards. */
+    /** Wraps the next outgoing bytes in a frame. The caller must not modify the array afterwards. */
     ByteBuf send(byte[] bytes) {
         kept.add(bytes);
         sent += bytes.length;
@@ -69,7 +69,7 @@ final class ResumableStream {
         return Unpooled.wrappedBuffer(front.array(), bytes);
     }
 
-    /** Forgets the old socket, and returns the first frames for the new one. There is at least one. */
+    /** Resets the state for a new socket, and returns the frames to send on it first. There is always at least one. */
     List<ByteBuf> resume() {
         header.clear();
         frameRest = 0;
@@ -85,9 +85,10 @@ final class ResumableStream {
     }
 
     /**
-     * Reads a part of one frame, and returns its new bytes as a slice of {@code in}. There can be none.
+     * Reads all or part of one frame, and returns its new bytes as a slice of {@code in}, which may be empty.
      *
      * @throws MalformedRecordException if bytes are missing, or if the peer acknowledges bytes that it cannot have
+     *     received
      */
     ByteBuf receive(ByteBuf in) {
         silentHeartbeats = 0;
@@ -113,12 +114,12 @@ final class ResumableStream {
         int length = header.getInt();
         header.clear();
         if (offset < 0 || offset > received || length < 0) {
-            throw new MalformedRecordException(
-                    "frame of " + length + " bytes at " + offset + " after " + received + " bytes");
+            throw new MalformedRecordException("unexpected frame of " + length + " bytes at offset " + offset
+                    + " after receiving " + received + " bytes");
         }
         if (acknowledged < acknowledgedByPeer || acknowledged > sent) {
             throw new MalformedRecordException(
-                    "acknowledgement of " + acknowledged + " bytes, not " + acknowledgedByPeer + " to " + sent);
+                    "the peer acknowledged " + acknowledged + " bytes, expected " + acknowledgedByPeer + " to " + sent);
         }
         frameOffset = offset;
         frameRest = length;
@@ -140,7 +141,7 @@ final class ResumableStream {
 
     /**
      * Counts one heartbeat interval. Returns true, and restarts the count, if the socket is silent. A pause of this
-     * member counts as only one interval, however long it is.
+     * process counts as only one interval, however long it is.
      */
     boolean countSilence() {
         boolean silent = ++silentHeartbeats > SILENT_HEARTBEATS_MAX;

@@ -1,10 +1,10 @@
 /**
  * Connects the members of an ensemble. All members connect to each other's election port, and learners connect to the
- * quorum port of the leader. This package has the sockets and the frames. It decides which member opens a connection
+ * leader's quorum port. This package handles the sockets and the framing, and decides which member opens a connection
  * and when it retries. The state machine decides what the members send.
  *
- * <p>Almost everything runs on the event loop of the state machine. Only the lookup of host names and the reading of
- * the log for learners have other threads, because they can block.
+ * <p>Almost everything runs on the state machine's event loop. Only host name lookups and log reads for learners run on
+ * other threads, because they can block.
  *
  * <p>{@link dev.baton.server.net.peer.PeerNetwork} is the entry point. The state machine sees at most one connection on
  * each port to a peer. When a {@link dev.baton.server.net.peer.PeerConnection} is replaced, or closed by a command, the

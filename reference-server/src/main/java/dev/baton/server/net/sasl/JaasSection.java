@@ -14,9 +14,9 @@ import javax.security.auth.login.Configuration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads from a section of a JAAS file how clients or members authenticate. With the digest module of Apache ZooKeeper,
- * the section contains users and passwords. With the JDK's Kerberos module, it names the principal of this server. The
- * class of the digest module need not exist.
+ * Reads the authentication settings for clients or members from a section of a JAAS file. With Apache ZooKeeper's
+ * digest module, whose class need not exist, the section lists users and passwords. With the JDK's Kerberos module, it
+ * names this server's principal.
  */
 public final class JaasSection {
     private static final String DIGEST_MODULE = "org.apache.zookeeper.server.auth.DigestLoginModule";
@@ -28,8 +28,7 @@ public final class JaasSection {
     private JaasSection() {}
 
     /**
-     * Reads how clients authenticate. The message of an exception continues a sentence that begins with an option's
-     * name.
+     * Reads the mechanism that authenticates clients. Exception messages are meant to be appended to an option's name.
      *
      * @param names maps Kerberos principals to user names
      * @param superPassword replaces the password of the user {@code super}, unless it is empty
@@ -40,7 +39,7 @@ public final class JaasSection {
     }
 
     /**
-     * Reads how other members authenticate to this one. With Kerberos, the user name is the whole principal.
+     * Reads the mechanism that authenticates other members. With Kerberos, the user name is the whole principal.
      *
      * @throws IllegalArgumentException as {@link #read} does
      */
@@ -68,7 +67,7 @@ public final class JaasSection {
     }
 
     /**
-     * Reads how this member authenticates to others.
+     * Reads the credentials with which this member authenticates to others.
      *
      * @param servicePrincipal the Kerberos principal of the other members
      * @throws IllegalArgumentException as {@link #read} does
@@ -121,7 +120,10 @@ public final class JaasSection {
         return "";
     }
 
-    /** Reads only this file, and reads it each time. The process can have other JAAS files for other purposes. */
+    /**
+     * Reads a section from the given JAAS file, without caching. The JVM-wide JAAS configuration is ignored, since it
+     * may serve other purposes.
+     */
     private static AppConfigurationEntry[] entries(Path file, String section) {
         if (!Files.isReadable(file)) {
             throw new IllegalArgumentException("the file " + file + " cannot be read");

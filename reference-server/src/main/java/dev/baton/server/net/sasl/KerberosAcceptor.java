@@ -41,11 +41,10 @@ public final class KerberosAcceptor implements SaslMechanism {
     }
 
     /**
-     * Logs in with the options of a JAAS entry. The message of an exception continues a sentence that begins with an
-     * option's name.
+     * Logs in with the options of a JAAS entry. Exception messages are meant to be appended to an option's name.
      *
      * @param where the section and the file that contain the entry
-     * @param accepted who authenticates
+     * @param accepted whether clients or members authenticate with this mechanism
      * @throws IllegalArgumentException if the entry or its keytab cannot be used
      */
     static KerberosAcceptor of(AppConfigurationEntry entry, String where, SaslService accepted, PrincipalNames names) {
@@ -99,7 +98,7 @@ public final class KerberosAcceptor implements SaslMechanism {
         }
     }
 
-    /** Logs in with these options of the JDK's module for Kerberos. */
+    /** Logs in through the JDK's Kerberos login module with these options. */
     static Subject login(String module, Map<String, ?> options) throws LoginException {
         AppConfigurationEntry entry = new AppConfigurationEntry(module, LoginModuleControlFlag.REQUIRED, options);
         Configuration only = new Configuration() {
@@ -142,7 +141,7 @@ public final class KerberosAcceptor implements SaslMechanism {
         }
     }
 
-    /** Returns a description without keys. */
+    /** Returns a description that omits the keys. */
     @Override
     public String toString() {
         return "KerberosAcceptor[" + service + "/" + host + "]";

@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs in to Kerberos and begins GSSAPI exchanges with other members. It uses a ticket for most of its lifetime and
+ * Logs in to Kerberos and initiates GSSAPI exchanges with other members. It uses a ticket for most of its lifetime and
  * logs in again before the ticket expires, so that no thread has to renew it.
  */
 public final class KerberosInitiator implements SaslLogin {
@@ -64,8 +64,8 @@ public final class KerberosInitiator implements SaslLogin {
      *
      * @param where the section and the file that contain the entry
      * @param servicePrincipal the principal of the other members
-     * @throws IllegalArgumentException if the entry or its keytab cannot be used; the message continues a sentence that
-     *     begins with an option's name
+     * @throws IllegalArgumentException if the entry or its keytab cannot be used; the message is meant to be appended
+     *     to an option's name
      */
     static KerberosInitiator of(AppConfigurationEntry entry, String where, String servicePrincipal) {
         Matcher service = SERVICE.matcher(servicePrincipal);
@@ -85,7 +85,7 @@ public final class KerberosInitiator implements SaslLogin {
                 service);
     }
 
-    /** Returns the principal of this member. */
+    /** Returns this member's Kerberos principal. */
     public String principal() {
         return principal;
     }
@@ -161,14 +161,14 @@ public final class KerberosInitiator implements SaslLogin {
     }
 
     /**
-     * A login with its ticket.
+     * A Kerberos login and the lifetime of its ticket.
      *
-     * @param renewalMillis when this member gets the next ticket
+     * @param renewalMillis when this member obtains the next ticket
      * @param endMillis when the ticket expires
      */
     private record Login(Subject subject, long renewalMillis, long endMillis) {}
 
-    /** Returns a description without keys. */
+    /** Returns a description that omits the keys. */
     @Override
     public String toString() {
         return "KerberosInitiator[" + principal + " at " + service + "/" + serviceHost + "]";

@@ -20,12 +20,12 @@ public final class PasswordLogin implements SaslLogin {
         this.password = password;
     }
 
-    /** Returns the login of this user. */
+    /** Returns a login with this user name and password. */
     public static PasswordLogin of(String user, String password) {
         return new PasswordLogin(user, password);
     }
 
-    /** Begins a DIGEST-MD5 exchange. The other member sends the first token of this mechanism. */
+    /** Begins a DIGEST-MD5 exchange. With this mechanism, the other member sends the first token. */
     @Override
     public Begun begin(String host) throws SaslException {
         SaslClient client = Sasl.createSaslClient(
@@ -55,7 +55,7 @@ public final class PasswordLogin implements SaslLogin {
         }
     }
 
-    /** Returns a description without the password. */
+    /** Returns a description that omits the password. */
     @Override
     public String toString() {
         return "PasswordLogin[" + user + "]";

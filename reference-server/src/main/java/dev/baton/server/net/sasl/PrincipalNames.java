@@ -9,15 +9,15 @@ import javax.security.auth.kerberos.KerberosPrincipal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives the user in access control lists from a Kerberos principal such as {@code bob/host@REALM}. The first matching
- * rule gives the first part of the user. The host and the realm follow, unless the settings remove them. Immutable.
+ * Maps a Kerberos principal such as {@code bob/host@REALM} to the user name used in ACLs. The first matching rule gives
+ * the first part of the name. The host and the realm follow, unless the settings remove them. Immutable.
  *
- * <p>The rules have the form of MIT Kerberos: {@code DEFAULT} keeps the first part of a principal of the default realm.
+ * <p>The rules use the MIT Kerberos syntax: {@code DEFAULT} keeps the first part of a principal of the default realm.
  * {@code RULE:[2:$1@$0](.+@EXAMPLE\.COM)s/@.+//} builds a string from the realm ($0) and the parts, compares it with a
  * pattern, and replaces a part of it.
  */
 public final class PrincipalNames {
-    /** Keeps whole principals. */
+    /** A mapping that uses the whole principal as the user name. */
     static final PrincipalNames WHOLE = new PrincipalNames(List.of(), false, false, "");
 
     private static final Pattern RULE =
@@ -38,11 +38,11 @@ public final class PrincipalNames {
     }
 
     /**
-     * Returns the names by these rules.
+     * Returns a mapping that applies these rules.
      *
-     * @param rules the rules, separated by white space
-     * @param hostRemoved whether {@code /host} is not a part of the user
-     * @param realmRemoved whether {@code @REALM} is not a part of the user
+     * @param rules the rules, separated by whitespace
+     * @param hostRemoved whether to remove {@code /host} from the user name
+     * @param realmRemoved whether to remove {@code @REALM} from the user name
      * @param defaultRealm the realm to which {@code DEFAULT} applies
      * @throws IllegalArgumentException if a rule is invalid; the message names it
      */
@@ -80,8 +80,8 @@ public final class PrincipalNames {
     }
 
     /**
-     * Returns the user of a principal. If no rule matches, this is the whole principal: without its realm, it could be
-     * the name of another user.
+     * Returns the user name for a principal. If no rule matches, this is the whole principal, because without its realm
+     * it could be another user's name.
      */
     public String userOf(String principal) {
         int at = principal.lastIndexOf('@');
@@ -99,14 +99,14 @@ public final class PrincipalNames {
     }
 
     /**
-     * One rule.
+     * A rule for mapping principals to user names.
      *
-     * @param count number of parts that a principal must have; 0 for {@code DEFAULT}
-     * @param format the text to build, with parameters
-     * @param match what the text must match, or null
-     * @param from what the rule replaces in the text, or null
+     * @param count the number of components that a principal must have, or 0 for {@code DEFAULT}
+     * @param format the template for the text to build from the components
+     * @param match the pattern that the text must match, or null
+     * @param from the pattern to replace in the text, or null
      * @param to the replacement
-     * @param all whether the rule replaces all occurrences
+     * @param all whether to replace all occurrences
      */
     private record Rule(
             int count,
@@ -133,7 +133,7 @@ public final class PrincipalNames {
             return text == null ? null : Pattern.compile(text);
         }
 
-        /** Returns the first part of the user, or null if the rule does not match. */
+        /** Returns the first part of the user name, or null if the rule does not match. */
         @Nullable
         String apply(String[] parts, String realm, String defaultRealm) {
             if (count == 0) {

@@ -27,7 +27,7 @@ public final class SaslExchange {
         this.mechanism = mechanism;
     }
 
-    /** Returns the result of the client's next token. */
+    /** Evaluates the client's next token, and returns the result. */
     public SaslStep step(byte @Nullable [] token) {
         if (over) {
             return SaslStep.FAILED;
@@ -58,7 +58,7 @@ public final class SaslExchange {
         return failure;
     }
 
-    /** Returns the message of an error. For Kerberos, the message of GSSAPI is the one that names the problem. */
+    /** Returns the message of an error. For Kerberos, it is the underlying GSSAPI message that names the problem. */
     static String reasonOf(Throwable error) {
         for (Throwable cause = error; cause != null; cause = cause.getCause()) {
             if (cause instanceof GSSException) {

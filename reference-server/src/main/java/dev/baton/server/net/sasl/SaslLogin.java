@@ -6,17 +6,18 @@ import javax.security.sasl.SaslException;
 /** The credentials with which this member authenticates to other members. Thread-safe. */
 public sealed interface SaslLogin permits PasswordLogin, KerberosInitiator {
     /**
-     * The beginning of an exchange.
+     * A SASL exchange that has just started.
      *
-     * @param mechanism produces the subsequent tokens; one thread at a time may call it
-     * @param token the first token for the other member; it can be empty
+     * @param mechanism produces the subsequent tokens; only one thread at a time may call it
+     * @param token the first token to send to the other member, which may be empty
      */
     record Begun(SaslClient mechanism, byte[] token) {}
 
     /**
-     * Begins an exchange with another member. This can block for a long time, since a mechanism can need a third party.
+     * Begins an exchange with another member. This can block for a long time, since the mechanism may have to contact a
+     * third party such as the KDC.
      *
-     * @param host the host of the other member in the list of members
+     * @param host the other member's host, as given in the member list
      * @throws SaslException if the mechanism cannot begin; the message names the cause and the remedy
      */
     Begun begin(String host) throws SaslException;

@@ -9,7 +9,8 @@ public sealed interface SaslMechanism permits SaslUsers, KerberosAcceptor {
     /**
      * Starts an exchange with one client or member.
      *
-     * @param claimedUser receives the user that the other side claims to be, if the mechanism reveals it before the proof
+     * @param claimedUser receives the user that the other side claims to be, if the mechanism reveals it before
+     *     authentication completes
      * @throws SaslException if this JDK cannot start it
      */
     SaslServer start(Consumer<String> claimedUser) throws SaslException;

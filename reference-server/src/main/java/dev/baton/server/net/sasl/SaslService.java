@@ -1,10 +1,10 @@
 package dev.baton.server.net.sasl;
 
-/** The names that both sides of an exchange use. Apache ZooKeeper defines them. */
+/** The service names that both sides of a SASL exchange use, as defined by Apache ZooKeeper. */
 enum SaslService {
-    /** Clients authenticate to a server. */
+    /** The service for clients that authenticate to a server. */
     CLIENTS("zookeeper", "zk-sasl-md5", "zookeeper"),
-    /** Members authenticate to each other. */
+    /** The service for members that authenticate to each other. */
     MEMBERS("zookeeper-quorum", "zk-quorum-sasl-md5", "zkquorum");
 
     private final String protocol;
@@ -17,17 +17,17 @@ enum SaslService {
         this.kerberosName = kerberosName;
     }
 
-    /** Returns the name of the service for DIGEST-MD5. */
+    /** Returns the service name for DIGEST-MD5. */
     String protocol() {
         return protocol;
     }
 
-    /** Returns the name of the server for DIGEST-MD5. It is independent of host names. */
+    /** Returns the server name for DIGEST-MD5, which is independent of host names. */
     String server() {
         return server;
     }
 
-    /** Returns the first part of the principal that the other side expects by default. */
+    /** Returns the service part of the Kerberos principal that the other side expects by default. */
     String kerberosName() {
         return kerberosName;
     }

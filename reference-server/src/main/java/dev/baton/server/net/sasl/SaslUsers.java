@@ -27,12 +27,12 @@ public final class SaslUsers implements SaslMechanism {
         this.service = service;
     }
 
-    /** Returns the users with these passwords. The keys are the user names. */
+    /** Creates the user list from a map of user names to passwords. */
     static SaslUsers of(Map<String, String> passwords, SaslService accepted) {
         return new SaslUsers(passwords, accepted);
     }
 
-    /** Returns the users with which other members log in. The keys are the user names. */
+    /** Creates the list of users that other members log in as, from a map of user names to passwords. */
     public static SaslUsers ofMembers(Map<String, String> passwords) {
         return of(passwords, SaslService.MEMBERS);
     }
@@ -83,7 +83,7 @@ public final class SaslUsers implements SaslMechanism {
         }
     }
 
-    /** Returns a description without passwords. */
+    /** Returns a description that omits the passwords. */
     @Override
     public String toString() {
         return "SaslUsers" + new TreeSet<>(passwords.keySet());

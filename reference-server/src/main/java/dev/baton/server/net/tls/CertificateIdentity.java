@@ -21,7 +21,7 @@ public final class CertificateIdentity {
     /**
      * Returns the identity of the other side, or an empty list if it has sent no certificate.
      *
-     * @param rule where the identity is in the certificate; null for the subject in the form of RFC 2253
+     * @param rule derives the identity from the certificate, or null to use the subject in RFC 2253 format
      */
     public static List<AclId> of(SSLSession session, @Nullable IdentityRule rule) {
         try {

@@ -18,7 +18,10 @@ public final class CertificateNames {
     private static final int DNS_NAME = 2;
     private static final int IP_ADDRESS = 7;
 
-    /** A common name in the form of RFC 2253 that can be a host name. A backslash before the comma escapes it. */
+    /**
+     * Matches a common name that could be a host name, in an RFC 2253 distinguished name. A comma preceded by a
+     * backslash is escaped.
+     */
     private static final Pattern COMMON_NAME = Pattern.compile("(?:^|(?<!\\\\)[,+])CN=([A-Za-z0-9.*-]+)(?=[,+]|$)");
 
     private CertificateNames() {}
@@ -57,7 +60,7 @@ public final class CertificateNames {
         }
     }
 
-    /** Returns the common name, which old certificates have instead of alternative names. */
+    /** Returns the common name, which old certificates use instead of subject alternative names. */
     private static @Nullable String commonName(X509Certificate certificate) {
         Matcher matcher =
                 COMMON_NAME.matcher(certificate.getSubjectX500Principal().getName());

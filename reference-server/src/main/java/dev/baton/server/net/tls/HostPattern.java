@@ -9,7 +9,7 @@ import java.util.Locale;
 final class HostPattern {
     private HostPattern() {}
 
-    /** Returns whether the name in a certificate matches the host. An address matches no name. */
+    /** Returns whether the name in a certificate matches the host. An IP address never matches. */
     static boolean matches(String pattern, String host) {
         if (isAddress(host)) {
             return false;
@@ -21,7 +21,7 @@ final class HostPattern {
         }
         int dot = name.indexOf('.');
         String parent = wanted.substring(2);
-        // The rest must have at least two labels, or "*.com" would match every .com domain.
+        // The part after the wildcard must have at least two labels, or "*.com" would match every .com domain.
         return dot > 0
                 && parent.indexOf('.') > 0
                 && parent.indexOf('*') < 0

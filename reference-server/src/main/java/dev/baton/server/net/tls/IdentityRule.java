@@ -11,22 +11,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Chooses the identity of a client from its certificate: the subject, or part of a subject alternative name, such as a
+ * Derives a client's identity from its certificate: the subject, or part of a subject alternative name, such as a
  * SPIFFE URI.
  *
- * @param nameType type of the alternative name (RFC 5280, 4.2.1.6), for example 6 for a URI
- * @param selected finds the name; exactly one name of the type must match
- * @param extracted finds the identity in the name
- * @param group the group of {@code extracted} that is the identity; 0 for the whole match
+ * @param nameType the type of the alternative name (RFC 5280, 4.2.1.6), for example 6 for a URI
+ * @param selected selects the name; exactly one name of that type must match
+ * @param extracted extracts the identity from the name
+ * @param group the capturing group of {@code extracted} that is the identity, or 0 for the whole match
  */
 public record IdentityRule(int nameType, Pattern selected, Pattern extracted, int group) {
     private static final Logger LOG = LoggerFactory.getLogger(IdentityRule.class);
 
     /**
-     * Returns the identity that a certificate proves.
+     * Returns the identity in a certificate.
      *
-     * @param rule null to use the subject
-     * @return the subject in the form of RFC 2253 if no alternative name fits the rule
+     * @param rule the rule to apply, or null to use the subject
+     * @return the identity, which is the subject in RFC 2253 format if no alternative name matches the rule
      */
     public static String identityOf(X509Certificate certificate, @Nullable IdentityRule rule) {
         String subject = certificate.getSubjectX500Principal().getName();

@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
  * A key store or trust store, as the options describe it.
  *
  * @param file a key store or a PEM file; for the server's own key, it contains the private key and its chain
- * @param type {@code PEM}, or a type of key store that the JDK supports
- * @param password password of the store or of the key; empty for none
- * @param passwordFile file that contains the password on one line, or null to use {@code password}
- * @param keyFile PEM file with the private key, or null if {@code file} contains it
+ * @param type {@code PEM}, or a key store type that the JDK supports
+ * @param password the password of the store or the key, or empty for none
+ * @param passwordFile a file that contains the password on one line, or null to use {@code password}
+ * @param keyFile a PEM file with the private key, or null if {@code file} contains it
  */
 public record StoreFile(
         Path file,
@@ -20,10 +20,10 @@ public record StoreFile(
         String password,
         @Nullable Path passwordFile,
         @Nullable Path keyFile) {
-    /** The types that the configuration can name. */
+    /** The store types that can be configured. */
     public static final List<String> TYPES = List.of(KeyFiles.JKS, KeyFiles.PKCS12, KeyFiles.PEM);
 
-    /** Describes a file that needs no separate key file. */
+    /** Describes a store that needs no separate key file. */
     public StoreFile(Path file, String type, String password, @Nullable Path passwordFile) {
         this(file, type, password, passwordFile, null);
     }
@@ -33,7 +33,7 @@ public record StoreFile(
         return new KeyFiles(file, type, keyFile, password.toCharArray(), passwordFile);
     }
 
-    /** Returns a description without the password. */
+    /** Returns a description that omits the password. */
     @Override
     public String toString() {
         return files().toString();

@@ -12,7 +12,7 @@ public final class TlsHandler extends SslHandler {
     /** The timeout for flushing close_notify. */
     private static final long CLOSE_NOTIFY_MILLIS = 1_000;
 
-    /** @param handshakeMillis timeout for the handshake */
+    /** @param handshakeMillis the handshake timeout */
     public TlsHandler(SSLEngine engine, TlsHandshakeLimiter limiter, long handshakeMillis) {
         super(engine, false, limiter.workers());
         setHandshakeTimeoutMillis(Math.max(1, handshakeMillis));

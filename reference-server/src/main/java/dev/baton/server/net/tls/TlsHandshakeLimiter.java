@@ -22,7 +22,7 @@ public final class TlsHandshakeLimiter {
     private static final int THREADS_MAX = 2;
     private static final int IDLE_SECONDS = 10;
 
-    /** Queue space for tasks of connections that have finished their handshake. */
+    /** Extra queue capacity for tasks from connections that have finished their handshake. */
     private static final int TASKS_MORE = 1_024;
 
     private final TlsMaterial material;
@@ -30,12 +30,12 @@ public final class TlsHandshakeLimiter {
     private final ThreadPoolExecutor workers;
     private int handshakes;
 
-    /** Creates an engine. */
+    /** Creates an SSL engine. */
     private interface EngineSource {
         SSLEngine engine() throws TlsMaterialException;
     }
 
-    /** @param handshakesMax maximum number of concurrent handshakes; less than 1 for no limit */
+    /** @param handshakesMax the maximum number of concurrent handshakes, or less than 1 for no limit */
     public TlsHandshakeLimiter(TlsMaterial material, int handshakesMax, ThreadFactory threads) {
         this.material = material;
         this.handshakesMax = handshakesMax;
@@ -46,7 +46,7 @@ public final class TlsHandshakeLimiter {
         workers.allowCoreThreadTimeOut(true);
     }
 
-    /** Returns the threads that run the tasks of handshakes. */
+    /** Returns the executor that runs handshake tasks. */
     Executor workers() {
         return workers;
     }
@@ -79,9 +79,9 @@ public final class TlsHandshakeLimiter {
     }
 
     /**
-     * Creates an engine in the same way for a connection that this server opens.
+     * Like {@link #accepting}, but for a connection that this server opens.
      *
-     * @param checksHost whether the certificate of the other side must contain this host
+     * @param checksHost whether the peer's certificate must contain this host
      */
     public void connecting(
             EventLoop loop, String host, int port, boolean checksHost, Consumer<@Nullable SSLEngine> made) {
@@ -114,7 +114,7 @@ public final class TlsHandshakeLimiter {
         }
     }
 
-    /** Accepts no further tasks. */
+    /** Shuts down the worker threads, so that no further tasks are accepted. */
     public void close() {
         workers.shutdown();
     }

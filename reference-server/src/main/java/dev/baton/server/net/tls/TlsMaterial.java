@@ -38,10 +38,10 @@ public final class TlsMaterial {
     private final TlsSettings settings;
     private final Reloader<Loaded> reloader;
 
-    /** A context, and the time when the first of its certificates expires. */
+    /** An SSL context, and the earliest expiry time of its certificates. */
     private record Loaded(SSLContext context, Instant expires) {}
 
-    /** Creates the material without reading any file. */
+    /** Creates the TLS material without reading any file yet. */
     public TlsMaterial(TlsSettings settings) {
         this.settings = settings;
         StoreFile trust = settings.trust();
@@ -54,7 +54,7 @@ public final class TlsMaterial {
     }
 
     /**
-     * Reads the server's own key to check it.
+     * Checks that the server's own key can be loaded.
      *
      * @throws TlsMaterialException if the key cannot be used
      */
@@ -67,7 +67,7 @@ public final class TlsMaterial {
     }
 
     /**
-     * Reads the trusted certificates to check them.
+     * Checks that the trusted certificates can be loaded.
      *
      * @throws TlsMaterialException if the certificates cannot be used
      */
@@ -89,7 +89,7 @@ public final class TlsMaterial {
         SSLEngine engine = current().context().createSSLEngine();
         engine.setUseClientMode(false);
         SSLParameters parameters = parametersFor(engine);
-        // Call only one of the two setters, since each overrides the other.
+        // Call only one of setNeedClientAuth and setWantClientAuth, since each overrides the other.
         if (settings.clientAuth() == ClientAuth.NEED) {
             parameters.setNeedClientAuth(true);
         } else {
@@ -102,7 +102,7 @@ public final class TlsMaterial {
     /**
      * Returns an engine for one connection that this server opens.
      *
-     * @param checksHost whether the certificate of the other side must contain this host
+     * @param checksHost whether the peer's certificate must contain this host
      * @throws TlsMaterialException if the files cannot be used and there is no earlier material
      */
     public SSLEngine engineTo(String host, int port, boolean checksHost) throws TlsMaterialException {
@@ -126,7 +126,7 @@ public final class TlsMaterial {
     }
 
     /**
-     * Returns when the server's own certificate expires. New connections use a changed file, and so does this method.
+     * Returns when the server's own certificate expires. If the file has changed, it is reloaded first.
      *
      * @throws TlsMaterialException if the files cannot be used and there is no earlier material
      */
@@ -154,8 +154,8 @@ public final class TlsMaterial {
     }
 
     /**
-     * Returns the trust managers, or an empty array if the server trusts no certificate. With null, the JDK would use
-     * its default certificates, which are for servers on the Internet.
+     * Returns the trust managers, or an empty array if the server trusts no certificate. Null would make the JDK fall
+     * back to its default trust store, which is meant for public servers.
      */
     private TrustManager[] trustManagers() throws GeneralSecurityException {
         StoreFile trust = settings.trust();

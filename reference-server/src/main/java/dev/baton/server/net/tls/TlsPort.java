@@ -12,22 +12,22 @@ public interface TlsPort {
     /** Returns the timeout for the first byte of the connection. */
     long detectionMillis();
 
-    /** Returns the time that is left for the handshake. */
+    /** Returns the time remaining for the handshake. */
     long handshakeMillis();
 
     /**
-     * Admits the connection. Its bytes follow after this call, so the port adds its handler here, unless it did that
-     * before.
+     * Admits the connection. Its bytes are delivered after this call, so the port must add its handler here unless it
+     * already has.
      *
-     * @param before a handler for the new handler to follow
-     * @param session contains the proven identity; null without TLS
+     * @param before the handler after which to add the new one
+     * @param session the TLS session with the authenticated identity, or null without TLS
      */
     void admit(ChannelHandlerContext before, @Nullable SSLSession session);
 
     /**
      * Records that the server refuses the connection, which then closes.
      *
-     * @param detail the cause in a few words, or empty
+     * @param detail a short description of the cause, or empty
      */
     void refuse(TlsRefusal reason, String detail);
 }

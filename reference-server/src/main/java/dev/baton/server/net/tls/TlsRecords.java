@@ -28,7 +28,7 @@ public final class TlsRecords {
     private boolean cipherChanged;
     private int handshakesSince;
 
-    /** Inspects received bytes and leaves them unread. Returns false if they begin another handshake. */
+    /** Inspects received bytes without consuming them. Returns false if they start another handshake. */
     public boolean accept(ByteBuf read) {
         int at = read.readerIndex();
         int end = read.writerIndex();

@@ -1,6 +1,6 @@
 package dev.baton.server.net.tls;
 
-/** The reasons for which a port refuses a connection before its TLS handshake completes. */
+/** The reasons why a port refuses a connection before its TLS handshake completes. */
 public enum TlsRefusal {
     /** The first byte did not arrive in time, or the handshake took too long. */
     TIMEOUT,
@@ -13,6 +13,6 @@ public enum TlsRefusal {
     HANDSHAKE,
     /** Too many handshakes are in progress. */
     HANDSHAKE_LIMIT,
-    /** The other side began another handshake on its connection. */
+    /** The peer tried to renegotiate TLS on its connection. */
     RENEGOTIATION
 }

@@ -4,14 +4,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The TLS settings of the server.
+ * The server's TLS settings.
  *
  * @param key the server's own key and certificates
- * @param trust certificates of trusted clients or of their issuers, or null if the server requests no certificates
+ * @param trust the certificates of trusted clients or their issuers, or null if the server requests no certificates
  * @param clientAuth whether clients must send certificates
- * @param protocols allowed versions of TLS
- * @param ciphers allowed cipher suites; empty for the defaults of the JDK
- * @param revocation how the server finds out whether a certificate was revoked
+ * @param protocols the allowed TLS versions
+ * @param ciphers the allowed cipher suites, or empty for the JDK's defaults
+ * @param revocation how the server checks whether a certificate has been revoked
  */
 public record TlsSettings(
         StoreFile key,
@@ -37,9 +37,9 @@ public record TlsSettings(
     public enum Revocation {
         /** Revocation is not checked. */
         UNCHECKED,
-        /** Only by revocation lists: those in the trust file, and those that the JDK may download. */
+        /** Revocation is checked only against CRLs: those in the trust file, and any that the JDK downloads. */
         LISTS,
-        /** By querying the OCSP responder, falling back to revocation lists if it does not answer. */
+        /** Revocation is checked with the OCSP responder, falling back to CRLs if it does not answer. */
         ONLINE
     }
 
