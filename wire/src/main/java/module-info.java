@@ -2,7 +2,7 @@
  * The protocol's records and frames. The types that appear in the client API, and their encoding, are exported to all
  * modules; the rest only to Baton's own.
  */
-@SuppressWarnings("module") // the compiler does not know these modules yet, since they are built later
+@SuppressWarnings("module") // the compiler does not know the target modules yet, since they are built later
 module dev.baton.wire {
     requires static org.jspecify;
 

@@ -23,7 +23,7 @@ public record Acl(int perms, AclId id) implements WireRecord {
     /** Grants all permissions to clients that have the creator's credentials. */
     public static final List<Acl> CREATOR_ALL = List.of(new Acl(Perms.ALL, AclId.AUTH));
 
-    /** Decodes an entry. */
+    /** Decodes an ACL entry. */
     public static Acl read(WireReader in) {
         return new Acl(in.readInt(), AclId.read(in));
     }

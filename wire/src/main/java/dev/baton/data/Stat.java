@@ -14,7 +14,7 @@ import dev.baton.wire.io.WireWriter;
  * @param version the data version, which counts the changes to the data and can overflow to negative values
  * @param cversion the number of times a child has been created or deleted
  * @param aversion the ACL version, which counts the changes to the ACL
- * @param ephemeralOwner the id of the session that owns an ephemeral znode, or 0 for other znodes
+ * @param ephemeralOwner the ID of the session that owns an ephemeral znode, or 0 for other znodes
  * @param dataLength the size of the data in bytes, or 0 if the data is null
  * @param numChildren the number of children
  * @param pzxid the zxid of the transaction that last created or deleted a child

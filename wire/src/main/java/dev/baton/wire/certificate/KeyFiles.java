@@ -29,17 +29,17 @@ import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files that hold a private key with its certificates, or the certificates to trust. Every method reads them again.
- * The message of each {@link KeyFileException} names the file and never contains a password.
+ * The files that hold a private key with its certificates, or the certificates to trust. Every method rereads them. The
+ * message of each {@link KeyFileException} names the file and never contains a password.
  */
 public final class KeyFiles {
-    /** The type of files in PEM format. */
+    /** The type name for PEM files. */
     public static final String PEM = "PEM";
 
-    /** The type of Java key stores. */
+    /** The type name for JKS key stores. */
     public static final String JKS = "JKS";
 
-    /** The type of PKCS#12 key stores. */
+    /** The type name for PKCS#12 key stores. */
     public static final String PKCS12 = "PKCS12";
 
     private final Path file;
@@ -66,7 +66,7 @@ public final class KeyFiles {
         this.passwordFile = passwordFile;
     }
 
-    /** Describes files whose type follows from the extension. An unknown extension stands for PKCS12. */
+    /** Describes files whose type is inferred from the file extension. An unknown extension implies PKCS12. */
     public static KeyFiles of(Path file, @Nullable Path keyFile, char @Nullable [] password) {
         return new KeyFiles(file, Objects.requireNonNullElse(typeOf(file), PKCS12), keyFile, password, null);
     }
@@ -83,7 +83,7 @@ public final class KeyFiles {
     }
 
     /**
-     * Builds a context for a client.
+     * Builds a TLS context for a client.
      *
      * @param key the client's key, or null for none
      * @param trust the certificates to trust, or null for the JDK's default trust store
@@ -107,7 +107,7 @@ public final class KeyFiles {
         }
     }
 
-    /** Returns all files that the content depends on. */
+    /** Returns all files that are read for these keys or certificates, including any password file. */
     List<Path> paths() {
         return Stream.of(file, keyFile, passwordFile).filter(Objects::nonNull).toList();
     }
@@ -258,7 +258,7 @@ public final class KeyFiles {
         T run() throws IOException, GeneralSecurityException;
     }
 
-    /** Runs a step, and names the file if it fails. */
+    /** Runs a read operation, and adds the file name to the message if it fails. */
     private <T> T read(Path path, Reading<T> reading) throws KeyFileException {
         String name = type + " file " + path;
         try {
@@ -266,12 +266,12 @@ public final class KeyFiles {
         } catch (KeyFileException e) {
             throw new KeyFileException(name + " " + e.getMessage(), e);
         } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
-            // Damaged Base64 causes the IllegalArgumentException.
+            // An IllegalArgumentException means invalid Base64.
             throw new KeyFileException(name + " cannot be read: " + e, e);
         }
     }
 
-    /** Returns a description without the password. */
+    /** Returns a description that omits the password. */
     @Override
     public String toString() {
         return type + " file " + file + (keyFile == null ? "" : " with the key file " + keyFile);

@@ -15,11 +15,11 @@ public final class KeyStoreParser {
     private KeyStoreParser() {}
 
     /**
-     * Reads a store.
+     * Reads a key store.
      *
      * @param content the bytes of the file
      * @param type a type that the JDK knows, for example {@code PKCS12}
-     * @param password null for a store without a password
+     * @param password the store's password, or null if it has none
      * @throws KeyFileException if the store cannot be read, or contains nothing that the JDK can use
      */
     public static KeyStore read(byte[] content, String type, char @Nullable [] password)

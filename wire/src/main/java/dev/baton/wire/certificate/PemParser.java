@@ -41,7 +41,10 @@ public final class PemParser {
         return blocks(text, "CERTIFICATE");
     }
 
-    /** Returns the DER encoding of each certificate revocation list, as {@link #certificates} does. */
+    /**
+     * Returns the DER encoding of each certificate revocation list in order of appearance, or an empty list if there is
+     * none.
+     */
     public static List<byte[]> revocationLists(String text) {
         return blocks(text, "X509 CRL");
     }
@@ -83,7 +86,7 @@ public final class PemParser {
                     return key(new PKCS8EncodedKeySpec(Pkcs8.fromSec1(bytes(block))));
                 }
                 default -> {
-                    // another part of the text, for example a certificate
+                    // skip other blocks, such as certificates
                 }
             }
         }

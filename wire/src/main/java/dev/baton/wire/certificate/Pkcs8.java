@@ -13,7 +13,7 @@ final class Pkcs8 {
     /** The tag of the curve in a SEC1 key (RFC 5915). */
     private static final int PARAMETERS = 0xA0;
 
-    /** Marks a length byte that holds the number of length bytes after it. */
+    /** The flag for DER's long form, in which the first length byte gives the number of length bytes that follow. */
     private static final int LONG_FORM = 0x80;
 
     private static final byte[] VERSION_0 = HexFormat.of().parseHex("020100");
@@ -30,7 +30,7 @@ final class Pkcs8 {
     static byte[] fromSec1(byte[] key) throws KeyFileException {
         try {
             ByteBuffer outer = ByteBuffer.wrap(key);
-            outer.get(); // the tag of the enclosing sequence
+            outer.get(); // skip the tag of the enclosing sequence
             ByteBuffer fields = ByteBuffer.wrap(content(outer));
             while (true) {
                 int tag = Byte.toUnsignedInt(fields.get());

@@ -75,7 +75,7 @@ public final class Reloader<T> {
      */
     public T get() throws GeneralSecurityException {
         State<T> known = state.get();
-        // Taking the stamps first makes the next call notice a change that happens during the load.
+        // Take the file stamps before loading, so that the next call notices a change that happens during the load.
         List<String> stamps = paths.stream().map(Reloader::stamp).toList();
         if (known != null && !known.failed() && stamps.equals(known.stamps())) {
             return known.value();
@@ -99,7 +99,7 @@ public final class Reloader<T> {
         return loaded;
     }
 
-    /** Returns a text that changes when the file is modified or replaced, or when a link on the way to it is. */
+    /** Returns a stamp that changes when the file, or a symbolic link on its path, is modified or replaced. */
     private static String stamp(Path path) {
         try {
             Path real = path.toRealPath();

@@ -61,7 +61,7 @@ public final class WireReader {
         return bytes[position++];
     }
 
-    /** Reads one byte; any value except zero is true. */
+    /** Reads a one-byte boolean. Any non-zero value is true. */
     public boolean readBoolean() {
         return readByte() != 0;
     }
@@ -73,7 +73,7 @@ public final class WireReader {
         return value;
     }
 
-    /** Returns the next four bytes without consuming them. */
+    /** Returns the next four bytes as an int, without consuming them. */
     public int peekInt() {
         require(Integer.BYTES);
         return (int) INT.get(bytes, position);

@@ -27,7 +27,7 @@ public final class AddWatch {
         }
     }
 
-    /** The response, whose error code is always 0. */
+    /** The response to addWatch, whose error code is always 0. */
     public record Response(int err) implements OpResponse {
         public static Response read(WireReader in) {
             return new Response(in.readInt());

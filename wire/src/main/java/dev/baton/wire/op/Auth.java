@@ -10,7 +10,7 @@ public final class Auth {
 
     private Auth() {}
 
-    /** The request. The type is always 0 and has no meaning. The scheme determines the format of the bytes. */
+    /** The auth request. The type is always 0 and has no meaning. The scheme determines the format of the bytes. */
     public record Request(int type, String scheme, byte @Nullable [] auth) implements OpRequest {
         public static Request read(WireReader in) {
             return new Request(in.readInt(), in.readString(), in.readNullableBuffer());

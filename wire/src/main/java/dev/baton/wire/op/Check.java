@@ -9,7 +9,7 @@ public final class Check {
 
     private Check() {}
 
-    /** A version of -1 matches any. */
+    /** A request to check a znode's version. A version of -1 matches any version. */
     public record Request(String path, int version) implements OpRequest {
         public static Request read(WireReader in) {
             return new Request(in.readString(), in.readInt());

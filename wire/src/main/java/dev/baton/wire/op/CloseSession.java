@@ -9,7 +9,7 @@ public final class CloseSession {
 
     private CloseSession() {}
 
-    /** Body of the request. */
+    /** A request to close the session, which has no fields. */
     public record Request() implements OpRequest {
         public static Request read(WireReader in) {
             return new Request();

@@ -13,7 +13,7 @@ public final class Create2 {
 
     private Create2() {}
 
-    /** See {@link CreateRequest}. */
+    /** A request to create a znode; see {@link CreateRequest} for the fields. */
     public record Request(
             String path, byte @Nullable [] data, @Nullable List<Acl> acl, int flags) implements CreateRequest {
         public static Request read(WireReader in) {

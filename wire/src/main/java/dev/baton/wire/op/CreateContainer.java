@@ -12,7 +12,7 @@ public final class CreateContainer {
 
     private CreateContainer() {}
 
-    /** See {@link CreateRequest}. */
+    /** A request to create a container; see {@link CreateRequest} for the fields. */
     public record Request(
             String path, byte @Nullable [] data, @Nullable List<Acl> acl, int flags) implements CreateRequest {
         public static Request read(WireReader in) {

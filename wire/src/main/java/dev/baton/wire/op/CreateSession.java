@@ -10,7 +10,7 @@ public final class CreateSession {
 
     private CreateSession() {}
 
-    /** Body of the request. */
+    /** A request to open a session with the given timeout. */
     public record Request(int timeoutMillis) implements OpRequest {
         public static Request read(WireReader in) {
             return new Request(in.readInt());

@@ -12,7 +12,7 @@ public final class CreateTtl {
 
     private CreateTtl() {}
 
-    /** See {@link CreateRequest}. */
+    /** A request to create a TTL znode; see {@link CreateRequest} for the fields. */
     public record Request(
             String path, byte @Nullable [] data, @Nullable List<Acl> acl, int flags, long ttlMillis)
             implements CreateRequest {

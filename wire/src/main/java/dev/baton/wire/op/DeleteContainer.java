@@ -11,7 +11,7 @@ public final class DeleteContainer {
 
     private DeleteContainer() {}
 
-    /** The path, encoded in UTF-8. */
+    /** A request to delete the znode at a path, which is encoded in UTF-8. */
     public record Request(byte @Nullable [] path) implements OpRequest {
         public static Request read(WireReader in) {
             return new Request(in.readNullableBuffer());

@@ -10,7 +10,7 @@ public final class Exists {
 
     private Exists() {}
 
-    /** Body of the request. */
+    /** A request for a znode's stat, optionally setting a watch. */
     public record Request(String path, boolean watch) implements OpRequest {
         public static Request read(WireReader in) {
             return new Request(in.readString(), in.readBoolean());

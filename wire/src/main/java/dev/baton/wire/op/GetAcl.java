@@ -12,7 +12,7 @@ public final class GetAcl {
 
     private GetAcl() {}
 
-    /** Body of the request. */
+    /** A request for a znode's ACL. */
     public record Request(String path) implements OpRequest {
         public static Request read(WireReader in) {
             return new Request(in.readString());
@@ -29,7 +29,7 @@ public final class GetAcl {
         }
     }
 
-    /** ACL and stat. */
+    /** The znode's ACL and stat. */
     public record Response(List<Acl> acl, Stat stat) implements OpResponse {
         public static Response read(WireReader in) {
             return new Response(in.readList(Acl.MIN_BYTES, Acl::read), Stat.read(in));

@@ -9,7 +9,7 @@ public final class GetAllChildrenNumber {
 
     private GetAllChildrenNumber() {}
 
-    /** Body of the request. */
+    /** A request for the number of a znode's descendants. */
     public record Request(String path) implements OpRequest {
         public static Request read(WireReader in) {
             return new Request(in.readString());
@@ -26,7 +26,7 @@ public final class GetAllChildrenNumber {
         }
     }
 
-    /** Number of descendants. */
+    /** The number of the znode's descendants. */
     public record Response(int totalNumber) implements OpResponse {
         public static Response read(WireReader in) {
             return new Response(in.readInt());

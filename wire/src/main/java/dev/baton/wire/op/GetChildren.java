@@ -10,7 +10,7 @@ public final class GetChildren {
 
     private GetChildren() {}
 
-    /** Body of the request. */
+    /** A request for a znode's children, optionally setting a watch. */
     public record Request(String path, boolean watch) implements OpRequest {
         public static Request read(WireReader in) {
             return new Request(in.readString(), in.readBoolean());
@@ -28,7 +28,7 @@ public final class GetChildren {
         }
     }
 
-    /** The names, without the path of the parent. */
+    /** The children's names, without the parent's path. */
     public record Response(List<String> children) implements OpResponse {
         public static Response read(WireReader in) {
             return new Response(in.readStrings());

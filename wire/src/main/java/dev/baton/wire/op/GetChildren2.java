@@ -11,7 +11,7 @@ public final class GetChildren2 {
 
     private GetChildren2() {}
 
-    /** Body of the request. */
+    /** A request for a znode's children and stat, optionally setting a watch. */
     public record Request(String path, boolean watch) implements OpRequest {
         public static Request read(WireReader in) {
             return new Request(in.readString(), in.readBoolean());
@@ -29,7 +29,7 @@ public final class GetChildren2 {
         }
     }
 
-    /** The names, without the path of the parent, and the stat of the parent. */
+    /** The children's names, without the parent's path, and the parent's stat. */
     public record Response(List<String> children, Stat stat) implements OpResponse {
         public static Response read(WireReader in) {
             return new Response(in.readStrings(), Stat.read(in));

@@ -11,7 +11,7 @@ public final class GetData {
 
     private GetData() {}
 
-    /** Body of the request. */
+    /** A request for a znode's data, optionally setting a watch. */
     public record Request(String path, boolean watch) implements OpRequest {
         public static Request read(WireReader in) {
             return new Request(in.readString(), in.readBoolean());
@@ -29,7 +29,7 @@ public final class GetData {
         }
     }
 
-    /** The data and the stat. The data is null if the client stored null. */
+    /** The znode's data and stat. The data is null if the client stored null. */
     public record Response(byte @Nullable [] data, Stat stat) implements OpResponse {
         public static Response read(WireReader in) {
             return new Response(in.readNullableBuffer(), Stat.read(in));

@@ -11,7 +11,10 @@ public final class GetEphemerals {
 
     private GetEphemerals() {}
 
-    /** Selects the paths that start with this prefix; null, a blank string or "/" selects all. */
+    /**
+     * A request for the ephemeral znodes whose paths start with a prefix. Null, a blank string or "/" selects all of
+     * them.
+     */
     public record Request(@Nullable String prefixPath) implements OpRequest {
         public static Request read(WireReader in) {
             return new Request(in.readNullableString());
@@ -28,7 +31,7 @@ public final class GetEphemerals {
         }
     }
 
-    /** The paths, in no particular order. */
+    /** The paths of the ephemeral znodes, in no particular order. */
     public record Response(List<String> ephemerals) implements OpResponse {
         public static Response read(WireReader in) {
             return new Response(in.readStrings());

@@ -25,7 +25,7 @@ public record OpSpec(
         WireDecoder<? extends OpRequest> request,
         WireDecoder<? extends OpResponse> response) {
 
-    /** Returns an operation that is always a separate request. */
+    /** Returns the spec of an operation that cannot be part of a multi or multiRead. */
     static OpSpec alone(
             int code,
             String wireName,
@@ -35,7 +35,7 @@ public record OpSpec(
         return new OpSpec(code, wireName, kind, true, false, false, request, response);
     }
 
-    /** Returns a write that may also be part of a multi. */
+    /** Returns the spec of a write that may also be part of a multi. */
     static OpSpec multiWrite(
             int code,
             String wireName,
@@ -44,7 +44,7 @@ public record OpSpec(
         return new OpSpec(code, wireName, OpKind.WRITE, true, true, false, request, response);
     }
 
-    /** Returns a read that may also be part of a multiRead. */
+    /** Returns the spec of a read that may also be part of a multiRead. */
     static OpSpec multiRead(
             int code,
             String wireName,

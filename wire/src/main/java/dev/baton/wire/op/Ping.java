@@ -9,7 +9,7 @@ public final class Ping {
 
     private Ping() {}
 
-    /** Body of the request. */
+    /** A ping request, which has no fields. */
     public record Request() implements OpRequest {
         public static Request read(WireReader in) {
             return new Request();

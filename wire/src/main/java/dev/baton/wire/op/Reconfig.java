@@ -4,7 +4,7 @@ import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireWriter;
 import org.jspecify.annotations.Nullable;
 
-/** Changes the members of the ensemble. */
+/** Changes the ensemble's membership. */
 public final class Reconfig {
     static final OpSpec SPEC = OpSpec.alone(16, "reconfig", OpKind.WRITE, Request::read, GetData.Response::read);
 

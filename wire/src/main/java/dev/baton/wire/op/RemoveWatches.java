@@ -9,7 +9,10 @@ public final class RemoveWatches {
 
     private RemoveWatches() {}
 
-    /** The type is a {@link dev.baton.data.WatcherType} code. The decoder does not validate it. */
+    /**
+     * A request to remove watches. The type is a {@link dev.baton.data.WatcherType} code, which the decoder does not
+     * validate.
+     */
     public record Request(String path, int type) implements OpRequest {
         public static Request read(WireReader in) {
             return new Request(in.readUncheckedPath(), in.readInt());

@@ -10,7 +10,7 @@ public final class Sasl {
 
     private Sasl() {}
 
-    /** Body of the request. */
+    /** A request with the client's next SASL token. */
     public record Request(byte @Nullable [] token) implements OpRequest {
         public static Request read(WireReader in) {
             return new Request(in.readNullableBuffer());
@@ -27,7 +27,7 @@ public final class Sasl {
         }
     }
 
-    /** The token of the server. It is null or empty at the end of some mechanisms. */
+    /** The server's next SASL token. With some mechanisms, it is null or empty in the last step. */
     public record Response(byte @Nullable [] token) implements OpResponse {
         public static Response read(WireReader in) {
             return new Response(in.readNullableBuffer());

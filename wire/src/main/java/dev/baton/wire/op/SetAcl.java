@@ -13,7 +13,10 @@ public final class SetAcl {
 
     private SetAcl() {}
 
-    /** The version is the expected ACL version; -1 matches any. Servers reject a null ACL. */
+    /**
+     * A request to replace a znode's ACL. The version is the expected ACL version, or -1 for any. Servers reject a null
+     * ACL.
+     */
     public record Request(String path, @Nullable List<Acl> acl, int version) implements OpRequest {
         public static Request read(WireReader in) {
             return new Request(in.readUncheckedPath(), in.readNullableList(Acl.MIN_BYTES, Acl::read), in.readInt());
@@ -32,7 +35,7 @@ public final class SetAcl {
         }
     }
 
-    /** The stat after the change. */
+    /** The znode's stat after the change. */
     public record Response(Stat stat) implements OpResponse {
         public static Response read(WireReader in) {
             return new Response(Stat.read(in));

@@ -11,7 +11,7 @@ public final class SetData {
 
     private SetData() {}
 
-    /** A version of -1 matches any. */
+    /** A request to replace a znode's data. A version of -1 matches any version. */
     public record Request(String path, byte @Nullable [] data, int version) implements OpRequest {
         public static Request read(WireReader in) {
             return new Request(in.readUncheckedPath(), in.readNullableBuffer(), in.readInt());
@@ -30,7 +30,7 @@ public final class SetData {
         }
     }
 
-    /** The stat after the change. */
+    /** The znode's stat after the change. */
     public record Response(Stat stat) implements OpResponse {
         public static Response read(WireReader in) {
             return new Response(Stat.read(in));

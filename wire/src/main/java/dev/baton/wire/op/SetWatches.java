@@ -13,7 +13,7 @@ public final class SetWatches {
 
     private SetWatches() {}
 
-    /** Body of the request. */
+    /** A request with the paths of the data, exists and child watches to restore. */
     public record Request(
             long relativeZxid, List<String> dataWatches, List<String> existWatches, List<String> childWatches)
             implements OpRequest {

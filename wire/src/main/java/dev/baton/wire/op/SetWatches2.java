@@ -13,7 +13,7 @@ public final class SetWatches2 {
 
     private SetWatches2() {}
 
-    /** Body of the request. */
+    /** A request with the paths of the one-time and persistent watches to restore. */
     public record Request(
             long relativeZxid,
             List<String> dataWatches,

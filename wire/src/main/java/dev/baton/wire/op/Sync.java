@@ -9,7 +9,7 @@ public final class Sync {
 
     private Sync() {}
 
-    /** Body of the request. */
+    /** A sync request. Its path is only echoed in the response. */
     public record Request(String path) implements OpRequest {
         public static Request read(WireReader in) {
             return new Request(in.readUncheckedPath());
@@ -26,7 +26,7 @@ public final class Sync {
         }
     }
 
-    /** Echoes the request's path, which has no effect. */
+    /** The response to a sync, which only echoes the request's path. */
     public record Response(String path) implements OpResponse {
         public static Response read(WireReader in) {
             return new Response(in.readString());

@@ -11,7 +11,7 @@ public final class WhoAmI {
 
     private WhoAmI() {}
 
-    /** Body of the request. */
+    /** A request for the connection's identities, which has no fields. */
     public record Request() implements OpRequest {
         public static Request read(WireReader in) {
             return new Request();
@@ -28,7 +28,7 @@ public final class WhoAmI {
         }
     }
 
-    /** One entry for each identity. */
+    /** The connection's identities, with one entry for each. */
     public record Response(List<ClientInfo> clientInfo) implements OpResponse {
         public static Response read(WireReader in) {
             return new Response(in.readList(ClientInfo.MIN_BYTES, ClientInfo::read));

@@ -51,7 +51,7 @@ public final class ZnodePath {
         return null;
     }
 
-    /** Returns everything before the last slash. This is the path of the parent, with "" for the root. */
+    /** Returns everything before the last slash, which is the parent's path, or "" if the parent is the root. */
     public static String parentKey(String path) {
         int slash = path.lastIndexOf('/');
         return slash <= 0 ? "" : path.substring(0, slash);
@@ -63,7 +63,7 @@ public final class ZnodePath {
         return key.isEmpty() ? ROOT : key;
     }
 
-    /** Returns the last segment. */
+    /** Returns the last segment of a path. */
     public static String name(String path) {
         return path.substring(path.lastIndexOf('/') + 1);
     }

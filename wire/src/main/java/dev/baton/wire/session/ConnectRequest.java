@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The first frame from a client. It has no header.
  *
- * @param protocolVersion 0
+ * @param protocolVersion the protocol version, which is always 0
  * @param lastZxidSeen the highest zxid that the client has seen; 0 for a new client
  * @param timeoutMillis the session timeout that the client requests
  * @param sessionId the session to resume, or 0 for a new one

@@ -7,7 +7,7 @@ import dev.baton.wire.io.WireWriter;
 /**
  * The header of every request frame after the handshake.
  *
- * @param xid a request id that the client chooses and the server echoes in the reply; see {@link ReservedXids}
+ * @param xid a request ID that the client chooses and the server echoes in the reply; see {@link ReservedXids}
  * @param type the opcode
  */
 public record RequestHeader(int xid, int type) implements WireRecord {
