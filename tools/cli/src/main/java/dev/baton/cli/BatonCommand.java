@@ -50,7 +50,7 @@ import picocli.CommandLine.Spec;
             "7:a member is missing: clients can write, or a list is incomplete"
         })
 public final class BatonCommand implements AutoCloseable {
-    /** The help text of the option {@code --yes} in commands that call {@link #confirmIfLarge}. */
+    /** The help text for the {@code --yes} option of commands that call {@link #confirmIfLarge}. */
     public static final String YES_IF_LARGE_HELP =
             "Do not ask for confirmation. On a terminal, the command asks if it affects more than 100 znodes.";
 
@@ -126,7 +126,7 @@ public final class BatonCommand implements AutoCloseable {
             scope = ScopeType.INHERIT,
             order = 107,
             description = "Show this help.")
-    @SuppressWarnings("UnusedVariable") // picocli reads it
+    @SuppressWarnings("UnusedVariable") // read by picocli through reflection
     private boolean help;
 
     @Option(
@@ -134,7 +134,7 @@ public final class BatonCommand implements AutoCloseable {
             versionHelp = true,
             order = 106,
             description = "Show the version.")
-    @SuppressWarnings("UnusedVariable") // picocli reads it
+    @SuppressWarnings("UnusedVariable") // read by picocli through reflection
     private boolean version;
 
     @Spec
@@ -194,7 +194,7 @@ public final class BatonCommand implements AutoCloseable {
         return value == null ? otherwise : value;
     }
 
-    /** Returns the printer for results. */
+    /** Returns the printer for the command's results, in the selected output format. */
     public Printer printer() {
         String name = find("output", "table").toUpperCase(Locale.ROOT);
         try {
@@ -205,7 +205,7 @@ public final class BatonCommand implements AutoCloseable {
         }
     }
 
-    /** Returns the printer for results that always have the same format. */
+    /** Returns a printer for results that are always in the given format, regardless of {@code --output}. */
     public Printer printer(OutputFormat format) {
         endProgress();
         return new Printer(commandLine().getOut(), format, settings.terminal(), settings.allowsColours());
@@ -299,7 +299,7 @@ public final class BatonCommand implements AutoCloseable {
         printsEvents = newPrintsEvents;
     }
 
-    /** Prints a line that is the same in all formats. */
+    /** Prints a plain line, regardless of the output format. */
     public void printLine(String text) {
         commandLine().getOut().println(text);
         commandLine().getOut().flush();
@@ -338,7 +338,7 @@ public final class BatonCommand implements AutoCloseable {
     /**
      * Rejects a chroot, for commands that work with paths in the whole tree.
      *
-     * @param path the znode that the operator names
+     * @param path the path that the operator specified
      */
     public void refuseChroot(String path) {
         String chroot = chroot();
@@ -370,7 +370,7 @@ public final class BatonCommand implements AutoCloseable {
         return List.of(urls.split(","));
     }
 
-    /** Returns how long to wait for a server, or the given default. */
+    /** Returns how long to wait for a server: the configured timeout, or else the given default. */
     public Duration timeout(Duration otherwise) {
         String text = find("timeout");
         try {
@@ -380,7 +380,7 @@ public final class BatonCommand implements AutoCloseable {
         }
     }
 
-    /** Returns the identity as scheme and credentials, or null. */
+    /** Returns the configured authentication scheme and credentials, or null if there are none. */
     public @Nullable AuthInfo auth() {
         String text = find("auth");
         if (text == null) {

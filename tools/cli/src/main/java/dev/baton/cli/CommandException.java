@@ -9,7 +9,7 @@ public final class CommandException extends RuntimeException {
     /**
      * Creates an exception.
      *
-     * @param exitCode a constant of {@link ExitCode}
+     * @param exitCode one of the {@link ExitCode} constants
      * @param message what failed, why, and what the operator can do
      */
     public CommandException(int exitCode, String message) {

@@ -5,9 +5,9 @@ import picocli.CommandLine;
 /** Access to all commands, for the shell and tab completion. */
 public interface Commands {
     /**
-     * Returns a parser that knows at least the command that the words begin with.
+     * Returns a parser that supports at least the command named by the first words.
      *
-     * @param baton the parent of the command
+     * @param baton the parent command
      */
     CommandLine parser(BatonCommand baton, String... words);
 

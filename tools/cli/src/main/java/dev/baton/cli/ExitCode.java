@@ -13,8 +13,8 @@ public final class ExitCode {
     public static final int VERSION = 6;
 
     /**
-     * A member is missing, or its state is unknown. For {@code baton status}, clients can still write; other results are
-     * incomplete.
+     * A member is missing, or its state is unknown. For {@code baton status}, this means that clients can still write;
+     * for other commands, that the result is incomplete.
      */
     public static final int VOTER_MISSING = 7;
 

@@ -21,12 +21,12 @@ public final class Interval {
             "h", ChronoUnit.HOURS,
             "d", ChronoUnit.DAYS);
 
-    /** About 146 years. A deadline this far ahead still fits in a long of nanoseconds. */
+    /** The maximum duration, about 146 years. A deadline this far ahead still fits in a long of nanoseconds. */
     private static final BigDecimal NANOS_MAX = BigDecimal.valueOf(Long.MAX_VALUE / 2);
 
     private Interval() {}
 
-    /** Returns the duration, or null if the text is not one. Each number must have a unit. */
+    /** Parses a duration, or returns null if the text is invalid. Each number must have a unit. */
     public static @Nullable Duration tryParse(String text) {
         Matcher part = PART.matcher(text);
         BigDecimal nanos = BigDecimal.ZERO;
@@ -52,7 +52,7 @@ public final class Interval {
         return duration;
     }
 
-    /** Converts an option that needs a unit, and that must not be zero. */
+    /** Converts a duration option that requires a unit and must not be zero. */
     public static final class Positive implements ITypeConverter<Duration> {
         @Override
         public Duration convert(String text) {
@@ -64,7 +64,7 @@ public final class Interval {
         }
     }
 
-    /** Converts an option in which a plain number means seconds. */
+    /** Converts a duration option in which a plain number means seconds. */
     public static final class Seconds implements ITypeConverter<Duration> {
         @Override
         public Duration convert(String text) {
@@ -72,7 +72,7 @@ public final class Interval {
         }
     }
 
-    /** Converts an option of ZooKeeper's shell in which a plain number means milliseconds. */
+    /** Converts a duration option from ZooKeeper's shell, in which a plain number means milliseconds. */
     public static final class Millis implements ITypeConverter<Duration> {
         @Override
         public Duration convert(String text) {

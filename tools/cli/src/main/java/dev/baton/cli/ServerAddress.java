@@ -28,7 +28,7 @@ public record ServerAddress(String host, int port) {
             if (connectString.indexOf('@') < 0) {
                 throw e;
             }
-            // The client's message would point to the Java API.
+            // Replace the client's error message, which would refer to the Java API.
             throw new IllegalArgumentException(
                     "The connect string must not contain '@': expected host:port,host:port. Pass credentials with --auth.",
                     e);
@@ -39,7 +39,7 @@ public record ServerAddress(String host, int port) {
     boolean refusesConnections() {
         try {
             for (InetAddress address : InetAddress.getAllByName(host)) {
-                // Skip the proxy lookup, which counts towards the connect timeout and is slow on a busy machine.
+                // Skip the proxy lookup, which counts toward the connect timeout and is slow on a busy machine.
                 try (Socket socket = new Socket(Proxy.NO_PROXY)) {
                     socket.connect(new InetSocketAddress(address, port), REFUSAL_MILLIS);
                     return false;

@@ -7,9 +7,9 @@ import java.util.Objects;
 import java.util.Properties;
 import picocli.CommandLine.IVersionProvider;
 
-/** The version of the command line. */
+/** The version of the command-line tool. */
 public final class Version implements IVersionProvider {
-    /** Returns the version, for example {@code 0.1.0}. */
+    /** Returns the tool's version, for example {@code 0.1.0}. */
     public static String text() {
         Properties build = new Properties();
         try (InputStream in = Version.class.getResourceAsStream("build.properties")) {

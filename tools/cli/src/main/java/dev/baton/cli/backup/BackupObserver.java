@@ -42,11 +42,11 @@ final class BackupObserver implements AutoCloseable {
     /**
      * Starts the observer. It resumes from the files of an earlier run.
      *
-     * @param ensemble configuration that the ensemble stores in {@code /zookeeper/config}
-     * @param wanted server ID of the observer, or null to pick a free one. It must be higher than those of the members,
-     *     because the higher ID opens the election connection
-     * @param memberConfig a member's configuration, from which the observer takes the settings for TLS, logins and
-     *     limits; or null
+     * @param ensemble the configuration that the ensemble stores in {@code /zookeeper/config}
+     * @param wanted the observer's server ID, or null to pick a free one. It must be higher than the members' IDs,
+     *     because the server with the higher ID opens the election connection
+     * @param memberConfig a member's configuration file, from which the observer takes its TLS, login and limit
+     *     settings, or null
      */
     static BackupObserver start(String ensemble, @Nullable Long wanted, Path dataDir, @Nullable Path memberConfig)
             throws IOException {
@@ -110,12 +110,12 @@ final class BackupObserver implements AutoCloseable {
         }
     }
 
-    /** Returns whether the observer receives new transactions. */
+    /** Returns whether the observer is connected to a leader and receiving new transactions. */
     boolean follows() {
         return server.status().isServing();
     }
 
-    /** Waits, and throws an exception with the reason if the observer stops meanwhile. */
+    /** Waits for the given time, and throws an exception with the reason if the observer stops meanwhile. */
     void awaitEnd(Duration time) throws InterruptedException {
         try {
             String reason = server.terminated().get(time.toMillis(), TimeUnit.MILLISECONDS);

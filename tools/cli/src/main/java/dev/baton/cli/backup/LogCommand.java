@@ -47,7 +47,7 @@ public final class LogCommand {
         this.baton = baton;
     }
 
-    /** Shows the last changes. */
+    /** Shows the most recent changes. */
     @Command(
             name = "show",
             description = {
@@ -84,7 +84,7 @@ public final class LogCommand {
         return ExitCode.OK;
     }
 
-    /** Shows all changes of one znode. */
+    /** Shows all changes to one znode. */
     @Command(
             name = "blame",
             description = "Shows who changed a znode and when, with the data after each change.",

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Summarizes the last changes of a log, collapsing each burst into one line. A burst is a long run of the same
+ * Summarizes the most recent changes in a log, collapsing each burst into one line. A burst is a long run of the same
  * operation by one session under one top-level znode, such as a recursive delete. Other clients can write in between.
  */
 final class LogLines {
@@ -22,16 +22,16 @@ final class LogLines {
     private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
 
     /**
-     * The longest pause within a burst if a leader election falls into it. The client carries on after the election,
+     * The longest pause allowed within a burst that spans a leader election. The client carries on after the election,
      * and the operator needs the state from before the whole burst.
      */
     private static final Duration ELECTION_PAUSE_MAX = Duration.ofSeconds(60);
 
     /**
-     * One change, or a burst.
+     * A line of output: a single change or a burst.
      *
      * @param path the root of the smallest subtree that contains all changes
-     * @param zxidBefore the state before the first change
+     * @param zxidBefore the zxid of the state before the first change
      */
     record Line(Change first, Change last, long count, String path, long zxidBefore) {
         boolean isBurst() {
@@ -49,7 +49,7 @@ final class LogLines {
 
     private record Key(long session, String operation, String topLevelPath) {}
 
-    /** Changes that are a burst, or may become one. */
+    /** A run of changes that is a burst, or may become one. */
     private static final class Run {
         /** One line per change, keyed by its position in the log. Used while the run is too short to be a burst. */
         final Map<Long, Line> singles = new TreeMap<>();
@@ -77,7 +77,7 @@ final class LogLines {
     private final boolean findsBursts;
     private final Predicate<Change> isWanted;
 
-    /** The open runs, least recently changed first. */
+    /** The runs of changes that are still open, least recently changed first. */
     private final Map<Key, Run> runs = new LinkedHashMap<>();
 
     private final NavigableMap<Long, Line> lines = new TreeMap<>();
@@ -91,7 +91,7 @@ final class LogLines {
         this.isWanted = isWanted;
     }
 
-    /** Adds the next change of the log. */
+    /** Adds the next change from the log. */
     void add(Change change, long zxidBefore) {
         Line single = new Line(change, change, 1, change.path(), zxidBefore);
         position++;

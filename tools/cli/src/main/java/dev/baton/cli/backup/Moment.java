@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * A point in the history of an ensemble, given as a time or as a transaction. A command parses it once, so that a
  * relative time such as {@code 5m} does not move while the command runs.
  *
- * @param time null for a transaction
- * @param zxid the transaction, if there is no time
+ * @param time the time, or null if the moment was given as a zxid
+ * @param zxid the zxid, if there is no time
  * @param isImplicit whether the time was derived from this machine's clock or time zone
  */
 record Moment(@Nullable Instant time, long zxid, boolean isImplicit) {
@@ -86,7 +86,7 @@ record Moment(@Nullable Instant time, long zxid, boolean isImplicit) {
         return local.toInstant(offsets.get(0));
     }
 
-    /** Returns the last transaction at this moment. */
+    /** Returns the zxid of the last transaction at or before this moment. */
     long zxidIn(History history) throws IOException {
         return time == null ? zxid : history.zxidAt(time);
     }

@@ -35,7 +35,7 @@ final class Source {
         return History.open(from, logs, progress);
     }
 
-    /** Returns the tree after a transaction, and warns if the files show that it is damaged. */
+    /** Returns the tree as of the given transaction, and warns if the files show that it is damaged. */
     static PastTree treeAt(BatonCommand baton, History history, long zxid) throws IOException {
         PastTree tree = history.at(zxid);
         if (tree.digestMismatches() > 0) {
@@ -51,7 +51,10 @@ final class Source {
                 + (logs == null ? "" : " --from-logs " + quoted(logs.toString()));
     }
 
-    /** Quotes a word for a shell. Clients choose the names of znodes, and operators paste the commands that we print. */
+    /**
+     * Quotes a word for a shell. Clients choose the names of znodes, and operators paste the commands that this tool
+     * prints.
+     */
     static String quoted(String word) {
         return word.matches("[\\w/.:@%+,=-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
     }

@@ -53,7 +53,7 @@ final class Target {
                 return token;
             }
         } catch (NumberFormatException e) {
-            // Reported by the usage error below.
+            // Fall through to the usage error below.
         }
         throw new CommandException(
                 ExitCode.USAGE,
@@ -99,7 +99,7 @@ final class Target {
         }
     }
 
-    /** Returns the length of a file, or of all files below a directory. */
+    /** Returns the size of a file, or the total size of all files in a directory tree. */
     private static long bytesIn(File file) {
         File[] entries = file.listFiles();
         return entries == null

@@ -303,7 +303,7 @@ public final class UndoCommand implements Callable<Integer> {
         return groups;
     }
 
-    /** Returns the child of the path that is an ancestor of the znode, or otherwise the znode itself. */
+    /** Returns the child of the undo path that is an ancestor of the znode, or the znode itself if there is none. */
     private String childAbove(String znode) {
         int slash = znode.indexOf('/', path.length() + 1);
         return slash < 0 ? znode : znode.substring(0, slash);

@@ -10,7 +10,7 @@ import java.util.Properties;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the settings that an observer needs from the configuration of a member. */
+/** Reads the settings that an observer needs from a member's configuration file. */
 public final class MemberSettings {
     private static final Pattern COMMON = Pattern.compile("sslQuorum|portUnification|(ssl\\.)?quorum\\..*"
             + "|java\\.security\\.auth\\.login\\.config|tickTime|initLimit|syncLimit|cnxTimeout|jute\\.maxbuffer");
@@ -18,10 +18,10 @@ public final class MemberSettings {
     private MemberSettings() {}
 
     /**
-     * Returns the system properties, and the member's settings for TLS, logins and limits as system properties. A real
-     * system property overrides the member's setting.
+     * Returns the system properties, combined with the member's TLS, login and limit settings. A real system property
+     * overrides the member's setting.
      *
-     * @param zooCfg configuration of the member, or null for none
+     * @param zooCfg the member's configuration file, or null for none
      */
     public static Properties forObserver(@Nullable Path zooCfg) throws IOException {
         Properties settings = new Properties();

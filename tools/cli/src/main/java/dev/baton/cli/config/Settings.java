@@ -21,12 +21,12 @@ public final class Settings {
     private final Terminal terminal;
     private final Properties file = new Properties();
 
-    /** Creates settings from an environment. The variable {@code BATON_CONFIG} can name the file. */
+    /** Creates settings from the given environment variables. {@code BATON_CONFIG} can name the configuration file. */
     public Settings(Map<String, String> environment, Path home) {
         this(environment, home, Terminal.NONE);
     }
 
-    /** Creates the settings of a command whose output can go to a terminal. */
+    /** Creates settings for a command whose output may go to the given terminal. */
     public Settings(Map<String, String> environment, Path home, Terminal terminal) {
         this.environment = environment;
         this.terminal = "dumb".equals(environment.get("TERM")) ? terminal.dumb() : terminal;
@@ -51,7 +51,7 @@ public final class Settings {
         return terminal;
     }
 
-    /** Returns false if the variable {@code NO_COLOR} has a value. */
+    /** Returns whether colored output is allowed, which it is unless the {@code NO_COLOR} variable has a value. */
     public boolean allowsColours() {
         return environment.getOrDefault("NO_COLOR", "").isEmpty();
     }

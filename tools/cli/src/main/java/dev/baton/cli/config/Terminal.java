@@ -11,7 +11,7 @@ public interface Terminal {
     /** No terminal: all output goes to a pipe or a file. */
     Terminal NONE = stream -> 0;
 
-    /** The streams that a command writes. */
+    /** The output streams that a command writes to. */
     enum Stream {
         OUTPUT,
         ERROR
@@ -105,7 +105,7 @@ public interface Terminal {
 
     private static int askStty(Stream stream) {
         boolean isOutput = stream == Stream.OUTPUT;
-        // stty inherits the stream being tested, and writes its answer to the other one.
+        // stty inherits the stream being tested, and writes its answer to the other output stream.
         ProcessBuilder stty = isOutput
                 ? new ProcessBuilder("sh", "-c", "stty size <&1 >&2").redirectOutput(Redirect.INHERIT)
                 : new ProcessBuilder("sh", "-c", "stty size <&2 2>&1").redirectError(Redirect.INHERIT);

@@ -7,7 +7,7 @@ import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the settings {@code tls.*}: files in PEM format, or JKS and PKCS12 stores. */
+/** Reads the {@code tls.*} settings, which name PEM files or JKS and PKCS12 stores. */
 public final class TlsSettings {
     private TlsSettings() {}
 

@@ -1,4 +1,4 @@
-/** Reads the settings of the command line from options, environment and file. */
+/** Reads the command-line tool's settings from options, environment variables and the configuration file. */
 @NullMarked
 package dev.baton.cli.config;
 

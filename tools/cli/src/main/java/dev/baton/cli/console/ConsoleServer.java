@@ -53,7 +53,7 @@ final class ConsoleServer implements AutoCloseable {
     private final ConsoleFiles files = new ConsoleFiles("/commands");
     private final EnsembleAnswers answers;
 
-    /** @param port 0 for a free port */
+    /** @param port the port to listen on, or 0 for any free port */
     ConsoleServer(int port, EnsembleAnswers answers) throws IOException {
         this.answers = answers;
         this.http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);

@@ -38,7 +38,7 @@ final class EnsembleAnswers implements AutoCloseable {
     private static final Duration WORD_WAIT = Duration.ofSeconds(5);
     private static final Duration CONNECTION_WAIT = Duration.ofSeconds(2);
 
-    /** The commands of the console that Apache ZooKeeper lacks, and for which this class has no substitute. */
+    /** The console commands that Apache ZooKeeper lacks and that this class cannot emulate. */
     private static final List<String> BATON_ONLY = List.of(
             "backups",
             "events",
@@ -66,7 +66,7 @@ final class EnsembleAnswers implements AutoCloseable {
     }
 
     /**
-     * Returns the answer to a command that only reads.
+     * Returns the response to a read-only command.
      *
      * @param operator the identity that the operator has entered in the console, or null
      */

@@ -78,7 +78,10 @@ final class ZnodeAnswers {
         return children;
     }
 
-    /** Returns the stats by name. Omits children that are gone, or whose stat the server does not reveal. */
+    /**
+     * Returns the children's stats by name. Omits children that no longer exist, or whose stat the server does not
+     * reveal.
+     */
     private static Map<String, Stat> statsOf(BatonClient client, String parent, List<String> names)
             throws InterruptedException {
         Map<String, Stat> stats = new LinkedHashMap<>();

@@ -33,7 +33,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Checks a server on this machine. It runs the server's own checks of options and data, and adds those of the machine. */
+/**
+ * Checks a server on this machine. It runs the server's own checks of its options and data, and also checks the
+ * machine.
+ */
 final class ConfigCheck {
     private static final int CONNECT_MILLIS = 500;
     private static final double GIBIBYTE = 1 << 30;
@@ -93,7 +96,10 @@ final class ConfigCheck {
         return findings;
     }
 
-    /** Warns if a file that the scripts read sets options. They are known only once the server is running. */
+    /**
+     * Warns if a file that the startup scripts read sets options, since their values are known only once the server is
+     * running.
+     */
     private void warnOfProperties(String name) {
         Path flags = file.resolveSibling(name);
         try {

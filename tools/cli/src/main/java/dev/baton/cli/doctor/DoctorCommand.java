@@ -58,7 +58,7 @@ public final class DoctorCommand implements Callable<Integer> {
         this.baton = baton;
     }
 
-    /** Returns 1 if there is an error; a warning does not count. */
+    /** Returns exit code 1 if any check reports an error. Warnings do not affect it. */
     @Override
     public Integer call() throws InterruptedException {
         List<Finding> findings = new ArrayList<>();
@@ -85,13 +85,16 @@ public final class DoctorCommand implements Callable<Integer> {
         return wrong ? ExitCode.FAILED : ExitCode.OK;
     }
 
-    /** Returns the given servers, since the members' own addresses may be unreachable through a tunnel. */
+    /**
+     * Returns the servers from the connect string, since the members' own addresses may be unreachable through a
+     * tunnel.
+     */
     private List<ServerAddress> sessionServers(EnsembleState ensemble) {
         if (ensemble.members().stream().noneMatch(state -> state.isServing() && !state.isBlocked())) {
             return List.of();
         }
         List<ServerAddress> servers = new ArrayList<>(ServerAddress.parse(baton.servers()));
-        // Try those that are known to respond first.
+        // Try the servers that are known to respond first.
         servers.sort(Comparator.comparing(server -> ensemble.members().stream()
                 .noneMatch(state -> state.isServing() && state.address().equals(server))));
         return servers;

@@ -106,7 +106,8 @@ final class EnsembleCheck {
         List<String> silent = new ArrayList<>();
         for (MemberState state : members) {
             if (ensemble.isForeign(state)) {
-                // Its server ID and member list would be reported as mistakes in this ensemble.
+                // Skip a server from another ensemble, whose ID and member list would be reported as mistakes in this
+                // one.
                 continue;
             }
             AdminClient admin = state.admin();
@@ -176,7 +177,7 @@ final class EnsembleCheck {
                 return list.toString();
             }
         } catch (CommandException e) {
-            // A standalone server has no list.
+            // A standalone server has no member list.
         }
         return null;
     }

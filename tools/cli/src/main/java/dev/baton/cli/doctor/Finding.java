@@ -5,7 +5,7 @@ import dev.baton.cli.output.Colour;
 /**
  * The result of one check.
  *
- * @param detail what the check saw, and how to fix any problem
+ * @param detail what the check found, and how to fix any problem
  */
 record Finding(Level level, String check, String detail) {
     /** The severity of a finding. */

@@ -21,18 +21,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings that a server takes from its process, and not from its configuration file.
+ * The settings that a server takes from its process rather than from its configuration file.
  *
  * @param directory the working directory, against which relative paths are resolved
- * @param properties the system properties of the command line
- * @param pid the running server, or 0 if the values are those of this command
+ * @param properties the system properties on the command line
+ * @param pid the process ID of the running server, or 0 if the values are those of this command
  */
 record ServerProcess(Path directory, Map<String, String> properties, long pid) {
     private static final Pattern SERVER =
             Pattern.compile(".*(baton-server.*\\.jar|(BatonServer|QuorumPeer|ZooKeeperServer)Main)");
     private static final Pattern PROPERTY = Pattern.compile("-D([^=]+)=(.*)");
 
-    /** A comment or an argument in a file of JVM options. Quotes keep spaces in an argument. */
+    /** Matches a comment or an argument in a JVM options file. An argument can contain spaces if it is quoted. */
     private static final Pattern ARGUMENT = Pattern.compile("#.*|(?:\"[^\"\\n]*\"|'[^'\\n]*'|[^\\s\"'#]+)+");
 
     private static final Pattern QUOTED = Pattern.compile("([\"'])(.*?)\\1");
@@ -78,7 +78,9 @@ record ServerProcess(Path directory, Map<String, String> properties, long pid) {
         return List.of(new String(Files.readAllBytes(procFile), StandardCharsets.UTF_8).split("\0"));
     }
 
-    /** Replaces the arguments with which zkServer.sh refers to {@code jvm.options}, and to the image's zoo.cfg. */
+    /**
+     * Expands the arguments that zkServer.sh uses to refer to {@code jvm.options} and to the container image's zoo.cfg.
+     */
     private static List<String> expand(List<String> words, Path proc, Path directory) throws IOException {
         List<String> expanded = new ArrayList<>();
         for (String word : words) {
@@ -100,7 +102,10 @@ record ServerProcess(Path directory, Map<String, String> properties, long pid) {
         return expanded;
     }
 
-    /** Returns the value of each option that the file or a property sets, and the entries of members. Paths are absolute. */
+    /**
+     * Returns the options that the file or a system property sets, including the member entries. Paths are made
+     * absolute.
+     */
     Map<String, String> options(Path config) throws IOException {
         Map<String, String> values = new TreeMap<>(Map.of(
                 OptionTable.DATA_DIR.key(), OptionTable.DATA_DIR.defaultValue().toString()));
@@ -118,7 +123,10 @@ record ServerProcess(Path directory, Map<String, String> properties, long pid) {
         return values;
     }
 
-    /** Returns the system properties with which a server in any directory reads the same files as this one. */
+    /**
+     * Returns system properties with absolute paths, so that a server started in any directory reads the same files as
+     * this one.
+     */
     Properties absoluteProperties(Map<String, String> options) {
         Properties system = new Properties();
         system.putAll(properties);
@@ -128,7 +136,10 @@ record ServerProcess(Path directory, Map<String, String> properties, long pid) {
         return system;
     }
 
-    /** The JAAS file can also be a URL, or begin with an equals sign. */
+    /**
+     * Makes a path absolute, unless it is a URL or starts with an equals sign, both of which the JAAS file option
+     * allows.
+     */
     private String absolute(String path) {
         return path.isEmpty() || path.startsWith("=") || path.startsWith("file:")
                 ? path

@@ -1,4 +1,4 @@
-/** The command {@code baton doctor}. */
+/** The {@code baton doctor} command. */
 @NullMarked
 package dev.baton.cli.doctor;
 

@@ -95,10 +95,10 @@ public final class EnsembleProbe {
     /** The machine of each host name, resolved by the query threads. */
     private final Map<String, String> machines = new ConcurrentHashMap<>();
 
-    /** Addresses that are only guessed from a member's host. */
+    /** The client addresses that were only guessed from a member's host. */
     private final Set<ServerAddress> guesses = new HashSet<>();
 
-    /** Servers that serve clients, and which the probe has not asked for a session yet. */
+    /** The servers that are serving clients and have not been asked for a session yet. */
     private final Deque<ServerAddress> sessionCandidates = new ArrayDeque<>();
 
     /** The servers with an outstanding session request, and when it was sent. */
@@ -115,10 +115,10 @@ public final class EnsembleProbe {
     /** The quorum rule of a configuration with groups, or null. */
     private @Nullable QuorumVerifier groups;
 
-    /** Whether the list comes from a session of this run. */
+    /** Whether the member list was read through a session during this run. */
     private boolean isListFinal;
 
-    /** The server whose session supplied the list, or null. */
+    /** The server whose session supplied the member list, or null. */
     private @Nullable ServerAddress listSource;
 
     /** The longest time that a server took to answer a query, which shows how slow the network or this machine is. */
@@ -147,8 +147,8 @@ public final class EnsembleProbe {
     }
 
     /**
-     * Returns the state of all members, and gives each of them the full timeout. This is for commands that would take
-     * a wrong step if they mistook a slow answer for a missing one.
+     * Returns the state of all members, and gives each of them the full timeout. This is for commands that would do the
+     * wrong thing if they mistook a slow member for a missing one.
      */
     public static EnsembleState runPatiently(BatonCommand baton) throws InterruptedException {
         return new EnsembleProbe(baton, false, unused -> baton.timeout(WAIT)).run(List.of());
@@ -313,8 +313,9 @@ public final class EnsembleProbe {
     }
 
     /**
-     * Replaces the listed voters by those that the server's admin port reports, if they are other members. While the
-     * files of a static ensemble differ, a session shows the server's own file, but the leader's voters form the quorum.
+     * Replaces the listed voters with those that the server's admin port reports, if they differ. While the files of a
+     * static ensemble disagree, a session shows the server's own file, but it is the leader's voters that form the
+     * quorum.
      */
     private void preferActiveVoters(ServerAddress source) {
         Admin admin = adminOf(source);
@@ -463,7 +464,9 @@ public final class EnsembleProbe {
         return server.host().matches("127\\.[\\d.]+|::1");
     }
 
-    /** Returns the IP address of a server's machine. All addresses of this machine count as one. */
+    /**
+     * Returns the IP address that identifies a server's machine. All addresses of this machine map to the same value.
+     */
     static String machineOf(ServerAddress server) {
         try {
             InetAddress address = InetAddress.getByName(server.host());
@@ -503,13 +506,13 @@ public final class EnsembleProbe {
         return new EnsembleState(list, states, groups, foreign);
     }
 
-    /** Returns the members according to a session on a server, or an empty list if it has not named them. */
+    /** Returns the member list read through a session on a server, or an empty list if the server provided none. */
     private List<Member> listOf(ServerAddress server) {
         Config session = sessions.get(server);
         return session == null || session.text() == null ? List.of() : Member.ofConfig(session.text());
     }
 
-    /** Returns an admin port that can relay commands, preferably one on this machine; or null. */
+    /** Returns an admin port that can relay commands, preferably one on this machine, or null if there is none. */
     private RelayedMembers.@Nullable Gateway gateway(RelayedMembers relayed) {
         RelayedMembers.Gateway gateway = null;
         for (Admin admin : admins.values()) {

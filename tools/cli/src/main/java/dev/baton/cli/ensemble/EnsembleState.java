@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of an ensemble, as found by a probe.
  *
- * @param namedMembers the members that the ensemble names; empty for a standalone server, and if no server has named
- *     them
- * @param members the servers ordered by server ID, which may be unknown for some
+ * @param namedMembers the members in the ensemble's configuration; empty for a standalone server, or if no server has
+ *     listed them
+ * @param members the servers, ordered by server ID where it is known
  * @param groups the quorum rule if the configuration has groups or weights; null if a majority is a quorum
  * @param foreignServers the servers whose own member list has no voter in common with {@code namedMembers}
  */
@@ -25,12 +25,12 @@ public record EnsembleState(
         this(namedMembers, members, null, List.of());
     }
 
-    /** Returns the number of members with a vote. */
+    /** Returns the number of voters. */
     public long voters() {
         return namedMembers.stream().filter(Member::voter).count();
     }
 
-    /** Returns how many voters serve clients. */
+    /** Returns how many voters are serving clients. */
     public long servingVoters() {
         // Count unidentified servers as voters only while some voters have not been matched to a server.
         return count(state -> isVoter(state) && state.isServing())
@@ -53,7 +53,7 @@ public record EnsembleState(
                 && namedMembers.size() == count(other -> other.member() != null);
     }
 
-    /** Returns whether a server belongs to another ensemble than the one that the member list describes. */
+    /** Returns whether a server belongs to a different ensemble from the one that the member list describes. */
     public boolean isForeign(MemberState state) {
         return foreignServers.contains(state.address());
     }

@@ -13,14 +13,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Reads the ephemeral znodes of each session from the answers to {@code dump}, over HTTP or as a four-letter word. */
+/**
+ * Reads each session's ephemeral znodes from the output of {@code dump}, obtained over HTTP or as a four-letter word.
+ */
 public final class Ephemerals {
     private static final Duration WORD_WAIT = Duration.ofSeconds(5);
 
     private Ephemerals() {}
 
     /**
-     * Returns the paths by session. A member without admin HTTP is queried on its client port.
+     * Returns the ephemeral paths by session ID. A member without an admin HTTP endpoint is queried on its client port.
      *
      * @throws CommandException if the member responds on neither port
      */
@@ -36,7 +38,7 @@ public final class Ephemerals {
                 return of(dump);
             }
         } catch (IOException e) {
-            // The exception below explains the fix.
+            // Fall through to the exception below, which explains the fix.
         }
         throw new CommandException(
                 ExitCode.NOT_CONNECTED,
@@ -45,7 +47,7 @@ public final class Ephemerals {
                         + " four-letter word dump. Set the admin address with --admin.");
     }
 
-    /** Returns the paths by session, from the admin HTTP of a server. */
+    /** Returns the ephemeral paths by session ID, from a server's admin HTTP endpoint. */
     public static Map<Long, List<String>> of(AdminClient admin) {
         Map<Long, List<String>> bySession = new HashMap<>();
         if (admin.get("dump").get("session_id_to_ephemeral_paths") instanceof Map<?, ?> paths) {
@@ -58,7 +60,7 @@ public final class Ephemerals {
         return bySession;
     }
 
-    /** Returns the paths by session, from the answer to the four-letter word. */
+    /** Returns the ephemeral paths by session ID, from the response to the four-letter word. */
     public static Map<Long, List<String>> of(String dump) {
         Map<Long, List<String>> bySession = new HashMap<>();
         long session = 0;

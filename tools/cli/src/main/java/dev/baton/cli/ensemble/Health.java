@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public record Health(Verdict verdict, int exitCode) {
     private static final String ADD_MISSING = " If a member is missing here, add it to --connect.";
 
-    /** The ID of a server that the list of members does not account for. */
+    /** The placeholder ID for a server that is not in the member list. */
     private static final long NO_ID = -1;
 
     /** Returns the most important finding. */
@@ -35,7 +35,7 @@ public record Health(Verdict verdict, int exitCode) {
         return verdict.sentence();
     }
 
-    /** Judges the result of a probe. */
+    /** Assesses the ensemble's health from the result of a probe. */
     public static Health of(EnsembleState ensemble) {
         List<MemberState> states = ensemble.members();
         List<MemberHealth> members = membersOf(ensemble);
@@ -68,7 +68,7 @@ public record Health(Verdict verdict, int exitCode) {
                     ExitCode.VOTER_MISSING);
         }
         List<MemberState> outOfReach = select(states, MemberState::isServingOutOfReach);
-        // A monitoring script must not take an unknown state for a good one.
+        // A monitoring script must not mistake an unknown state for a healthy one.
         boolean isComplete = members.stream().allMatch(member -> !member.voter() || member.isAvailable())
                 && outOfReach.stream().allMatch(Health::isObserver);
         int exitCode = isComplete ? ExitCode.OK : ExitCode.VOTER_MISSING;
@@ -128,7 +128,7 @@ public record Health(Verdict verdict, int exitCode) {
             return "Clients" + (blocked.size() == serving.size() ? "" : " of " + addresses(blocked))
                     + " cannot write, or their writes are very slow." + (isPartial ? ADD_MISSING : "");
         }
-        // Unrelated ensembles have two leaders as well, but usually only the connect string is wrong, and nothing
+        // Unrelated ensembles also have two leaders, but then usually only the connect string is wrong, and nothing
         // should be stopped.
         List<ServerAddress> foreign = ensemble.foreignServers();
         if (!foreign.isEmpty()) {
@@ -187,7 +187,8 @@ public record Health(Verdict verdict, int exitCode) {
     private static boolean areAllVotersSynced(EnsembleState ensemble) {
         return select(ensemble.members(), MemberState::isLeader).stream().anyMatch(leader -> {
             Double synced = leader.metric("synced_followers");
-            // Apache ZooKeeper includes the followers that wait to be added, which must not stand in for a voter.
+            // Apache ZooKeeper also counts followers that are waiting to be added, which must not be mistaken for
+            // voters.
             Double nonVoting = leader.metric("synced_non_voting_followers");
             return synced != null && nonVoting != null && synced - nonVoting >= ensemble.voters() - 1;
         });

@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A member as listed in the ensemble's configuration.
  *
- * @param id the number N of {@code server.N}
- * @param host the address for the other members
+ * @param id the N in {@code server.N}
+ * @param host the host that other members connect to
  * @param client the address for clients, or null if the configuration does not contain it
- * @param line the whole line
+ * @param line the member's whole configuration line
  */
 public record Member(
         long id,

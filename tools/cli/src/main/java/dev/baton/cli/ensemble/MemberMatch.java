@@ -16,8 +16,8 @@ final class MemberMatch {
     /**
      * A server that the probe has queried.
      *
-     * @param state has a member only if the server's ID or address is certain
-     * @param machine the same for all names of a machine
+     * @param state the server's state, which names a member only if the server's ID or address is certain
+     * @param machine identifies the server's machine, regardless of the host name used
      * @param guessed whether the probe only guessed this address
      */
     record Server(MemberState state, String machine, boolean guessed) {

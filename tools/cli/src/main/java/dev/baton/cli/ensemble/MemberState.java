@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of a member, as found by a probe.
  *
- * @param member null if the configuration does not name this server
- * @param answer the lines of {@code srvr}; empty if the server did not answer
- * @param problem why the server does not serve clients, or is degraded; otherwise null
- * @param metrics the metrics of its admin HTTP; empty if it does not answer
- * @param admin its admin HTTP, or null if it does not answer
- * @param isRelayed whether another member has relayed the answer
+ * @param member the member's entry, or null if the configuration does not list this server
+ * @param answer the lines of the {@code srvr} response; empty if the server did not respond
+ * @param problem why the server is not serving clients or is degraded; otherwise null
+ * @param metrics the metrics from its admin HTTP endpoint; empty if that did not respond
+ * @param admin a client for its admin HTTP endpoint, or null if that did not respond
+ * @param isRelayed whether the response was relayed by another member
  * @param unreachable why this machine cannot reach the client port although it reaches those of other members; null
- *     unless the answer is relayed
+ *     unless the response was relayed
  */
 public record MemberState(
         ServerAddress address,
@@ -66,7 +66,7 @@ public record MemberState(
         this(address, member, answer, problem, metrics, admin, false, null);
     }
 
-    /** Returns whether the member serves clients, but not those on this machine, which cannot reach it. */
+    /** Returns whether the member is serving clients but cannot be reached from this machine. */
     public boolean isServingOutOfReach() {
         return isServing() && unreachable != null;
     }
@@ -84,22 +84,24 @@ public record MemberState(
         return count == null ? null : (Long) Math.max(0, Long.parseLong(count) - (isRelayed ? 0 : 1));
     }
 
-    /** Returns {@code leader}, {@code follower}, {@code observer} or {@code standalone}, or null. */
+    /**
+     * Returns the member's role ({@code leader}, {@code follower}, {@code observer} or {@code standalone}), or null.
+     */
     public @Nullable String role() {
         return answer.get("Mode");
     }
 
-    /** Returns whether the member serves clients, and belongs to a quorum unless it is a standalone server. */
+    /** Returns whether the member is serving clients, either as part of a quorum or as a standalone server. */
     public boolean isServing() {
         return role() != null && !isReadOnly();
     }
 
-    /** Returns whether the server has answered, with or without a quorum. */
+    /** Returns whether the server has responded, with or without a quorum. */
     public boolean isAnswering() {
         return !answer.isEmpty() || isWithoutQuorum();
     }
 
-    /** Returns whether the member has no quorum. It can still answer reads. */
+    /** Returns whether the member has no quorum. It may still be serving reads. */
     public boolean isWithoutQuorum() {
         return isReadOnly() || problem != null && problem.contains("not currently serving");
     }
@@ -112,12 +114,12 @@ public record MemberState(
         return answer.get("Waiting");
     }
 
-    /** Returns how the data of this member differs from that of others, with the remedy, or null. */
+    /** Describes how this member's data differs from that of others, with the remedy. Returns null if it does not. */
     public @Nullable String dataProblem() {
         return answer.get("Data problem");
     }
 
-    /** Returns whether the member has found its leader, and is receiving the data that it lacks. */
+    /** Returns whether the member has found its leader and is still catching up. */
     public boolean isCatchingUp() {
         return answer.containsKey("Catching up");
     }
@@ -127,7 +129,7 @@ public record MemberState(
         return "read-only".equals(role());
     }
 
-    /** Returns the reason why a member that does not serve clients is missing, as a clause. */
+    /** Returns why a member is not serving clients, as a clause for use in a sentence. */
     public String reasonForAbsence() {
         if (!isWithoutQuorum()) {
             return String.valueOf(problem);
@@ -136,7 +138,7 @@ public record MemberState(
         return isDiskSlow() ? "it has no leader, and its disk is slow or not responding" : "it has no leader";
     }
 
-    /** Returns whether the server accepts clients, but creates no sessions for them in time. */
+    /** Returns whether the server accepts connections but fails to create sessions in time. */
     public boolean isBlocked() {
         return isServing() && problem != null;
     }
@@ -153,7 +155,7 @@ public record MemberState(
                 .or(() -> members.stream().filter(MemberState::isStandalone).findFirst());
     }
 
-    /** Returns whether the server serves clients without an ensemble. */
+    /** Returns whether the server is running in standalone mode. */
     public boolean isStandalone() {
         return "standalone".equals(role());
     }
@@ -172,7 +174,7 @@ public record MemberState(
         return zxid == null ? -1 : Long.parseUnsignedLong(zxid.replaceFirst("^0x", ""), 16);
     }
 
-    /** Returns whether the member is the server at an address, which can have another name for the same host. */
+    /** Returns whether this member is the server at an address, which may use a different name for the same host. */
     public boolean isAt(ServerAddress server) {
         return address.equals(server)
                 || address.port() == server.port()
@@ -217,7 +219,7 @@ public record MemberState(
         return has(Condition.DISK_LOW);
     }
 
-    /** Returns whether the member still has its role, but does not hear from its leader or from a quorum. */
+    /** Returns whether the member still has its role, but has lost contact with its leader or with a quorum. */
     public boolean isOutOfContact() {
         return has(Condition.NO_CONTACT);
     }
@@ -231,14 +233,17 @@ public record MemberState(
         return conditionsOf(answer).contains(condition);
     }
 
-    /** Returns what the member reports about itself, or null if it reports nothing, like Apache ZooKeeper. */
+    /**
+     * Returns the conditions that the member reports about itself, or null if it reports none, as is the case for
+     * Apache ZooKeeper.
+     */
     public @Nullable Set<Condition> conditions() {
         Set<Condition> conditions = conditionsOf(answer);
         String version = version();
         return conditions.isEmpty() && (version == null || !version.startsWith("baton")) ? null : conditions;
     }
 
-    /** Returns the conditions in the lines of {@code srvr}. */
+    /** Parses the conditions from the lines of a {@code srvr} response. */
     static Set<Condition> conditionsOf(Map<String, String> lines) {
         List<String> labels = List.of(lines.getOrDefault("Conditions", "").split(" "));
         Set<Condition> conditions = EnumSet.allOf(Condition.class);

@@ -40,8 +40,8 @@ final class RelayedMembers {
     /**
      * An admin port that relays commands to the other members.
      *
-     * @param id the member that it belongs to
-     * @param local whether it is on this machine, where commands may need no credentials
+     * @param id the server ID of the member that the port belongs to
+     * @param local whether the port is on this machine, where commands may need no credentials
      * @param metrics the metrics of that member
      */
     record Gateway(AdminClient client, long id, boolean local, Map<String, @Nullable Object> metrics) {
@@ -60,7 +60,7 @@ final class RelayedMembers {
         this.machineOf = machineOf;
     }
 
-    /** Returns whether an address is not that of any listed member. It may be a tunnel or a load balancer. */
+    /** Returns whether an address belongs to none of the listed members, as with a tunnel or a load balancer. */
     boolean isUnlisted(ServerAddress server) {
         return !list.isEmpty() && list.stream().noneMatch(member -> isListedAt(member, server));
     }
@@ -134,7 +134,7 @@ final class RelayedMembers {
                 MemberState listed = stateOf(member, states);
                 if (listed == null || !listed.isAnswering()) {
                     states.remove(listed);
-                    // The admin port is left out, because behind a load balancer it can be any member's.
+                    // Omit the admin port, because behind a load balancer it could belong to any member.
                     states.add(new MemberState(state.address(), member, state.answer(), null, Map.of(), null));
                 }
             }
@@ -153,7 +153,7 @@ final class RelayedMembers {
     }
 
     /**
-     * Queries the members whose admin port has not responded through a gateway, concurrently.
+     * Concurrently queries, through a gateway, the members whose own admin port has not responded.
      *
      * @param port the client port to show for a member whose entry has none
      * @param brief whether to skip members that are probably down

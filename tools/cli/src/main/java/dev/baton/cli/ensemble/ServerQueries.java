@@ -21,14 +21,14 @@ final class ServerQueries {
     private final @Nullable AuthInfo auth;
     private final int timeoutMillis;
 
-    /** An answer of a server. */
+    /** A server's response to a query. */
     sealed interface Answer permits Srvr, Config, Admin {}
 
     /**
-     * The answer to {@code srvr}.
+     * The response to {@code srvr}.
      *
-     * @param lines empty if the server does not serve clients
-     * @param problem the reason, or null
+     * @param lines the response lines; empty if the server is not serving clients
+     * @param problem why the server is not serving, or null
      */
     record Srvr(
             ServerAddress from,
@@ -41,11 +41,11 @@ final class ServerQueries {
     }
 
     /**
-     * The configuration of the ensemble, as read through a session.
+     * The ensemble configuration, as read through a session.
      *
-     * @param text null if the server did not give it
+     * @param text the configuration, or null if the server did not provide it
      * @param problem why the server created no session, or null
-     * @param serverIdByte the last byte of the ID of the server that created the session, or -1
+     * @param serverIdByte the low byte of the ID of the server that created the session, or -1
      */
     record Config(
             ServerAddress from,
@@ -58,12 +58,12 @@ final class ServerQueries {
     }
 
     /**
-     * The answers of the admin HTTP.
+     * The responses from the admin HTTP endpoint.
      *
      * @param clientPorts the server's plaintext and TLS client ports
-     * @param voters the members with a vote; empty for a standalone server
+     * @param voters the voting members; empty for a standalone server
      * @param hierarchicalConfig the configuration if the server reports groups or weights; otherwise empty
-     * @param metrics null if it does not answer
+     * @param metrics the server's metrics, or null if the endpoint did not respond
      */
     record Admin(
             String url,
@@ -172,9 +172,9 @@ final class ServerQueries {
     }
 
     /**
-     * Returns the port for TLS, or -1.
+     * Returns the TLS client port, or -1 if there is none.
      *
-     * @param answer the answer to {@code settings}
+     * @param answer the response to the {@code settings} command
      */
     static long securePort(Map<String, @Nullable Object> answer) {
         if (answer.get("settings") instanceof List<?> settings) {

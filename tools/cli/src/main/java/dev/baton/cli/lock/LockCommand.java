@@ -105,7 +105,7 @@ public final class LockCommand implements Callable<Integer> {
     /**
      * Terminates the command when this process receives a signal, and lets the main thread release the lock.
      *
-     * @param process null while the client still waits for the lock
+     * @param process the running command, or null while the client is still waiting for the lock
      * @param close closes the session, which gives up the client's place in the queue
      */
     static void end(@Nullable Process process, Runnable close, CountDownLatch released) {

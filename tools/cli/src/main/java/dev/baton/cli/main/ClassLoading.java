@@ -11,8 +11,8 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 
 /**
- * Loads the classes that commands need. The start script calls it once. Java then stores these classes in a class data
- * sharing (CDS) archive, from which it loads them much faster.
+ * A training run that loads the classes that commands need. The start script runs it once. The JVM then stores these
+ * classes in a class data sharing (CDS) archive, from which they load much faster.
  */
 final class ClassLoading {
     static final String OPTION = "--load-classes";

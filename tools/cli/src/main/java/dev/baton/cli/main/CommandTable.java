@@ -62,7 +62,7 @@ final class CommandTable implements Commands {
     private final PrintWriter out;
     private final PrintWriter err;
 
-    /** The commands for one task, which the help lists under a heading. */
+    /** A group of related commands, which the help lists under a heading. */
     private record Group(String title, List<String> commands) {}
 
     CommandTable(PrintWriter out, PrintWriter err) {
@@ -141,7 +141,7 @@ final class CommandTable implements Commands {
      * {@inheritDoc}
      *
      * <p>If a word names a command, the parser knows only that one, because reading the annotations of all commands
-     * takes longer than most commands.
+     * takes longer than running most of them.
      */
     @Override
     public CommandLine parser(BatonCommand baton, String... words) {
@@ -158,7 +158,8 @@ final class CommandTable implements Commands {
         line.setOut(out);
         line.setErr(err);
         line.setCaseInsensitiveEnumValuesAllowed(true);
-        // Otherwise picocli replaces "@name" with the words in that file, even in znode data and after "lock --".
+        // Disable @-file expansion, or picocli would replace "@name" with the words in that file, even in znode data
+        // and after "lock --".
         line.setExpandAtFiles(false);
         line.setParameterExceptionHandler((failure, wrong) -> {
             CommandLine command = failure.getCommandLine();
@@ -254,7 +255,7 @@ final class CommandTable implements Commands {
                 : words;
     }
 
-    /** Translates the old forms of ZooKeeper's shell: {@code get PATH watch} and {@code delete PATH VERSION}. */
+    /** Translates the legacy syntax of ZooKeeper's shell: {@code get PATH watch} and {@code delete PATH VERSION}. */
     private static String[] withOptions(String[] words) {
         if (words.length != 3 || !words[1].startsWith("/")) {
             return words;

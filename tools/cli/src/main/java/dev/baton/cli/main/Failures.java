@@ -24,11 +24,14 @@ import java.nio.file.NoSuchFileException;
 final class Failures {
     private Failures() {}
 
-    /** Returns the message. For the common errors it is that of ZooKeeper's shell, which scripts look for. */
+    /**
+     * Returns the error message for an exception. Common errors use the same wording as ZooKeeper's shell, because
+     * scripts look for it.
+     */
     static String messageOf(Exception failure) {
         String path = failure instanceof BatonException refused ? refused.path() : null;
         if (path == null) {
-            // Only a reconfiguration request has no path.
+            // Only a reconfiguration request has no path, so report the configuration znode.
             path = "/zookeeper/config";
         }
         if (failure instanceof NoNodeException) {
@@ -49,7 +52,7 @@ final class Failures {
         if (failure instanceof ServerErrorException refused && refused.code() == ErrorCode.RECONFIG_DISABLED) {
             return MembershipOwner.refusal(null);
         }
-        // The messages of these exceptions are only the path.
+        // The message of these exceptions is just the path, so add an explanation.
         if (failure instanceof NoSuchFileException missing) {
             return "File not found: " + missing.getFile();
         }

@@ -1,4 +1,4 @@
-/** The main class of the command line, and the table of its commands. */
+/** The command-line tool's main class and its table of commands. */
 @NullMarked
 package dev.baton.cli.main;
 

@@ -41,7 +41,7 @@ public record Leader(MemberState state, List<MemberState> members) {
     /**
      * Returns a client for admin commands on the leader. Another member may relay them.
      *
-     * @throws CommandException if the leader is not a Baton server, or its admin HTTP does not answer
+     * @throws CommandException if the leader is not a Baton server, or its admin HTTP endpoint does not respond
      */
     public AdminClient requireAdmin() {
         if (state.isApache()) {

@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Shows and moves the leadership. */
+/** Shows the leader, and transfers leadership. */
 @Command(
         name = "leader",
         description = "Shows the leader, or transfers leadership.",
@@ -44,9 +44,9 @@ public final class LeaderCommand implements Callable<Integer> {
     }
 
     /**
-     * Moves the leadership to another member.
+     * Transfers leadership to another member.
      *
-     * @param to the server ID of the member, or null for the most up-to-date follower
+     * @param to the new leader's server ID, or null for the most up-to-date follower
      */
     @Command(
             name = "move",

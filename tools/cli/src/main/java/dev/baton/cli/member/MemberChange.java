@@ -25,7 +25,7 @@ record MemberChange(
      */
     private static final long LAG_MAX = 1000;
 
-    /** Returns the members after the step. */
+    /** Returns the member list as it will be after this change. */
     List<Member> result() {
         List<Member> result = new ArrayList<>(members);
         result.removeIf(member -> leaving != null && member.id() == leaving);
@@ -35,7 +35,7 @@ record MemberChange(
         return result;
     }
 
-    /** Returns why the step is not safe, or null. */
+    /** Returns why this change is unsafe, or null if it is safe. */
     @Nullable
     String refusal(List<MemberState> states) {
         if (members.isEmpty()) {

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 
-/** Changes the members of an ensemble, one at a time. */
+/** Changes an ensemble's membership, one member at a time. */
 @Command(
         name = "member",
         description = {
@@ -73,7 +73,7 @@ public final class MemberCommand implements Callable<Integer> {
         baton.printer().print(table, members);
     }
 
-    /** Adds a member that already runs and follows the leader. */
+    /** Adds a member that is already running and following the leader. */
     @Command(
             name = "add",
             description = "Adds a member. Start it first, so that it syncs with the leader as a non-voter.",
@@ -168,7 +168,7 @@ public final class MemberCommand implements Callable<Integer> {
         }
     }
 
-    /** Prints why the command waits, and returns whether it has to. */
+    /** Prints why the command has to wait, if it does, and returns whether it does. */
     private boolean announce(MemberChange change, List<MemberState> states, Duration wait) {
         String reason = change.reasonToWait(states);
         if (reason == null || !reason.equals(change.refusal(states))) {

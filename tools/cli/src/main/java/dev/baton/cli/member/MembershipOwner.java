@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Tells the operator how to change the members of an ensemble that does not allow {@code reconfig}. */
+/** Tells the operator how to change the membership of an ensemble that does not allow {@code reconfig}. */
 public final class MembershipOwner {
     private static final String HELM_COMMAND = "helm upgrade RELEASE CHART --reuse-values --set members=N";
 
@@ -64,7 +64,7 @@ public final class MembershipOwner {
                     return ownerIn(settings);
                 }
             } catch (CommandException e) {
-                // Apache ZooKeeper has no such command. Try the next member.
+                // Apache ZooKeeper has no such admin command, so try the next member.
             }
         }
         return null;

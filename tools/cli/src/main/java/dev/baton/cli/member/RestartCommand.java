@@ -125,11 +125,11 @@ public final class RestartCommand implements Callable<Integer> {
                 .replace("{member}", member == null ? "" : Long.toString(member.id()));
     }
 
-    /** Refuses to begin if a member is missing, because the restart of another could then stop all writes. */
+    /** Refuses to start if a member is missing, because restarting another one could then stop all writes. */
     private static void requireSpare(List<MemberState> members) {
         for (MemberState member : members) {
             if (member.isServingOutOfReach()) {
-                // Clients may be unable to move to this member while another one restarts.
+                // Refuse, because clients may be unable to fail over to this member while another one restarts.
                 throw new CommandException(ExitCode.FAILED, "Refused: " + member.address() + " " + member.outOfReach());
             }
             if (!member.isServing() || member.isBlocked() || member.isSeparate(members)) {
@@ -221,7 +221,10 @@ public final class RestartCommand implements Callable<Integer> {
         }
     }
 
-    /** Returns when a member started, on the clock of {@link #millis()}, or NaN if its admin HTTP does not answer. */
+    /**
+     * Returns when a member started, on the clock of {@link #millis()}, or NaN if its admin HTTP endpoint does not
+     * respond.
+     */
     private static double startOf(MemberState state, double nowMillis) {
         Double uptime = state.metric(UPTIME);
         return uptime == null ? Double.NaN : nowMillis - uptime;

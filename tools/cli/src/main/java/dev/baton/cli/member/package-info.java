@@ -1,4 +1,4 @@
-/** The commands that change members and the leader. */
+/** The commands that change the membership and the leader. */
 @NullMarked
 package dev.baton.cli.member;
 

@@ -18,14 +18,14 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends commands to the admin HTTP of a server.
+ * Sends commands to a server's admin HTTP endpoint.
  *
- * @param url the address without a path, for example {@code http://zk1:8080}
- * @param auth the identity of the operator, or null
- * @param tls for an address with {@code https}; null for the certificates that the JDK trusts
- * @param member the server ID of the member that is to execute the commands, or null for whichever server receives them.
- *     Baton servers relay a command to that member; Apache ZooKeeper ignores this
- * @param fallback another route to the same member, used if this one denies permission; or null
+ * @param url the base URL, without a path, for example {@code http://zk1:8080}
+ * @param auth the operator's credentials, or null
+ * @param tls the TLS context for an {@code https} URL, or null to use the JDK's default trust store
+ * @param member the server ID of the member that is to execute the commands, or null for whichever server receives
+ *     them. Baton servers relay a command to that member; Apache ZooKeeper ignores this
+ * @param fallback another route to the same member to use if this one denies permission, or null
  */
 public record AdminClient(
         String url,
@@ -87,7 +87,7 @@ public record AdminClient(
         }
     }
 
-    /** Prepares a request, and fails if the host does not answer. The caller reads the answer. */
+    /** Prepares a request, and fails if the host does not respond. The caller reads the response. */
     public HttpURLConnection open(String method, String command) throws IOException {
         // If the command already names a member, that one wins, because the server uses the first value.
         String query = member == null ? "" : (command.contains("?") ? "&" : "?") + "member=" + member;
@@ -114,8 +114,8 @@ public record AdminClient(
     /**
      * Sends a command.
      *
-     * @param command name and parameters, for example {@code move_leader?to=3}
-     * @throws CommandException if the server does not answer or refuses the command
+     * @param command the command's name and parameters, for example {@code move_leader?to=3}
+     * @throws CommandException if the server does not respond or rejects the command
      */
     private Map<String, @Nullable Object> send(String method, String command) {
         try {

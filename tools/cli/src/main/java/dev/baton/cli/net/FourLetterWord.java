@@ -17,10 +17,10 @@ public final class FourLetterWord {
     private FourLetterWord() {}
 
     /**
-     * Returns the answer to a word, for example {@code srvr}.
+     * Sends a four-letter word such as {@code srvr}, and returns the response.
      *
-     * @param tls for a port with TLS, otherwise null
-     * @param timeoutMillis for the connection, and again for each part of the answer
+     * @param tls the TLS context for a TLS port, or null for a plaintext port
+     * @param timeoutMillis the timeout for connecting, and for each read of the response
      */
     public static String ask(ServerAddress server, String word, @Nullable SSLContext tls, int timeoutMillis)
             throws IOException {

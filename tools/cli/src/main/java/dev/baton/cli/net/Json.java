@@ -17,7 +17,7 @@ public final class Json {
 
     private Json() {}
 
-    /** Reads an object. */
+    /** Reads a JSON object into a map. */
     public static Map<String, @Nullable Object> readObject(InputStream in) throws IOException {
         try (JsonParser json = FACTORY.createParser(in)) {
             if (json.nextToken() != JsonToken.START_OBJECT) {

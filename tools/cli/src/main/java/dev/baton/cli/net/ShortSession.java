@@ -63,7 +63,10 @@ public final class ShortSession implements AutoCloseable {
         call(new Auth.Request(0, auth.scheme(), auth.credentials()));
     }
 
-    /** Waits for the leader's answer. A server in read-only mode has no leader, and rejects this immediately. */
+    /**
+     * Sends a sync and waits for the leader's reply. A server in read-only mode has no leader, and rejects this
+     * immediately.
+     */
     public void sync() throws IOException {
         exchange(new Sync.Request("/"));
     }
@@ -80,7 +83,7 @@ public final class ShortSession implements AutoCloseable {
         return GetAcl.Response.read(call(new GetAcl.Request("/"))).acl();
     }
 
-    /** Returns the last byte of the ID of the server that created this session, taken from the session ID. */
+    /** Returns the low byte of the ID of the server that created this session, taken from the session ID. */
     public int serverIdByte() {
         return (int) (id >>> (Long.SIZE - Byte.SIZE));
     }

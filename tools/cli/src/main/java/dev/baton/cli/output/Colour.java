@@ -1,6 +1,6 @@
 package dev.baton.cli.output;
 
-/** Marks a text that needs the attention of the operator. */
+/** The colors that highlight text that needs the operator's attention. */
 public enum Colour {
     NONE(""),
     YELLOW("\033[33m"),

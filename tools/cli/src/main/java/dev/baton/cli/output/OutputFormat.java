@@ -2,7 +2,7 @@ package dev.baton.cli.output;
 
 import java.util.Locale;
 
-/** The formats of {@code --output}. */
+/** The output formats that {@code --output} can select. */
 public enum OutputFormat {
     TABLE,
     JSON,

@@ -23,7 +23,7 @@ public final class Printer {
     private final Terminal terminal;
     private final boolean allowsColours;
 
-    /** The width of the terminal, or -1 until an output needs it. */
+    /** The width of the terminal, or -1 until it is first needed. */
     private int columns = -1;
 
     /** Creates a printer for an output that is not a terminal. */
@@ -54,17 +54,17 @@ public final class Printer {
         return allowsColours && isTerminal();
     }
 
-    /** Returns a text in a colour, if the output shows colours. */
+    /** Returns the text in the given color, or unchanged if colors are disabled. */
     public String inColour(Colour colour, String text) {
         return hasColours() ? colour.apply(text) : text;
     }
 
-    /** Replaces control characters, with which the data of a znode could forge lines or control the terminal. */
+    /** Replaces control characters, which znode data could otherwise use to forge lines or control the terminal. */
     public static String oneLine(String text) {
         return text.replaceAll("\\p{Cc}", " ");
     }
 
-    /** Fails if output has been lost. Commands with long or unbounded output call this method. */
+    /** Fails if any output could not be written. Commands with long or unbounded output call this method. */
     public void checkWritten() throws IOException {
         if (out.checkError()) {
             throw new IOException("Cannot write the output: the pipe is closed, or the disk is full.");
@@ -90,15 +90,15 @@ public final class Printer {
     /**
      * Prints one result.
      *
-     * @param text what the format {@code table} shows, without the line terminator
-     * @param object what the other formats show
+     * @param text the output for the {@code table} format, without a line terminator
+     * @param object the output for the other formats
      */
     public void print(String text, Map<String, ? extends @Nullable Object> object) {
         out.println(format == OutputFormat.TABLE ? text : encode(object));
         out.flush();
     }
 
-    /** Begins a list whose rows need not fit in memory together. */
+    /** Starts printing a list row by row, so that it need not fit in memory. */
     public Rows rows() throws IOException {
         return new Rows();
     }
@@ -177,7 +177,7 @@ public final class Printer {
             json.writeBoolean(bool);
         } else if (value instanceof Double || value instanceof Float) {
             double number = ((Number) value).doubleValue();
-            // Avoid 6.7E10, which a shell does not parse as a number.
+            // Print whole numbers as integers, since a shell does not parse 6.7E10 as a number.
             if (number == (long) number) {
                 json.writeNumber((long) number);
             } else {

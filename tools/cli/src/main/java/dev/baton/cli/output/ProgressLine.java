@@ -23,7 +23,10 @@ public final class ProgressLine implements ProgressListener {
     /** The width of the terminal, or -1 before the first step. */
     private int columns = -1;
 
-    /** The handles of the thread that draws a step: {@code stop} stops it, after which it completes {@code erased}. */
+    /**
+     * The handles for the thread that draws a step: counting down {@code stop} stops it, after which it completes
+     * {@code erased}.
+     */
     private record Drawing(CountDownLatch stop, CompletableFuture<Void> erased) {}
 
     public ProgressLine(PrintWriter err, Terminal terminal) {
@@ -83,7 +86,7 @@ public final class ProgressLine implements ProgressListener {
         err.flush();
     }
 
-    /** Returns the line. The remaining time assumes that the step keeps its mean speed. */
+    /** Returns the text of the progress line. The remaining time is estimated from the step's average speed so far. */
     static String text(String step, long total, long done, Duration elapsed) {
         if (total <= 0) {
             return step + ": " + text(elapsed.toSeconds()) + " elapsed";

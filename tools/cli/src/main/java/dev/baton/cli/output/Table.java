@@ -21,16 +21,16 @@ public final class Table<T> {
     private int columnsMin = Integer.MAX_VALUE;
 
     /**
-     * A column.
+     * A table column.
      *
-     * @param title the heading, or null if only the other formats have this field
-     * @param value a string, number, boolean, list, map, or null
-     * @param text the same value for the table
+     * @param title the heading, or null if the field appears only in the machine-readable formats
+     * @param value extracts the value, which is a string, number, boolean, list, map, or null
+     * @param text formats the value for the table
      */
     private record Column<T>(
             String key, @Nullable String title, Function<T, @Nullable Object> value, Function<T, String> text) {}
 
-    /** Adds a column whose text is its value. A null becomes {@code -}. */
+    /** Adds a column that displays its value as is. A null is shown as {@code -}. */
     public Table<T> column(String title, String key, Function<T, @Nullable Object> value) {
         return column(title, key, value, row -> {
             Object plain = value.apply(row);
@@ -38,7 +38,7 @@ public final class Table<T> {
         });
     }
 
-    /** Adds a column whose text differs from its value. */
+    /** Adds a column that has separate display text for the table format. */
     public Table<T> column(String title, String key, Function<T, @Nullable Object> value, Function<T, String> text) {
         columns.add(new Column<>(key, title, value, text));
         return this;
@@ -50,13 +50,13 @@ public final class Table<T> {
         return this;
     }
 
-    /** Gives each cell of the last added column a colour. */
+    /** Sets the function that colors each cell of the most recently added column. */
     public Table<T> colour(Function<T, Colour> colour) {
         colours.put(columns.get(columns.size() - 1).key(), colour);
         return this;
     }
 
-    /** Lets a narrow terminal leave out the columns that follow, from the right. */
+    /** Marks the columns added after this call as optional. A narrow terminal drops them, starting from the right. */
     public Table<T> optionalColumns() {
         columnsMin = columns.size();
         return this;

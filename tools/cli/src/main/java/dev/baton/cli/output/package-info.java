@@ -1,4 +1,4 @@
-/** Prints results as table, JSON or YAML. */
+/** Prints results as a table, JSON or YAML. */
 @NullMarked
 package dev.baton.cli.output;
 

@@ -13,7 +13,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** Finds the work queues at and below a path, by their items or by the state or the dead letters beside them. */
+/**
+ * Finds the work queues at and below a path, recognizing them by their items, or by the state or dead-letter znodes
+ * next to them.
+ */
 final class QueueFinder {
     private static final Pattern ITEM = Pattern.compile("queue-.*\\d{10}");
     private static final Pattern DEAD_LETTER = Pattern.compile(ITEM.pattern() + "~.*");
@@ -21,7 +24,7 @@ final class QueueFinder {
 
     final SortedSet<String> queues = new TreeSet<>();
 
-    /** The znodes that the client may not list, which can hide queues. */
+    /** The znodes that the client is not permitted to list, which may hide queues. */
     final SortedSet<String> refused = new TreeSet<>();
 
     private final BatonClient client;
@@ -37,7 +40,7 @@ final class QueueFinder {
             String path = pending.pop();
             List<String> children = children(path);
             if (!path.equals(ZnodePath.ROOT) && hasItems(path, children)) {
-                queues.add(path); // its other children can be queues too, such as orders/eu
+                queues.add(path); // keep searching, since its other children can be queues too, such as orders/eu
             }
             SortedSet<String> others = new TreeSet<>(children);
             for (String child : children) {

@@ -90,7 +90,10 @@ public final class KickCommand implements Callable<Integer> {
         return Boolean.TRUE.equals(admin.post("expire_session?id=" + id).get("expired"));
     }
 
-    /** The leader does not know the local sessions of other members, so ask the member that created the session. */
+    /**
+     * Expires a local session on the member that created it, since the leader does not know other members' local
+     * sessions.
+     */
     private static boolean expireLocal(EnsembleState ensemble, String id) {
         long serverIdByte = Long.parseUnsignedLong(id.substring("0x".length()), 16) >>> (Long.SIZE - Byte.SIZE);
         for (MemberState state : ensemble.members()) {

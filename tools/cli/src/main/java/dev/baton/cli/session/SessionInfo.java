@@ -21,15 +21,15 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session with a connection, as the member that has the connection reports it.
+ * A connected session, as reported by the member that holds its connection.
  *
- * @param client address and port of the client
- * @param member the server ID or the address of the member
+ * @param client the client's address and port
+ * @param member that member's server ID or address
  */
 public record SessionInfo(long id, String client, String member, long timeout, long ephemerals, long maxLatency) {
     private static final Duration WORD_WAIT = Duration.ofSeconds(5);
 
-    /** A line of {@code cons} that belongs to a session: address, session, timeout and longest latency. */
+    /** Matches a line of {@code cons} output that has a session: address, session ID, timeout and maximum latency. */
     private static final Pattern CONNECTION =
             Pattern.compile("/(\\S+?)\\[\\d+]\\(.*?sid=0x([0-9a-f]+),.*?to=(\\d+),.*?maxlat=(\\d+)");
 
@@ -57,7 +57,8 @@ public record SessionInfo(long id, String client, String member, long timeout, l
     }
 
     /**
-     * Lists the connected sessions of all members. A member without admin HTTP is queried on its client port.
+     * Lists the connected sessions of all members. A member without an admin HTTP endpoint is queried on its client
+     * port.
      *
      * @throws CommandException if no member reports its sessions
      */
@@ -123,7 +124,10 @@ public record SessionInfo(long id, String client, String member, long timeout, l
         }
     }
 
-    /** Reads the answers to {@code cons} and {@code dump}. Returns false if the server does not give them. */
+    /**
+     * Reads the sessions from the responses to {@code cons} and {@code dump}. Returns false if the server does not
+     * provide them.
+     */
     private static boolean addFromFourLetterWords(
             BatonCommand baton, MemberState state, String member, List<SessionInfo> out) {
         try {

@@ -34,7 +34,7 @@ public final class SessionsCommand implements Callable<Integer> {
     @Option(names = "--by", paramLabel = "GROUP", description = "Group by session, host or member. Default: session.")
     private Group by = Group.SESSION;
 
-    /** Several sessions of a host or member. */
+    /** A result row that aggregates the sessions of one host or member. */
     private record Row(String name, List<SessionInfo> sessions) {
         long ephemerals() {
             return sessions.stream().mapToLong(SessionInfo::ephemerals).sum();

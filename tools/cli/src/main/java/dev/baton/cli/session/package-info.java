@@ -1,4 +1,4 @@
-/** The commands for sessions of clients. */
+/** The commands for client sessions. */
 @NullMarked
 package dev.baton.cli.session;
 

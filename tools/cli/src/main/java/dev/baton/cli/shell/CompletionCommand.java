@@ -59,7 +59,7 @@ public final class CompletionCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    /** Prints the completions of a command line. The scripts call it. */
+    /** Prints the completions for a command line. Called by the completion scripts. */
     @Command(name = "complete", hidden = true, description = "Prints the completions of a command line.")
     public static final class Complete implements Callable<Integer> {
         private final BatonCommand baton;

@@ -6,8 +6,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Splits a line of the shell into words. Only a quote at the beginning of a word has a meaning, as in ZooKeeper's
- * shell, so {@code set /a [1,"b"]} keeps its quotes.
+ * Splits a shell line into words. As in ZooKeeper's shell, a quote is special only at the start of a word, so
+ * {@code set /a [1,"b"]} keeps its quotes.
  */
 final class LineSplitter {
     private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|'([^']*)'|(\\S+)");

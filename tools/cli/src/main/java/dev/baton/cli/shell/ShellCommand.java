@@ -25,7 +25,7 @@ import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 import picocli.CommandLine.Command;
 
-/** Runs commands that the operator types, or the lines of the standard input. */
+/** Runs the commands that the operator types, or reads them from standard input. */
 @Command(
         name = "shell",
         description = {
@@ -106,7 +106,7 @@ public final class ShellCommand implements Callable<Integer> {
                 .build();
     }
 
-    /** Do not mark a path as complete, because a child name may follow. */
+    /** Creates a completion candidate. Paths are not marked as complete, because a child name may follow. */
     private static Candidate candidate(String word) {
         return new Candidate(word, word, null, null, null, null, !word.startsWith("/"));
     }

@@ -29,7 +29,7 @@ final class ShellLines {
         return ended;
     }
 
-    /** Returns the number of the next line. */
+    /** Returns the history number of the next shell line. */
     int count() {
         return history.size();
     }

@@ -31,7 +31,7 @@ public final class MetricsCommand implements Callable<Integer> {
     private List<String> filters = new ArrayList<>();
 
     private record Row(String name, String member, @Nullable Object value) {
-        /** Returns the value without an exponent. */
+        /** Returns the value in plain notation, without an exponent. */
         String text() {
             return value instanceof Double number && Double.isFinite(number)
                     ? BigDecimal.valueOf(number).stripTrailingZeros().toPlainString()

@@ -73,12 +73,13 @@ public final class StatusCommand implements Callable<Integer> {
             print(printer, ensemble);
             printer.checkWritten();
             TimeUnit.MILLISECONDS.sleep(watchInterval.toMillis());
-            // With the previous list, the probe still finds the members after the given server has stopped.
+            // Pass the previous member list, so that the probe still finds the members after the given server has
+            // stopped.
             ensemble = EnsembleProbe.runBriefly(baton, ensemble.namedMembers());
         }
     }
 
-    /** Prints the state, and returns the exit code. */
+    /** Prints the ensemble's state, and returns the exit code. */
     private int print(Printer printer, EnsembleState ensemble) {
         List<MemberState> members = ensemble.members();
         @Nullable

@@ -1,4 +1,4 @@
-/** The command {@code baton status}. */
+/** The {@code baton status} command. */
 @NullMarked
 package dev.baton.cli.status;
 

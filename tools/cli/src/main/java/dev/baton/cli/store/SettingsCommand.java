@@ -90,7 +90,8 @@ public final class SettingsCommand {
         refusePlainSubtree(path);
         ConfigStore store = ConfigStore.on(baton.client(), path);
         Set<String> obsolete = new TreeSet<>(Objects.requireNonNullElse(removed, List.of()));
-        // A list in the file replaces the published list as a whole. Without an element 0, it is a map.
+        // A list in the file replaces the published list as a whole. Indexed keys without an element 0 form a map, not
+        // a list.
         Set<String> replaced = fromFile.keySet().stream()
                 .map(key -> key.replaceFirst("\\[0].*", ""))
                 .collect(Collectors.toSet());

@@ -46,11 +46,11 @@ final class SettingsFile {
         return values;
     }
 
-    /** Adds the value at the current token, with everything that it contains. */
+    /** Adds the value at the parser's current token, flattening any nested values into separate keys. */
     private static void flatten(Path file, YAMLParser parser, String key, Map<String, String> values)
             throws IOException {
         if (parser.isCurrentAlias()) {
-            // this parser would return the name of the anchor as the value
+            // Reject aliases, since this parser would return the anchor's name as the value.
             throw unsupported(file, "an alias at " + key);
         }
         JsonToken token = parser.currentToken();

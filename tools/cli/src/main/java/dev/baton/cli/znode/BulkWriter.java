@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Sends many changes in transactions. For a large tree, single requests would take minutes. */
+/** Sends many changes, batched into multi transactions. For a large tree, individual requests would take minutes. */
 public final class BulkWriter {
     private static final int BATCH_OPS_MAX = 256;
     private static final int BATCH_BYTES_MAX = 64 * 1024;
@@ -52,7 +52,8 @@ public final class BulkWriter {
             }
             bytes += size;
             sent.incrementAndGet();
-            // A large znode may fit the server's limit only without the overhead of a transaction.
+            // A large znode may fit within the server's limit only without the overhead of a multi, so send it on its
+            // own.
             if (size > BATCH_BYTES_MAX && request instanceof CreateRequest create) {
                 createLarge(client, create);
             } else if (size > BATCH_BYTES_MAX && request instanceof SetData.Request set) {

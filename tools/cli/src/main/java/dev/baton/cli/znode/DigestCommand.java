@@ -20,7 +20,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * Prints the digest ID for a user and password. The password is not an argument, since other users could see it there.
+ * Prints the digest ID for a user and password. The password is not an argument, since other users could see it in the
+ * process list.
  */
 @Command(
         name = "digest",

@@ -24,11 +24,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The commands of ZooKeeper's shell for the configuration of the ensemble and for identities. */
+/** The ZooKeeper shell commands for the ensemble configuration and for identities. */
 public final class Ensemble {
     private Ensemble() {}
 
-    /** Prints the members. */
+    /** Prints the ensemble configuration. */
     @Command(
             name = "config",
             description = "Prints the ensemble's membership configuration.",
@@ -58,7 +58,7 @@ public final class Ensemble {
             }
         }
 
-        /** Returns {@code VERSION HOST:PORT,HOST:PORT}. */
+        /** Returns the configuration's version and client addresses, as {@code VERSION HOST:PORT,HOST:PORT}. */
         private static String addresses(String config) {
             String version = "";
             List<String> addresses = new ArrayList<>();
@@ -74,7 +74,7 @@ public final class Ensemble {
         }
     }
 
-    /** Changes the members. */
+    /** Changes the ensemble's membership. */
     @Command(
             name = "reconfig",
             description = {
@@ -202,7 +202,7 @@ public final class Ensemble {
         }
     }
 
-    /** Adds an identity to the connection of the shell. */
+    /** Adds credentials to the shell's connection. */
     @Command(
             name = "addauth",
             description = "Adds credentials to the shell's session.",

@@ -35,7 +35,7 @@ public final class ExportFile {
 
     private ExportFile() {}
 
-    /** Prints an export. It leaves out ephemeral znodes, which belong to sessions, and those of the server. */
+    /** Prints an export. It omits ephemeral znodes, which belong to sessions, and the server's reserved znodes. */
     public static final class Writer {
         private final BatonCommand baton;
         private final Printer printer;
@@ -56,7 +56,7 @@ public final class ExportFile {
             this.hasChroot = hasChroot;
         }
 
-        /** Prints a znode, after its parent. */
+        /** Prints a znode. Its parent must have been printed first. */
         public void add(ZnodeState node) throws IOException {
             if (ZnodeLifetime.of(node.owner()) == ZnodeLifetime.EPHEMERAL) {
                 ephemerals++;
@@ -90,7 +90,7 @@ public final class ExportFile {
             return object;
         }
 
-        /** Prints the last line. */
+        /** Prints the end marker, which shows that the export is complete. */
         public void end() throws IOException {
             print(Map.of(COMPLETE, true));
             baton.printNote("Exported " + exported + " znodes"
@@ -103,7 +103,7 @@ public final class ExportFile {
         }
     }
 
-    /** Reads an export, with one line in memory. */
+    /** Reads an export, keeping only one line in memory at a time. */
     static final class Reader implements Closeable {
         private final BufferedReader lines;
         private final @Nullable String target;
@@ -111,7 +111,9 @@ public final class ExportFile {
         private long number;
         private boolean isEnded;
 
-        /** Opens a file. The target is the new path of its first znode, or null for the old one. */
+        /**
+         * Opens an export file. The target is the path to import its first znode at, or null to keep the original path.
+         */
         Reader(Path file, @Nullable String target) throws IOException {
             this.lines = Files.newBufferedReader(file);
             this.target = target;

@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Prints the znodes of a subtree that meet conditions. */
+/** Prints the znodes in a subtree that match the given conditions. */
 @Command(
         name = "find",
         description = {

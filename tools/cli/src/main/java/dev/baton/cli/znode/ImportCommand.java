@@ -32,7 +32,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Creates the znodes of an export. It reads the file twice, first to check it and then to write in batches. */
+/** Imports the znodes in an export file. It reads the file twice, first to check it and then to write in batches. */
 @Command(
         name = "import",
         description = {
@@ -89,7 +89,7 @@ public final class ImportCommand extends ZnodeCommand {
         OVERWRITE
     }
 
-    /** The result of reading the file once. */
+    /** The counts from one pass over the export file. */
     private static final class Counts {
         final AtomicLong read = new AtomicLong();
         long created;

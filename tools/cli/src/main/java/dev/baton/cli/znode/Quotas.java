@@ -32,7 +32,7 @@ public final class Quotas {
     private static final class Limits {
         private final Map<String, Long> values = new LinkedHashMap<>();
 
-        /** Reads limits, also those of servers before 3.7, which have only two values. */
+        /** Parses quota limits, including the format of servers before 3.7, which has only two values. */
         static Limits parse(String text) {
             Limits limits = new Limits();
             Matcher matcher = VALUE.matcher(text);
@@ -61,7 +61,7 @@ public final class Quotas {
         }
     }
 
-    /** Sets one limit of a subtree. */
+    /** Sets one quota limit on a subtree. */
     @Command(
             name = "setquota",
             description = "Limits the number of znodes or bytes in a subtree.",
@@ -73,7 +73,7 @@ public final class Quotas {
         @Parameters(paramLabel = "PATH")
         private String path = "";
 
-        /** The option that the operator gives. */
+        /** The mutually exclusive options that specify the limit. */
         static final class Limit {
             @Option(
                     names = "-n",
@@ -175,7 +175,7 @@ public final class Quotas {
                     }
                 }
             } catch (NoNodeException e) {
-                // There is no quota here.
+                // This path has no quota.
             }
             return null;
         }
@@ -211,7 +211,7 @@ public final class Quotas {
         }
     }
 
-    /** Removes limits of a subtree. */
+    /** Removes quota limits from a subtree. */
     @Command(
             name = "delquota",
             description = "Removes a subtree's quota, or one of its limits.",

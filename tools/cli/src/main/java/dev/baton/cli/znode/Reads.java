@@ -76,7 +76,7 @@ public final class Reads {
                 try {
                     addChildren(client, client.getChildren(child).names(), child, out, refused);
                 } catch (NoNodeException e) {
-                    // Another client has deleted it.
+                    // Another client has deleted this znode in the meantime.
                     continue;
                 } catch (NoAuthException e) {
                     refused.add(child);
@@ -203,7 +203,7 @@ public final class Reads {
         }
     }
 
-    /** Prints the number of descendants. */
+    /** Prints the number of a znode's descendants. */
     @Command(
             name = "getAllChildrenNumber",
             description = "Counts the descendants of a znode.",
@@ -223,7 +223,7 @@ public final class Reads {
         }
     }
 
-    /** Waits until the connected server has all transactions. */
+    /** Waits until the connected server has caught up with the leader. */
     @Command(
             name = "sync",
             description = "Waits until the server has caught up with the leader.",

@@ -43,10 +43,10 @@ public final class SequenceRestorer {
                     + " ZooKeeper or without the admin permission. Default: 1000000.")
     private int stepsMax = 1_000_000;
 
-    /** The value that the counter of each parent must reach. */
+    /** The value that each parent's sequence counter must reach. */
     private final Map<String, Integer> needed = new TreeMap<>();
 
-    /** The value that each counter had before the job, as far as it is known. */
+    /** The value that each counter had before the restore, as far as it is known. */
     private final Map<String, Integer> current = new HashMap<>();
 
     /** The number of children that will be created under each parent. */
@@ -63,14 +63,14 @@ public final class SequenceRestorer {
         }
     }
 
-    /** Records that the counter of a znode must reach a value. */
+    /** Records that a znode's sequence counter must reach a value. */
     public void need(String parent, int value) {
         if (value > 0) {
             needed.merge(parent, value, Math::max);
         }
     }
 
-    /** Records the counter that a znode has now. */
+    /** Records the current value of a znode's sequence counter. */
     public void found(String parent, int value) {
         if (value > 0) {
             current.put(parent, value);
@@ -90,13 +90,13 @@ public final class SequenceRestorer {
     }
 
     private boolean isBehind(String parent) {
-        // A queue cannot wait for the creates to advance its counter, because running producers would take the names
-        // of the items that are still missing.
+        // For a queue, don't rely on the creates to advance the counter, because running producers would meanwhile take
+        // the names of the items that are still missing.
         long planned = queues.contains(parent) ? 0 : creates.getOrDefault(parent, 0L);
         return needed.getOrDefault(parent, 0) > current.getOrDefault(parent, 0) + planned;
     }
 
-    /** Returns the number of counters that must still be advanced. */
+    /** Returns the number of sequence counters that must still be advanced. */
     public long pendingCount() {
         return needed.keySet().stream().filter(this::isBehind).count();
     }
@@ -191,7 +191,7 @@ public final class SequenceRestorer {
         return parents;
     }
 
-    /** Advances the counters of the parents that got no children. */
+    /** Advances the counters of the parents for which no children were created. */
     public void finish(BatonClient client) {
         advance(client, needed.keySet().stream().filter(this::isBehind).toList());
         // The restored children may have advanced a counter far enough by themselves.

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>It skips znodes that are deleted concurrently, and those that it has no permission to read.
  */
 public final class Subtree {
-    /** The depth of a walk without a limit. */
+    /** The depth limit for an unlimited walk. */
     public static final int ALL_LEVELS = Integer.MAX_VALUE;
 
     private static final int READ_AHEAD = 32;
@@ -43,10 +43,10 @@ public final class Subtree {
     private final AtomicLong visited = new AtomicLong();
     private final List<String> refused = new ArrayList<>();
 
-    /** Receives the znodes of a walk. */
+    /** A visitor that is called for each znode in a walk. */
     @FunctionalInterface
     public interface Visitor {
-        /** Receives a znode. The root of the subtree has the depth 0. */
+        /** Visits a znode. The root of the subtree is at depth 0. */
         void visit(ZnodeState node, int depth) throws IOException;
     }
 
@@ -84,7 +84,7 @@ public final class Subtree {
         }
     }
 
-    /** Reports the following walk as one progress step. */
+    /** Shows the progress of the next walk as one step. */
     public void show(ProgressLine progress, String step) {
         if (progress.isShown()) {
             long total;
@@ -97,7 +97,7 @@ public final class Subtree {
         }
     }
 
-    /** Passes each znode down to a depth to the visitor. The caller then calls {@link #requireComplete}. */
+    /** Passes each znode down to the given depth to the visitor. The caller must then call {@link #requireComplete}. */
     public void walk(int depthMax, Visitor visitor) throws InterruptedException, IOException {
         Deque<Pending> stack = new ArrayDeque<>(List.of(new Pending(root, 0)));
         while (!stack.isEmpty()) {
@@ -148,7 +148,7 @@ public final class Subtree {
         return new ZnodeState(path, data, acl, stat, stat.ephemeralOwner());
     }
 
-    /** Returns the answer to a read, or null if its znode does not exist. */
+    /** Waits for the result of a read. Returns null if the znode does not exist. */
     static <T> @Nullable T await(CompletableFuture<T> answer) throws InterruptedException {
         try {
             return answer.get();
@@ -165,7 +165,7 @@ public final class Subtree {
         requireNone(refused);
     }
 
-    /** Fails with the message of ZooKeeper's shell for each path that the server has refused. */
+    /** Fails if the server denied access to any paths, with the same message as ZooKeeper's shell for each. */
     static void requireNone(List<String> refused) {
         if (!refused.isEmpty()) {
             throw new CommandException(

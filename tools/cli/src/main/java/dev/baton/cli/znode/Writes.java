@@ -88,7 +88,7 @@ public final class Writes {
             byte[] bytes = data == null ? null : data.getBytes(StandardCharsets.UTF_8);
             String created = client.create(path, bytes, options).path();
             if (baton.printer().format() == OutputFormat.TABLE) {
-                // ZooKeeper's shell prints this to the standard error, too.
+                // ZooKeeper's shell prints this to standard error too.
                 baton.printNote("Created " + created);
             } else {
                 print("", "path", created);
@@ -141,7 +141,7 @@ public final class Writes {
 
         @Override
         void run(BatonClient client) {
-            // Strip whitespace, because the base64 tool wraps long lines. The MIME decoder is no alternative: it
+            // Strip whitespace, because the base64 tool wraps long lines. The MIME decoder is not an option, because it
             // silently skips invalid characters too.
             byte[] bytes = base64
                     ? Base64.getDecoder().decode(data.replaceAll("\\s", ""))
@@ -191,7 +191,7 @@ public final class Writes {
             footer = {"", "Example:", "  baton deleteall --dry-run /old"})
     public static final class DeleteAll extends ZnodeCommand {
         @Option(names = "-b", paramLabel = "SIZE", description = "Ignored. Accepted for compatibility with zkCli.")
-        @SuppressWarnings("UnusedVariable") // the client chooses the size itself
+        @SuppressWarnings("UnusedVariable") // ignored, since the client chooses the batch size itself
         private int batchSize;
 
         @Option(names = "--dry-run", description = "Count the znodes without deleting them.")
@@ -308,7 +308,7 @@ public final class Writes {
                     try {
                         change(client, ZnodePath.child(at, child));
                     } catch (NoNodeException e) {
-                        // Another client has deleted this one.
+                        // Another client has deleted this znode in the meantime.
                         continue;
                     }
                 }

@@ -31,7 +31,7 @@ abstract class ZnodeCommand implements Callable<Integer> {
     /**
      * Prints one value.
      *
-     * @param text what ZooKeeper's shell prints
+     * @param text the text that ZooKeeper's shell would print
      */
     final void print(String text, String key, @Nullable Object value) {
         Map<String, @Nullable Object> object = new LinkedHashMap<>();
@@ -39,7 +39,7 @@ abstract class ZnodeCommand implements Callable<Integer> {
         baton.printer().print(text, object);
     }
 
-    /** Prints one value and the stat of its znode. */
+    /** Prints a value read from a znode, along with the znode's stat. */
     final void print(String text, String key, @Nullable Object value, Stat stat) {
         Map<String, @Nullable Object> object = new LinkedHashMap<>();
         object.put(key, value);

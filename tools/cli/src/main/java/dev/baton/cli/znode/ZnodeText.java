@@ -89,7 +89,10 @@ final class ZnodeText {
         return parseAcl(List.of(text.split(",")));
     }
 
-    /** Parses the entries of an ACL as {@link #list} returns them. Their identities can contain commas. */
+    /**
+     * Parses the entries of an ACL as {@link #list} returns them. Unlike in the single-string form, their IDs can
+     * contain commas.
+     */
     static List<Acl> parseAcl(List<String> entries) {
         List<Acl> acl = new ArrayList<>();
         for (String entry : entries) {
