@@ -332,7 +332,9 @@ final class ParentPath {
                 node.claim = persistent ? null : Fingerprint.of(created.stat());
             } else if (error instanceof NodeExistsException) {
                 node.timesFound = Math.min(FOUND_LASTING, node.timesFound + 1);
-                if (level + 1 < nodes.size()) {
+                // A repair also recreates this client's own levels. Waiting for one of those would be pointless
+                // polling.
+                if (node.claim == null && level + 1 < nodes.size()) {
                     nodes.get(level + 1).hasForeignLevel = true;
                 }
             } else if (error instanceof NoAuthException) {

@@ -43,12 +43,13 @@ class AbortedCallsTest {
             "LockHandle.revocationRequested",
             "Leadership.ended");
 
-    /** All cases take about ten minutes. Outside the long runs, only the queues are tested, where an abort can lose data. */
+    /** All cases take about ten minutes. Shorter runs test only the queues, where an abort can lose data, and jobs, whose lock parent shares its ancestors with permanent znodes. */
     static Stream<Arguments> abortedCalls() {
         boolean full = Boolean.getBoolean("baton.full");
         List<Abort> aborts = full ? List.of(Abort.values()) : List.of(Abort.INTERRUPT, Abort.CANCEL);
         return RecipeCalls.all().keySet().stream()
-                .filter(call -> full || call.contains("Queue") || call.contains("WorkItem"))
+                .filter(call ->
+                        full || call.contains("Queue") || call.contains("WorkItem") || call.startsWith("ScheduledJob"))
                 .flatMap(call -> aborts.stream().map(abort -> Arguments.of(call, abort)));
     }
 
