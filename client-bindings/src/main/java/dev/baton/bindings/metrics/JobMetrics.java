@@ -61,7 +61,7 @@ public final class JobMetrics implements MeterBinder {
         timeGauge(
                 registry,
                 "baton.job.overdue",
-                "Time for which a successful run has been overdue; 0 if the job is on schedule or paused",
+                "How long a successful run has been overdue; 0 if the job is on schedule or paused",
                 (job, now) -> Optional.of(job.overdue(now)));
         Gauge.builder(
                         "baton.job.paused",

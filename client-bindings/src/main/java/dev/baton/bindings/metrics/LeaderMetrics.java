@@ -48,12 +48,12 @@ public final class LeaderMetrics implements LeaderListener {
             ended.put(
                     reason,
                     Counter.builder("baton.leader.ended")
-                            .description("Leaderships of this participant that have ended")
+                            .description("Number of times this participant has stopped being the leader")
                             .tags(tags.and("reason", reason.name()))
                             .register(registry));
         }
         refused = Counter.builder("baton.leader.refused")
-                .description("Times the ensemble rejected this participant")
+                .description("Number of times the ensemble has rejected this participant")
                 .tags(tags)
                 .register(registry);
     }

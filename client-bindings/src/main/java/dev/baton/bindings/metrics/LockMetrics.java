@@ -43,7 +43,7 @@ public final class LockMetrics implements LockListener {
             gaveUp.put(reason, waiting(registry, tags.and("outcome", reason.name())));
         }
         hold = Timer.builder("baton.lock.hold")
-                .description("Time from an acquisition of the lock to its release or loss")
+                .description("Time that the lock was held, until it was released or lost")
                 .tags(tags)
                 .register(registry);
         for (LostReason reason : LostReason.values()) {
@@ -58,7 +58,7 @@ public final class LockMetrics implements LockListener {
 
     private static Timer waiting(MeterRegistry registry, Tags tags) {
         return Timer.builder("baton.lock.wait")
-                .description("Time from the call to the acquisition of the lock or the failure")
+                .description("Time spent waiting for the lock, whether or not it was acquired")
                 .tags(tags)
                 .register(registry);
     }

@@ -482,7 +482,7 @@ public final class SessionMachine {
         // If neither branch applies, a connection or SASL exchange is still to come, and restoreSessionState() sends
         // the close request when it is ready.
         if (!connection.isConnected() && !canCloseSession()) {
-            completeClose("closed while not connected", out);
+            completeClose("the client was closed while disconnected", out);
         } else if (connection.isUp() && !sasl.isInProgress()) {
             // Sending may have been paused for a move to another server, which would also hold back this request.
             operations.resumeUserOperations();

@@ -29,7 +29,7 @@ final class Gcra {
     /**
      * The result of reserving a batch of permits.
      *
-     * @param bytes the new data of the znode; null if the batch would come too late
+     * @param bytes the new data of the znode; null if the permits would not be available in time
      * @param fromMicros the monotonic time from which the permits are valid
      */
     record Step(byte @Nullable [] bytes, long fromMicros) {}

@@ -355,7 +355,7 @@ final class ElectionDriver implements ElectionMachine.Commands {
     public void end(EndReason reason) {
         Leadership ended = leadership;
         if (ended == null) {
-            throw new IllegalStateException("no leadership to end: " + this);
+            throw new IllegalStateException("cannot step down because this participant is not the leader: " + this);
         }
         nextLeadership = new CompletableFuture<>();
         leadership = null;

@@ -114,7 +114,7 @@ final class TimeoutReport {
                 client,
                 view -> list(view, leases).thenApply(holdersOf).thenCompose(holders -> {
                     if (holders.isEmpty()) {
-                        return CompletableFuture.completedFuture("no permit is taken");
+                        return CompletableFuture.completedFuture("no permits are held");
                     }
                     long own = countHeldBy(thread, client, leases, holders);
                     if (own == holders.size()) {

@@ -399,7 +399,7 @@ public final class ConfigLoader {
     private void warnOfMissingAdministrator() {
         if (!options.get(OptionTable.DIGEST_ENABLED) && !ClientAuth.hasAdministrator(options)) {
             warnings.add("Option " + OptionTable.DIGEST_ENABLED
-                    + ": it is false, and there is no other administrator. Set " + SecurityOptions.X509_SUPER_USER
+                    + ": it is false, but no other administrator is configured. Set " + SecurityOptions.X509_SUPER_USER
                     + " for TLS, or " + AuthOptions.SUPER_USERS + " for SASL.");
         }
     }

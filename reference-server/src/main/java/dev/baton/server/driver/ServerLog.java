@@ -189,7 +189,7 @@ final class ServerLog implements ServerEvents {
             @Nullable Quorum quorum) {
         LOG.info(
                 "{}={} address={} lost={}{}{}",
-                quorum == null ? "leader answers again leader" : "member returned member",
+                quorum == null ? "leader is responding again leader" : "member returned member",
                 member,
                 address,
                 seconds(lostMillis),

@@ -79,7 +79,7 @@ public interface FileOpener {
             return;
         }
         Path parent = Objects.requireNonNull(
-                dir.toAbsolutePath().getParent(), "a directory that does not exist must have a parent");
+                dir.toAbsolutePath().getParent(), "cannot create a directory that has no parent");
         createDirectories(parent);
         if (isPosix(dir)) {
             Files.createDirectories(

@@ -374,7 +374,7 @@ public final class FileStorage implements Storage {
                 new LogMarker(dir).clear();
             }
         } catch (IOException | StorageException e) {
-            LOG.warn("cannot write a snapshot at shutdown; the next start needs the log cause={}", e.toString());
+            LOG.warn("cannot write a snapshot at shutdown; the next start will replay the log cause={}", e.toString());
         }
     }
 

@@ -22,7 +22,7 @@ public record RecoveryCheck(RecoveredState state, Set<Path> rejectedSnapshots, b
     private static final class ReadOnly implements FileOpener {
         @Override
         public FileChannel open(Path path, OpenOption... options) {
-            throw new IllegalStateException("a check must not write " + path);
+            throw new IllegalStateException("a read-only check must not write " + path);
         }
 
         @Override

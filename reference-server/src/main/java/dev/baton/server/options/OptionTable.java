@@ -332,7 +332,7 @@ public final class OptionTable {
             "znode.container.maxNeverUsedIntervalMs",
             OptionType.propertyLongs(0, Long.MAX_VALUE, "milliseconds"),
             0L,
-            "Age at which the server deletes a container znode that never had a child. 0 means never.");
+            "Age at which the server deletes a container znode that has never had a child. 0 means never.");
 
     // Transaction log and snapshots
 

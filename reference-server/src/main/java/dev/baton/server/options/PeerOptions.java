@@ -9,7 +9,7 @@ import java.util.List;
  */
 public final class PeerOptions {
     private static final List<ServerOption<?>> ROWS = new ArrayList<>();
-    private static final String SECTION = "the name of a section";
+    private static final String SECTION = "the name of a JAAS section";
 
     // TLS
 

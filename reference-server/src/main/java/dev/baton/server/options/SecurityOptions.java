@@ -175,7 +175,7 @@ public final class SecurityOptions {
                     + " the JDK. The server reads it only at startup."));
     public static final ServerOption<String> SASL_SECTION = row(
             "sasl.serverconfig",
-            OptionType.texts("the name of a section"),
+            OptionType.texts("the name of a JAAS section"),
             "Server",
             "Name of the section in the JAAS file.");
 

@@ -60,7 +60,7 @@ public final class SecretFiles {
         try {
             return MessageDigest.getInstance(options.get(OptionTable.DIGEST_ALGORITHM));
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("the option accepts only algorithms that exist", e);
+            throw new IllegalStateException("the configured hash algorithm is not available in this JDK", e);
         }
     }
 

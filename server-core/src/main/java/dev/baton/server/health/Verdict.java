@@ -97,7 +97,8 @@ public record Verdict(List<Finding> findings, @Nullable Integer spare) {
         SortedSet<Long> unknownVoters = voterIds(unknown);
         if (!quorum.isQuorum(id -> available.contains(id) || unknownVoters.contains(id))) {
             return startingWith(
-                    new Finding(Level.ERROR, "Too few members answer: clients cannot write.", problems(members)),
+                    new Finding(
+                            Level.ERROR, "Too few members are responding: clients cannot write.", problems(members)),
                     members);
         }
         List<Finding> findings = new ArrayList<>();

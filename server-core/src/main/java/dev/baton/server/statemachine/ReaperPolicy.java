@@ -12,7 +12,7 @@ public record ReaperPolicy(long checkIntervalMillis, int perMinuteMax, long neve
 
     public ReaperPolicy {
         if (checkIntervalMillis < 0 || perMinuteMax < 0 || neverUsedMillis < 0) {
-            throw new IllegalArgumentException("reaper: the intervals and the rate must not be negative");
+            throw new IllegalArgumentException("the reaper's intervals and rate must not be negative");
         }
     }
 

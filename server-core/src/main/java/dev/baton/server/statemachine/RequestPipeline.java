@@ -444,8 +444,7 @@ final class RequestPipeline {
                 replies.header(
                         connection, head.xid, context.tree.lastZxid(), head.err, OpCode.of(head.type), head.sinceNanos);
                 if (head.err == 0) {
-                    locals.close(
-                            Verify.notNull(connection.session, "a connection that closes its session must have one"));
+                    locals.close(Verify.notNull(connection.session, "a close request must belong to a session"));
                 }
             }
             case UNIMPLEMENTED -> {

@@ -85,7 +85,7 @@ public record ServerLimits(
                     || treeBytesMax < 1
                     || sessionsMax < 1
                     || sharedBytesMax < 1) {
-                throw new IllegalArgumentException("limits must be positive");
+                throw new IllegalArgumentException("server limits must be positive");
             }
         }
 
@@ -131,7 +131,7 @@ public record ServerLimits(
 
     public ServerLimits {
         if (inFlightMax < 1 || proposalCountMax < 1 || proposalBytesMax < 1 || identitiesMax < 1 || multiOpsMax < 1) {
-            throw new IllegalArgumentException("limits must be positive");
+            throw new IllegalArgumentException("server limits must be positive");
         }
         if (cachedChildrenMin < 1) {
             // Empty lists must not be cached, since nothing would evict one when its znode is deleted.

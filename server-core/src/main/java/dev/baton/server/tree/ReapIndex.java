@@ -122,8 +122,8 @@ final class ReapIndex {
             if (order != 0) {
                 return order;
             }
-            a = Verify.notNull(a.parent, "only the root has an empty name");
-            b = Verify.notNull(b.parent, "only the root has an empty name");
+            a = Verify.notNull(a.parent, "only the root znode may have an empty name");
+            b = Verify.notNull(b.parent, "only the root znode may have an empty name");
         }
         return 0;
     }

@@ -126,7 +126,7 @@ public final class TreeSnapshotter {
      */
     public boolean emitSlice(int znodesMax, WireWriter out) {
         if (ended) {
-            throw new IllegalStateException("the snapshot has ended");
+            throw new IllegalStateException("the snapshot is no longer in progress");
         }
         byte[] old = ahead.poll();
         if (old != null) {

@@ -10,7 +10,7 @@ public final class UnknownTxnTypeException extends RuntimeException {
     private final int type;
 
     public UnknownTxnTypeException(int type) {
-        super("transaction type " + type + " is not known to this version");
+        super("transaction type " + type + " is not supported by this version");
         this.type = type;
     }
 

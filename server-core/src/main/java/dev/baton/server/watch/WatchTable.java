@@ -91,7 +91,7 @@ final class WatchTable {
     Watcher watcher(int slot) {
         Watcher watcher = watchers.get(slot);
         if (watcher == null) {
-            throw new IllegalStateException("no watcher in slot " + slot);
+            throw new IllegalStateException("no watcher is registered in slot " + slot);
         }
         return watcher;
     }

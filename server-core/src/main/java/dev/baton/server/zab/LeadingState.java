@@ -691,7 +691,7 @@ final class LeadingState implements RoleState {
                             && learner.acked <= learner.sent
                             && learner.committedSent <= learner.sent
                             && learner.sent <= context.log.last(),
-                    () -> "learner out of order: " + learner);
+                    () -> "inconsistent learner state: " + learner);
         }
     }
 

@@ -96,8 +96,8 @@ final class OperatorSession extends LoopClientChannel {
             case NO_AUTH ->
                 AdminException.forbidden(
                         "The ACLs do not allow you to change " + path + ". Sign in as a user who may change it.");
-            case NOT_EMPTY -> AdminException.conflict(path + " has children, so the server does not delete it.");
-            default -> AdminException.failed("The server has refused to change " + path + ": " + code + ".");
+            case NOT_EMPTY -> AdminException.conflict(path + " has children, so it cannot be deleted.");
+            default -> AdminException.failed("The server refused to change " + path + ": " + code + ".");
         };
     }
 

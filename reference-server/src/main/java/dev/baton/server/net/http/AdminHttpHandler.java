@@ -241,14 +241,14 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
             ConsoleFiles.File file = server.console().find(path);
             return done(
                     file == null
-                            ? failure(HttpResponseStatus.NOT_FOUND, "", "There is nothing at " + path + ".")
+                            ? failure(HttpResponseStatus.NOT_FOUND, "", "No resource exists at " + path + ".")
                             : new Answer(HttpResponseStatus.OK, file.type(), file.content()));
         }
         boolean isCommand = path.startsWith(server.commandPath() + "/") && !metricsOnly;
         if (!isCommand && !path.equals(METRICS)) {
             return path.equals(server.commandPath()) && !metricsOnly
                     ? done(list())
-                    : done(failure(HttpResponseStatus.NOT_FOUND, "", "There is nothing at " + path + "."));
+                    : done(failure(HttpResponseStatus.NOT_FOUND, "", "No resource exists at " + path + "."));
         }
         if (service == null) {
             return done(failure(HttpResponseStatus.SERVICE_UNAVAILABLE, "", "The server is still reading its data."));

@@ -168,7 +168,7 @@ public final class AdminHttpServer implements AutoCloseable {
                     if (cause == null) {
                         LOG.info("HTTP listening for={} address={}", name, new Endpoint(where.host(), number));
                     } else {
-                        LOG.warn("HTTP is off for={} reason={}", name, cause.getMessage());
+                        LOG.warn("HTTP is disabled for={} reason={}", name, cause.getMessage());
                     }
                     bound.complete(cause == null ? number : 0);
                 });

@@ -77,7 +77,7 @@ final class PeerLogin extends ByteToMessageDecoder {
     public void handlerAdded(ChannelHandlerContext ctx) {
         timer = ctx.executor()
                 .schedule(
-                        () -> end(ctx, working ? "no answer from Kerberos" : "no answer to the login"),
+                        () -> end(ctx, working ? "no response from Kerberos" : "no response to the login"),
                         timeoutMillis,
                         TimeUnit.MILLISECONDS);
         work(ctx, NO_TOKEN, token -> send(ctx, token));
@@ -195,7 +195,7 @@ final class PeerLogin extends ByteToMessageDecoder {
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        end(ctx, "closed during the login");
+        end(ctx, "connection closed during the login");
         ctx.fireChannelInactive();
     }
 

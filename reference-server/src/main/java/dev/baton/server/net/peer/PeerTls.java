@@ -124,13 +124,13 @@ final class PeerTls {
     /** Returns a short reason for a failure, taken from the root cause, which is the most specific. */
     static String textOf(Throwable cause) {
         if (cause instanceof SslHandshakeTimeoutException) {
-            return "no answer to the TLS handshake";
+            return "no response to the TLS handshake";
         }
         if (cause instanceof NotSslRecordException) {
             return "does not use TLS";
         }
         if (cause instanceof ClosedChannelException) {
-            return "closed during the TLS handshake";
+            return "connection closed during the TLS handshake";
         }
         Throwable first = cause;
         while (first.getCause() != null) {

@@ -211,7 +211,7 @@ final class QuorumPort extends PeerPort {
         if (connectionToLeader(leader) != null) {
             // Only the replacement socket has failed. Keep the existing connection, and leave it to the state machine
             // to time out a silent leader.
-            LOG.warn("connection cannot move peer={} cause={}", leader, reason);
+            LOG.warn("cannot move the connection to another socket peer={} cause={}", leader, reason);
             return;
         }
         reportUnreachable(leader, reason);

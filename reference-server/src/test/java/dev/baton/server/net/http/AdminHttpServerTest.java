@@ -412,7 +412,7 @@ class AdminHttpServerTest {
                     .filteredOn(line -> line.contains(":" + other.getLocalPort()))
                     .singleElement()
                     .asString()
-                    .startsWith("HTTP is off for=admin reason=Cannot listen on 127.0.0.1:" + other.getLocalPort());
+                    .startsWith("HTTP is disabled for=admin reason=Cannot listen on 127.0.0.1:" + other.getLocalPort());
             RawClient.session(server.clientPort()).close();
         }
     }

@@ -13,12 +13,12 @@ interface Fault {
 
         @Override
         public String begin(LockHandle lock) {
-            throw new IllegalStateException("this worker has no fault to begin");
+            throw new IllegalStateException("this worker has no fault to inject");
         }
 
         @Override
         public void end() {
-            throw new IllegalStateException("this worker has no fault to end");
+            throw new IllegalStateException("this worker has no fault to heal");
         }
     };
 

@@ -274,7 +274,7 @@ public final class ReplicaLog {
                         && windowFloor <= applied
                         && windowFloor <= Math.max(persisted, history.floor())
                         && (window.size() > 0 || windowFloor == last()),
-                () -> "positions out of order: " + this);
+                () -> "inconsistent log positions: " + this);
     }
 
     private void trim() {

@@ -117,9 +117,10 @@ public final class BulkWriter {
     }
 
     private static CreateOptions optionsOf(CreateRequest create) {
-        CreateMode mode = Objects.requireNonNull(CreateMode.ofFlag(create.flags()), "the mode of a new znode");
+        CreateMode mode =
+                Objects.requireNonNull(CreateMode.ofFlag(create.flags()), "a new znode must have a create mode");
         CreateOptions options =
-                CreateOptions.of(mode).withAcl(Objects.requireNonNull(create.acl(), "the ACL of a new znode"));
+                CreateOptions.of(mode).withAcl(Objects.requireNonNull(create.acl(), "a new znode must have an ACL"));
         return mode.isTtl() ? options.withTtl(Duration.ofMillis(create.ttlMillis())) : options;
     }
 }

@@ -229,7 +229,7 @@ public final class SequenceRestorer {
                 int left = advance(client, parent, value);
                 if (left > 0) {
                     problems.add(new Problem(
-                            parent, value, "this takes " + left + " single steps. Raise --max-sequence-steps."));
+                            parent, value, "this takes " + left + " individual steps. Raise --max-sequence-steps."));
                 }
             } catch (NoAuthException e) {
                 problems.add(new Problem(parent, value, "this needs the create and delete permissions. Add --auth."));

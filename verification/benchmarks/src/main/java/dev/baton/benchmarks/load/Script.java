@@ -15,7 +15,7 @@ public interface Script {
 
     int WRITE = 1;
 
-    /** A request with the fixed xid of pings. */
+    /** A ping request, which uses a reserved xid. */
     int PING = 2;
 
     /** Makes requests on the connection before the load starts. */

@@ -87,7 +87,7 @@ public record SimOptions(
     /** The server's channels report that a client has drained its output only if more than 256 KiB were queued. */
     private static final int OUTBOUND_BYTES_SOFT = 300_000;
 
-    /** The membership changes in one out of this many runs. */
+    /** One in this many runs includes membership changes. */
     private static final int CHANGES_ONE_IN = 6;
 
     /** In one out of this many of the remaining runs, some members lack all of Baton's protocol extensions. */

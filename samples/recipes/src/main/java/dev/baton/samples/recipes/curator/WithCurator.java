@@ -188,7 +188,7 @@ final class WithCurator {
         banner.start();
         shop.log(new String(banner.getValue(), UTF_8));
         while (!banner.trySetValue(banner.getVersionedValue(), "closed".getBytes(UTF_8))) {
-            shop.log("another client was faster");
+            shop.log("another client changed the value first");
         }
         // end::sharedValue[]
         banner.close();
