@@ -217,8 +217,8 @@ class SecurityConfigTest {
         String off = "DigestAuthenticationProvider.enabled=false";
         assertThat(load(off, "DigestAuthenticationProvider.superDigest=super:hash")
                         .warnings())
-                .containsExactly("Option DigestAuthenticationProvider.enabled: it is false, and there is no other"
-                        + " administrator. Set X509AuthenticationProvider.superUser for TLS, or superUser for SASL.");
+                .containsExactly("Option DigestAuthenticationProvider.enabled: it is false, but no other administrator"
+                        + " is configured. Set X509AuthenticationProvider.superUser for TLS, or superUser for SASL.");
         String[] certificate = {
             off,
             "X509AuthenticationProvider.superUser=CN=admin",
