@@ -139,7 +139,7 @@ public record Verdict(List<Finding> findings, @Nullable Integer spare) {
                 : new Finding(
                         Level.GOOD,
                         members.size() == 1 ? "The server is available." : "All members are available.",
-                        "Nothing is known about the disks and the data of " + names(silent)
+                        "No disk or data status is available for " + names(silent)
                                 + ". Only Baton servers report them.");
     }
 

@@ -207,8 +207,8 @@ final class FollowingState implements RoleState {
         String cause = switch (reason) {
             case LEADER_SILENT ->
                 masterReconnected
-                        ? "nothing was received for syncLimit, and member " + master + " seems to have restarted"
-                        : "nothing was received for " + (stage == Stage.SYNCED ? "syncLimit" : "initLimit") + " ("
+                        ? "nothing was received within syncLimit, and member " + master + " seems to have restarted"
+                        : "nothing was received within " + (stage == Stage.SYNCED ? "syncLimit" : "initLimit") + " ("
                                 + TimeUnit.NANOSECONDS.toMillis(silenceTimeoutNanos()) + " ms)";
             case LEADER_LOST -> "the connection was closed; see also the log of member " + master;
             case STORAGE_BEHIND -> "this member's disk made no progress for syncLimit";

@@ -47,7 +47,7 @@ import picocli.CommandLine.Spec;
             "4:the znode does not exist",
             "5:permission denied",
             "6:znode version mismatch, or the server does not support the command",
-            "7:a member is missing: clients can write, or a list is incomplete"
+            "7:a member is down or unreachable, so the ensemble is degraded or the output is incomplete"
         })
 public final class BatonCommand implements AutoCloseable {
     /** The help text for the {@code --yes} option of commands that call {@link #confirmIfLarge}. */
@@ -196,9 +196,9 @@ public final class BatonCommand implements AutoCloseable {
 
     /** Returns the printer for the command's results, in the selected output format. */
     public Printer printer() {
-        String name = find("output", "table").toUpperCase(Locale.ROOT);
+        String name = find("output", "table");
         try {
-            return printer(OutputFormat.valueOf(name));
+            return printer(OutputFormat.valueOf(name.toUpperCase(Locale.ROOT)));
         } catch (IllegalArgumentException e) {
             throw new CommandException(
                     ExitCode.USAGE, "Unknown output format '" + name + "': expected table, json, ndjson or yaml.");

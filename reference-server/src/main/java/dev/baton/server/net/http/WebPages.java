@@ -35,7 +35,7 @@ public final class WebPages {
         boolean trusted = change && origin == null;
         return trusted || isOwn(host)
                 ? null
-                : "The server does not know the host name in this request. Use an IP address, localhost or the name"
+                : "The host name in this request is not allowed. Use an IP address, localhost or the name"
                         + " of a member, or add the name to the option admin.allowedHosts.";
     }
 

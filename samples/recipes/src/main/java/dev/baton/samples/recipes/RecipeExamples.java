@@ -107,7 +107,7 @@ final class RecipeExamples {
         // tag::health[]
         LockOptions whileHealthy = LockOptions.DEFAULT
                 .withHealthCheck(HealthCheck.polling(store::isReachable, Duration.ofSeconds(5)))
-                .withTrace(order); // or a supplier, if the id changes
+                .withTrace(order); // a trace ID, or a supplier if the ID changes
         try (LockHandle lock = Mutex.on(client, "/locks/ledger", whileHealthy).acquire(Duration.ofSeconds(10))) {
             store.write(lock.fencingToken(), "an entry");
         }

@@ -20,7 +20,7 @@ public class DocumentedAnnotations {
         database.update("update orders set state = 'SHIPPED' where id = ?", id);
     }
 
-    @LeaderOnly("billing") // does nothing on all instances but one
+    @LeaderOnly("billing") // runs only on the leader
     @Scheduled(fixedDelay = 5, timeUnit = TimeUnit.SECONDS)
     @Transactional
     public void sendInvoices() {

@@ -32,7 +32,7 @@ class DocumentedTransactions {
         try {
             write(read() + 1);
         } finally {
-            lock.unlock(); // has an effect after the commit
+            lock.unlock(); // takes effect after the commit
         }
     }
 

@@ -160,7 +160,7 @@ class TransactionTest {
             assertThatExceptionOfType(IllegalStateException.class)
                     .isThrownBy(() -> mutex.acquire(PATIENCE))
                     .withMessageContaining("the lock /locks/refused would be released before")
-                    .withMessageContaining("begin the transaction under it");
+                    .withMessageContaining("begin the transaction while holding it");
             assertThatExceptionOfType(IllegalStateException.class).isThrownBy(mutex::tryAcquire);
             assertThatExceptionOfType(IllegalStateException.class)
                     .isThrownBy(() -> mutex.asJavaLock().lock());

@@ -24,6 +24,7 @@ import java.net.UnknownHostException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,12 +56,23 @@ final class ConfigCheck {
         this.server = server;
     }
 
+        /** Describes a failure to read a file. The JDK's message for a missing or unreadable file is just its path. */
+    private static String reasonOf(Exception failure) {
+        if (failure instanceof NoSuchFileException missing) {
+            return missing.getFile() + " does not exist.";
+        }
+        if (failure instanceof AccessDeniedException denied) {
+            return "no permission to read " + denied.getFile() + ".";
+        }
+        return String.valueOf(failure.getMessage());
+    }
+
     /** Returns the findings. Checking the data takes as much time and memory as starting the server. */
     List<Finding> findings(boolean withData) {
         try {
             options.putAll(server.options(file));
         } catch (IOException | IllegalArgumentException e) {
-            return List.of(Finding.error("file", "Cannot read the configuration: " + e));
+            return List.of(Finding.error("file", "Cannot read the configuration: " + reasonOf(e)));
         }
         findings.add(Finding.ok(
                 "paths",

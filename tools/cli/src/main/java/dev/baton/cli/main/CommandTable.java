@@ -52,6 +52,7 @@ import picocli.CommandLine.Help;
 import picocli.CommandLine.Help.Column;
 import picocli.CommandLine.Help.Column.Overflow;
 import picocli.CommandLine.Help.TextTable;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
@@ -163,12 +164,7 @@ final class CommandTable implements Commands {
         line.setExpandAtFiles(false);
         line.setParameterExceptionHandler((failure, wrong) -> {
             CommandLine command = failure.getCommandLine();
-            String message = command == line
-                            && failure instanceof UnmatchedArgumentException unmatched
-                            && !unmatched.isUnknownOption()
-                    ? "Unknown command '" + unmatched.getUnmatched().get(0) + "'."
-                    : failure.getMessage();
-            command.getErr().println(message);
+            command.getErr().println(messageOf(failure));
             UnmatchedArgumentException.printSuggestions(failure, command.getErr());
             command.getErr()
                     .print(command.getHelp().synopsisHeading()
@@ -185,6 +181,26 @@ final class CommandTable implements Commands {
             return Failures.exitCode(failure);
         });
         return line;
+    }
+
+    /** Rewords picocli's messages that speak of argument indexes and Java types. */
+    private static String messageOf(ParameterException failure) {
+        if (failure instanceof UnmatchedArgumentException unmatched && !unmatched.isUnknownOption()) {
+            CommandLine command = failure.getCommandLine();
+            String word = unmatched.getUnmatched().get(0);
+            if (command.getParent() == null) {
+                return "Unknown command '" + word + "'.";
+            }
+            if (command.getSubcommands().isEmpty()
+                    || !command.getCommandSpec().positionalParameters().isEmpty()) {
+                return "Unexpected argument '" + word + "'.";
+            }
+            return "Unknown subcommand '" + word + "': expected one of "
+                    + String.join(", ", command.getSubcommands().keySet()) + ".";
+        }
+        return String.valueOf(failure.getMessage())
+                .replaceFirst("positional parameter at index \\S+ \\((.+?)\\)", "$1")
+                .replaceFirst("is not an? (long|int)$", "is not a valid integer");
     }
 
     /** Runs the command. If it only groups other commands, as {@code baton} and {@code baton log} do, lists those. */

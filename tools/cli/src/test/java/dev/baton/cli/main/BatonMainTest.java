@@ -125,6 +125,20 @@ class BatonMainTest {
                 .isEqualTo(ExitCode.NOT_CONNECTED);
     }
 
+        @Test
+    void usageErrorsNameTheArgumentAndWhatWasExpected() {
+        assertThat(errorsOf("member", "remove", "x")).contains("Invalid value for NUMBER: 'x' is not a valid integer");
+        assertThat(errorsOf("log", "foo")).contains("Unknown subcommand 'foo': expected one of ", "blame");
+        assertThat(errorsOf("get", "/a", "/b")).contains("Unexpected argument '/b'.");
+    }
+
+    private String errorsOf(String... words) {
+        StringWriter errors = new StringWriter();
+        Settings settings = new Settings(Map.of(), Path.of("/nonexistent"));
+        assertThat(BatonMain.run(settings, new PrintWriter(out), new PrintWriter(errors, true), words)).isEqualTo(ExitCode.USAGE);
+        return errors.toString();
+    }
+
     @Test
     void aWrongCommandLineIsFollowedByTheRightOne() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();

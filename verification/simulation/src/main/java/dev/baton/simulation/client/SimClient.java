@@ -598,7 +598,7 @@ public final class SimClient implements Host, Receiver {
 
     @Override
     public Receiver accept(Connection strange) {
-        throw new ViolationError("NET", "a client does not accept connections");
+        throw new ViolationError("NET", "unexpected incoming connection to a client");
     }
 
     @Override

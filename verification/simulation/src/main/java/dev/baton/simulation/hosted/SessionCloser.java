@@ -121,6 +121,6 @@ final class SessionCloser implements Host, Receiver {
 
     @Override
     public Receiver accept(Connection unexpected) {
-        throw new ViolationError("NET", "a client does not accept connections");
+        throw new ViolationError("NET", "unexpected incoming connection to a client");
     }
 }

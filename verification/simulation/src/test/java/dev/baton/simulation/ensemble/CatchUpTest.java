@@ -305,7 +305,7 @@ class CatchUpTest {
         assertThat(abandonedTransfers(learner))
                 .singleElement()
                 .asString()
-                .contains("nothing was received for initLimit");
+                .contains("nothing was received within initLimit");
         assertThat(abandonedTransfers(leader)).singleElement().asString().contains("no progress for initLimit");
     }
 

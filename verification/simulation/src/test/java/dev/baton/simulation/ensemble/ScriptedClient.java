@@ -103,7 +103,7 @@ final class ScriptedClient implements Host, Receiver {
 
     @Override
     public Receiver accept(Connection strange) {
-        throw new IllegalStateException("a client does not accept connections");
+        throw new IllegalStateException("unexpected incoming connection to a client");
     }
 
     void open(ConnectRequest request) {
