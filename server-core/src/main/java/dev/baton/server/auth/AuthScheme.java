@@ -5,8 +5,9 @@ import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The built-in schemes for the identities of connections and ACL entries. {@code world} and {@code auth} are not
- * included because they are only ACL notation, and {@code super} because it never appears in an ACL.
+ * The built-in authentication schemes, which identify connections and appear in ACL entries. Three other scheme names
+ * are not listed here: {@code world} and {@code auth} are only notation in ACLs, and {@code super} never appears in an
+ * ACL.
  *
  * @protocol client-wire.md#10-acls
  */
@@ -48,14 +49,20 @@ enum AuthScheme {
             return id.indexOf('@', at + 1) < 0 && (slash < 0 || slash < at && id.indexOf('/', slash + 1) < 0);
         }
     },
-    /** A scheme with an empty ID, granted to clients that send a multiple of the number in the znode {@code /key}. */
+    /**
+     * ZooKeeper's {@code key} scheme: a client authenticates by sending a multiple of the number stored in the znode
+     * {@code /key}. The resulting identity has an empty ID.
+     */
     KEY("key", true) {
         @Override
         boolean isValid(String id) {
             return true;
         }
     },
-    /** The name of the ensemble that a client expects. It grants nothing and may not appear in an ACL. */
+    /**
+     * The scheme with which a client names the ensemble that it expects to reach. It grants nothing and may not appear
+     * in an ACL.
+     */
     ENSEMBLE("ensemble", false) {
         @Override
         boolean isValid(String id) {

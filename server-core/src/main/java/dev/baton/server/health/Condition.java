@@ -2,11 +2,14 @@ package dev.baton.server.health;
 
 import java.util.Locale;
 
-/** Something that a member reports about itself. The order of the constants is part of the quorum protocol. */
+/**
+ * A health condition that a member reports about itself, such as a nearly full disk. The order of the constants is part
+ * of the quorum protocol.
+ */
 public enum Condition {
     /** The disk that holds the snapshots or the transaction log has less than 10% free space. */
     DISK_LOW,
-    /** A sync of the transaction log was slow within the last minute, or syncs have been sluggish for minutes. */
+    /** An fsync of the transaction log was slow within the last minute, or fsync latency has been high for minutes. */
     DISK_SLOW,
     /** The digest of the data tree differs from another member's. */
     DATA_DIFFERS,

@@ -4,7 +4,10 @@ import java.util.Locale;
 
 /** Whether a member takes part in the ensemble. The order of the constants is part of the quorum protocol. */
 public enum Presence {
-    /** There is no recent evidence either way. An open connection is not evidence, because it survives a hung peer. */
+    /**
+     * There is no recent evidence of whether the member is up. An open connection is not evidence, because it stays
+     * open when the peer hangs.
+     */
     UNKNOWN,
     /** The member is synchronized with the leader, and has been heard from recently. */
     SERVING,

@@ -84,7 +84,7 @@ public record Verdict(List<Finding> findings, @Nullable Integer spare) {
     }
 
     /**
-     * Assesses the health of an ensemble that has a leader, as seen by an external observer.
+     * Assesses the health of an ensemble that has a leader, as seen from outside the ensemble.
      *
      * @param observed problems that the members cannot detect themselves
      */
@@ -148,8 +148,8 @@ public record Verdict(List<Finding> findings, @Nullable Integer spare) {
         List<MemberHealth> differing = select(members, member -> member.has(Condition.DATA_DIFFERS));
         if (!differing.isEmpty()) {
             String detail = "Reported by " + names(differing) + ". See 'Data of a member differs' in the runbook.";
-            // Differing data is an error only while such a member is serving. Once a quorum has outvoted it, it stops
-            // serving and no client can read its data.
+            // A member whose data differs from the others' is an error only while it is serving. Once a quorum agrees
+            // on a different digest, it stops serving and no client can read its data.
             findings.add(
                     differing.stream().anyMatch(member -> member.presence() == Presence.SERVING)
                             ? new Finding(

@@ -9,7 +9,7 @@ import dev.baton.server.tree.Znode;
  * it changes. The caller checks the permission and writes the stat, since neither is cached.
  */
 final class ChildListWriter {
-    /** The cost per child of measuring or encoding a child list: half the cost of visiting a znode. */
+    /** The estimated CPU cost, per child, of measuring or encoding a child list: half the cost of visiting a znode. */
     private static final long PASS_WORK = ReplyBuilder.ZNODE_WORK / 2;
 
     private final DataTree tree;

@@ -13,8 +13,8 @@ interface Handler<R extends OpRequest> {
     int OK = 0;
 
     /**
-     * The result if {@link ReplyBuilder#reserve} found no memory for the reply. The handler has changed nothing, and
-     * may be called again.
+     * The result code for a request that must wait because {@link ReplyBuilder#reserve} found no memory for the reply.
+     * The handler has changed nothing, and may be called again.
      */
     int NO_ROOM = ReplyBuilder.NO_ROOM;
 

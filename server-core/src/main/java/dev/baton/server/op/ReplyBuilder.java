@@ -17,10 +17,10 @@ import java.util.function.LongPredicate;
  * thread-safe.
  */
 public final class ReplyBuilder {
-    /** The handler result if there is currently no memory for the reply. This is not a protocol error code. */
+    /** Returned by a handler if there is currently no memory for the reply. This is not a protocol error code. */
     public static final int NO_ROOM = Integer.MAX_VALUE;
 
-    /** The handler result if the reply would need too much memory or time, however long the request waited. */
+    /** Returned by a handler if the reply would need too much memory or time, so that waiting would not help. */
     public static final int TOO_LARGE = Integer.MAX_VALUE - 1;
 
     /** The cost of visiting a znode, in the units of {@link #work}. */

@@ -133,14 +133,15 @@ final class CreatePreparer {
         int parentCversion = before.cversion() + 1;
         int requested = SequenceCounter.requestedBy(path);
         if (requested > before.cversion() && access.allows(parent.acl(), Perms.ADMIN, context.who())) {
-            // The path is a SequenceCounter marker, so advance the parent's counter to the requested value. The
-            // transaction carries that value, so followers and log replay need not know about markers.
+            // The znode's name asks to advance the parent's sequence counter (see SequenceCounter), so use the
+            // requested value. The transaction carries that value, so followers and log replay need no special
+            // handling.
             parentCversion = requested;
         }
         Txn txn;
         long owner;
-        // The operation determines the type, not the mode: a plain create with the container flag creates a plain
-        // znode.
+        // The operation code, not the create mode, determines the kind of znode: a plain create request with the
+        // container flag creates an ordinary persistent znode.
         if (request.op() == OpCode.CREATE_CONTAINER) {
             owner = ZnodeLifetime.CONTAINER_OWNER;
             txn = new CreateContainerTxn(path, request.data(), acl, parentCversion);

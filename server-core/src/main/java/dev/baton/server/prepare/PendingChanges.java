@@ -36,7 +36,7 @@ final class PendingChanges {
     private final List<Change> open = new ArrayList<>();
     private long digest;
 
-    /** A change made by the transaction being prepared. */
+    /** One znode change made by the transaction that is being prepared, recorded so that it can be rolled back. */
     private static final class Change {
         private final PendingZnode before;
         private final PendingZnode after;

@@ -32,7 +32,7 @@ final class PendingQuotas {
     private int definitionChangeCount;
 
     /**
-     * The delta that changes make to a quota's statistics.
+     * The net effect of pending changes on a quota's usage statistics.
      *
      * @param changeCount the number of changes; the entry is removed with its last change
      */
@@ -70,7 +70,10 @@ final class PendingQuotas {
                 : new Quota(quota.path(), quota.limits(), sum(used, pending.count, pending.bytes));
     }
 
-    /** Records a change that the overlay already contains. The caller passes the result to {@link #forget}. */
+    /**
+     * Records how a pending znode change affects quota usage. The change must already be in the overlay of pending
+     * znodes. The caller later passes the result to {@link #forget}.
+     */
     @Nullable
     Use note(PendingZnode before, PendingZnode after) {
         if (!enforced) {
@@ -109,8 +112,8 @@ final class PendingQuotas {
     }
 
     /**
-     * Returns the delta caused by a change to the statistics znode itself. The server counts the subtree when this
-     * znode is created, but a client can later write any value to it.
+     * Returns the change in a quota's usage caused by a write to the quota's statistics znode. The server initializes
+     * that znode by counting the subtree, but a client can later overwrite it with any value.
      */
     private @Nullable Use useOfDefinition(PendingZnode before, PendingZnode after) {
         String quotaPath = Quotas.ofStatistics(after.path());

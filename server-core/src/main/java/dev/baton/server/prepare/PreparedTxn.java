@@ -20,7 +20,10 @@ public final class PreparedTxn {
         return entry;
     }
 
-    /** Estimates the heap that many operations or a long ACL take, in addition to the encoded transaction. */
+    /**
+     * Estimates the heap that this transaction uses beyond its encoded size, which is significant for a multi with many
+     * operations or for a long ACL.
+     */
     public long extraHeapBytes() {
         return extraHeapBytes;
     }

@@ -10,7 +10,7 @@ import java.util.function.BiConsumer;
  * <p>Only applied transactions count. Proposals in flight have their own limit.
  */
 final class TreeLimit {
-    /** The divisor that gives the size of the reserve, by which essential writes may exceed the limit. */
+    /** Essential writes may exceed the tree's size limit by a reserve, which is the limit divided by this number. */
     private static final int LIMIT_PER_RESERVE = 8;
 
     private final DataTree tree;
@@ -26,8 +26,8 @@ final class TreeLimit {
     /**
      * Returns whether a write that grows the tree must be rejected, and reports the rejection if so.
      *
-     * @param mayUseReserve whether the write may use the reserve, because locks, elections or an operator's cleanup
-     *     depend on this kind of write
+     * @param mayUseReserve whether the write may exceed the limit by a small reserve, because locks, elections or an
+     *     operator's cleanup depend on this kind of write
      */
     boolean refuses(boolean mayUseReserve, TxnContext context) {
         long beyond = tree.heapBytes() - bytesMax;

@@ -53,10 +53,16 @@ public final class TxnPreparer {
     /** The maximum number of writes to quota statistics in one multi. Each can make the server recount a subtree. */
     private static final int STATISTICS_WRITES_MAX = 4;
 
-    /** The limit for data below {@link Quotas#ROOT}, which is parsed on every write that the quota covers. */
+    /**
+     * The maximum data size of a znode below {@link Quotas#ROOT}. That data is parsed on every write that the quota
+     * covers.
+     */
     private static final int QUOTA_DATA_BYTES_MAX = 256;
 
-    /** The limit for the depth of znodes below {@link Quotas#ROOT}. Nested quotas count the same znodes repeatedly. */
+    /**
+     * The maximum depth of a znode below {@link Quotas#ROOT}. It bounds the cost of nested quotas, each of which counts
+     * the same znodes again.
+     */
     private static final int QUOTA_DEPTH_MAX = 32;
 
     // The cost of checking an ACL entry and of counting a znode, in the units of PreparedTxn.work().
@@ -419,7 +425,8 @@ public final class TxnPreparer {
         if (!matches(request.version(), aversion)) {
             return error(ErrorCode.BAD_VERSION);
         }
-        // The open ACL takes no memory, and lets an operator delete znodes even when the reserve is used up.
+        // Always allow setting the open ACL: it takes no memory, and lets an operator delete znodes even when the tree
+        // is full.
         if (!acl.equals(Acl.OPEN) && treeLimit.refuses(true, context)) {
             return error(ErrorCode.QUOTA_EXCEEDED);
         }

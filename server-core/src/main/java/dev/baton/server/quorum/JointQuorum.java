@@ -18,8 +18,8 @@ public record JointQuorum(QuorumVerifier present, QuorumVerifier next) implement
     }
 
     /**
-     * Returns the smaller of the voter's non-zero weights. A voter with weight in only one configuration can still be
-     * elected.
+     * Returns the smaller of the voter's weights in the two configurations, ignoring a weight of zero. A voter with
+     * weight in only one configuration can therefore still be elected.
      */
     @Override
     public long weight(long sid) {

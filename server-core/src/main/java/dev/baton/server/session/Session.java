@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Session<C> {
     /**
-     * The owner of a session whose client has not connected since this member became the leader. Server IDs are never
-     * negative.
+     * The owner ID of a session whose client has not connected to any member since this one became the leader. It is
+     * negative, so it cannot be a server ID.
      */
     public static final long NO_OWNER = -1;
 

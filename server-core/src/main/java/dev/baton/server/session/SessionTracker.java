@@ -38,15 +38,15 @@ public final class SessionTracker<C> {
     }
 
     /**
-     * Removes all sessions and starts collecting active ones, which a learner takes with {@link #takeTouched()} and
-     * reports to its leader.
+     * Resets the tracker for the learner role: removes all sessions, and starts recording which ones are active so that
+     * {@link #takeTouched()} can report them to the leader.
      */
     public void resetAndCollectTouches() {
         reset();
         collecting = true;
     }
 
-    /** Removes all sessions and stops collecting active ones for the leader. */
+    /** Removes all sessions, and stops recording which ones are active, which only a learner needs to do. */
     public void reset() {
         collecting = false;
         touched.clear();

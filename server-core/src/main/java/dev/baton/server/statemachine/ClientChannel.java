@@ -26,7 +26,10 @@ public class ClientChannel {
     /** The number of unsent bytes that {@link ReplyMemory} last recorded, or 0 if it was too small to track. */
     long countedBytes;
 
-    /** The portion of the tracked unsent bytes that belongs to a large reply. */
+    /**
+     * The number of tracked unsent bytes that belong to a large reply. Large replies count against a separate memory
+     * pool.
+     */
     long largeBytes;
 
     /** When {@link ReplyMemory} last saw the client reading. */
@@ -64,8 +67,9 @@ public class ClientChannel {
     }
 
     /**
-     * Tells a subclass that {@link #out()} ends with a complete frame, so that it can move a large output elsewhere
-     * before the next frame makes the writer copy it. It must not send anything before the end of the turn.
+     * Called after a complete frame has been written to {@link #out()}. A subclass can then move a large output to
+     * another buffer, so that it is not copied when the writer grows for the next frame. It must not send anything
+     * before the current turn of the event loop ends.
      */
     protected void frameAdded() {}
 

@@ -76,7 +76,10 @@ final class ClientConnection implements Requester, Watcher.Sink, Proposer.Writer
     /** The memory of the queued requests, excluding proposed writes, which the {@link Proposer} limits. */
     long requestBytes;
 
-    /** The size of the largest write since the queue was last empty. A queued read may return that much data. */
+    /**
+     * The size of the largest write since the request queue was last empty. It is used to estimate the replies to
+     * queued reads, which may return that data.
+     */
     int largestWriteBytes;
 
     /** Running totals of the estimated cost of the reads that have entered and left the queue. */

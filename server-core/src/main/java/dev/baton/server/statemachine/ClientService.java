@@ -22,9 +22,8 @@ import dev.baton.wire.session.ConnectRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wires together the client-facing parts of a server, and applies transactions. A single method applies them all,
- * whether they were prepared by this server or by another leader. The reply is sent by the server that the client is
- * connected to.
+ * Wires together the client-facing parts of a server, and applies committed transactions, whether this server or
+ * another leader prepared them. Only the server that a client is connected to sends the reply.
  */
 final class ClientService {
     private static final String KEY_PATH = "/key";
@@ -127,8 +126,8 @@ final class ClientService {
     }
 
     /**
-     * Writes the active configuration to the history if an operator has changed the members' files since the last
-     * reconfiguration transaction. Otherwise a member that replays the history would show the old members.
+     * Logs the active configuration as a transaction if an operator has changed the members' configuration files since
+     * the last reconfiguration. Otherwise a member that replays the transaction log would show the old member list.
      */
     private void logConfiguration() {
         if (!context.zab.isStandalone()
@@ -305,8 +304,8 @@ final class ClientService {
         }
         if (equal) {
             if (mismatchInLog) {
-                // The digests match again, so take a snapshot. Recovery and backups replay the log from the last
-                // snapshot, and would otherwise report the mismatched entries again.
+                // The digests match again after a mismatch, so take a snapshot. Recovery and backups replay the log
+                // from the last snapshot, and would otherwise report the old mismatch again.
                 mismatchInLog = false;
                 snapshots.request();
             }

@@ -51,8 +51,8 @@ public final class ConfigZnode {
         byte[] there = node.data();
         boolean known =
                 there != null && (Arrays.equals(text, there) || isLogged(node) && hasSameEntries(there, active));
-        // With reconfiguration disabled, each member writes the member list from its own file, regardless of what the
-        // tree contains.
+        // Keep a newer configuration found in the tree only if reconfiguration is enabled. Otherwise each member
+        // publishes the member list from its own file.
         boolean newer =
                 context.config.features().reconfig() && node.storedStat().mzxid() > active.version();
         if (!known && !newer) {
@@ -70,7 +70,8 @@ public final class ConfigZnode {
     boolean isMissingInHistory(EnsembleConfig active) {
         Znode node = context.tree.find(DataTree.CONFIG_PATH);
         if (node == null) {
-            // A faulty leader has deleted the znode, so no transaction can write it.
+            // The configuration znode is missing, which only a faulty leader can cause, so no transaction could update
+            // it.
             return false;
         }
         byte[] logged = isLogged(node) ? node.data() : replaced;

@@ -21,10 +21,11 @@ import org.jspecify.annotations.Nullable;
  * Compares the digest of this member's tree with those of the other members.
  *
  * <p>The leader regularly sends the digest at its last committed zxid, and each learner replies with its own when it
- * reaches that zxid. If the digests differ, the leader sends all of them to every learner. Observer masters relay both
- * directions. Each member judges only itself: it has diverged if a quorum shares a digest other than its own. Without
- * such a quorum, a difference does not show who is right, so it is only reported. Members that send no digest count
- * for neither side, and neither do members that have loaded the leader's snapshot during a dispute.
+ * reaches that zxid. If the digests differ, the leader sends all of them to every learner. Observer masters relay these
+ * messages in both directions. Each member judges only itself: it has diverged if a quorum shares a digest other than
+ * its own. Without such a quorum, a difference does not show who is right, so it is only reported. Members that send no
+ * digest count for neither side, and neither do members that have loaded the leader's snapshot since the mismatch was
+ * found.
  */
 final class DigestComparison {
     private static final long NEVER = Long.MAX_VALUE;
@@ -61,15 +62,18 @@ final class DigestComparison {
      */
     private final SortedMap<Long, Long> differingSince = new TreeMap<>();
 
-    /** The latest conflicting digests of which none had a quorum (empty if there are none), and when they were seen. */
+    /**
+     * The digests, by member, from the last comparison in which the members disagreed and no digest had a quorum. Empty
+     * if there is no such disagreement.
+     */
     private final SortedMap<Long, Long> undecided = new TreeMap<>();
 
     /** The learners, connected or not, whose data differs from this leader's without a quorum to show who is right. */
     private final SortedSet<Long> dissenters = new TreeSet<>();
 
     /**
-     * The learners that loaded this leader's snapshot during the dispute, so that their digests merely echo the
-     * leader's.
+     * The learners that loaded this leader's snapshot during an unresolved digest mismatch. Their digests merely copy
+     * the leader's, so they do not count.
      */
     private final SortedSet<Long> copies = new TreeSet<>();
 
@@ -94,8 +98,8 @@ final class DigestComparison {
     }
 
     /**
-     * Starts a new leader's first round. Writes wait for the result for up to one tick, because a transaction prepared
-     * against a corrupt tree would corrupt the trees of all members.
+     * Starts the first digest comparison of a new leader. Writes wait for the result for up to one tick, because a
+     * transaction prepared against a corrupt tree would corrupt the trees of all members.
      */
     void beginLeading() {
         holdUntilNanos = context.nowNanos + tickNanos;
@@ -121,7 +125,10 @@ final class DigestComparison {
         holdUntilNanos = NEVER;
     }
 
-    /** Returns whether this leader's data differs from a learner's, and the connected voters could not decide. */
+    /**
+     * Returns whether this leader's data differs from a learner's, and no quorum of the connected voters shows which of
+     * them is right.
+     */
     boolean isDisputed() {
         return !dissenters.isEmpty();
     }
@@ -182,7 +189,10 @@ final class DigestComparison {
         }
     }
 
-    /** Resends conflicting digests that no quorum has resolved, because a new round starts only after a write. */
+    /**
+     * Resends the digests of an unresolved mismatch to the learners. Without this they would hear nothing more, because
+     * a new comparison starts only after a write.
+     */
     private void repeatUndecidedRound() {
         if (differingSince.isEmpty() || !context.isLeading()) {
             return;
@@ -199,7 +209,7 @@ final class DigestComparison {
         return round.digests.values().stream().distinct().count() > 1 && digestOfQuorum(round) == null;
     }
 
-    /** Returns whether a round is still undecided after all connected voters have replied. */
+    /** Returns whether a digest comparison is still undecided even though all connected voters have replied. */
     private boolean hasEndedUndecided(Round round) {
         return isUndecided(round) && allVotersReplied(round);
     }
@@ -321,7 +331,10 @@ final class DigestComparison {
         compared(member, equal);
     }
 
-    /** Records whether this member has the same digest as another one, in a round or after a transaction. */
+    /**
+     * Records whether this member's digest matches another member's, as found by a periodic comparison or after
+     * applying a transaction.
+     */
     void compared(long member, boolean equal) {
         if (!equal) {
             differingSince.putIfAbsent(member, context.nowNanos);
@@ -354,8 +367,8 @@ final class DigestComparison {
     }
 
     /**
-     * Returns a hint for the operator that the member sending the snapshots may have corrupt memory. That member's
-     * digest is updated incrementally, so it would not reveal the corruption.
+     * Returns a hint for the operator that the member from which this one receives snapshots may have corrupt memory.
+     * That member's digest would not reveal the corruption, because it is updated incrementally.
      */
     private String senderHint() {
         long sender = zab.master();
@@ -385,7 +398,10 @@ final class DigestComparison {
         }
     }
 
-    /** Takes this member out of service if a quorum has outvoted it. The server calls this between transactions. */
+    /**
+     * Takes this member out of service if a quorum agrees on a digest that differs from its own. The server calls this
+     * between transactions.
+     */
     void leaveIfOutvoted() {
         if (outvoted) {
             outvoted = false;

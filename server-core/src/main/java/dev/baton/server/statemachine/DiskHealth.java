@@ -18,8 +18,8 @@ final class DiskHealth {
     private static final long SLUGGISH_MICROS = 200_000;
 
     /**
-     * The number of samples (three minutes' worth) for which the percentile must stay high. The percentile covers at
-     * most two minutes, so a single outlier is not enough.
+     * For how many consecutive samples (three minutes) the 99th percentile of fsync latency must be high before the
+     * disk counts as slow. The percentile covers at most two minutes, so a single outlier is not enough.
      */
     private static final int SLUGGISH_SAMPLES = 18;
 

@@ -87,8 +87,8 @@ final class LocalSessions {
     }
 
     /**
-     * Returns whether a request creates an ephemeral znode. The other create operations make other kinds of znodes,
-     * whatever their flags say.
+     * Returns whether a request creates an ephemeral znode. Only {@code create} and {@code create2} can; the container
+     * and TTL operations never do, whatever their flags say.
      */
     private static boolean isEphemeralCreate(OpRequest request) {
         if (request.op() != OpCode.CREATE && request.op() != OpCode.CREATE2) {

@@ -56,10 +56,13 @@ final class MemberMonitor {
     /** The time within which members that can reach each other are expected to elect a leader. */
     private static final long ELECTION_NANOS_MAX = 10 * SECOND_NANOS;
 
-    /** How long a leader waits for a member that it has never heard from, which is probably still starting. */
+    /**
+     * How long a leader waits before it reports a member that it has never heard from, since that member is probably
+     * still starting.
+     */
     private static final long JOIN_GRACE_NANOS = 10 * SECOND_NANOS;
 
-    /** While there is no leader, how long a member counts as answering after its last message. */
+    /** While there is no leader, how long after its last message a member is still considered reachable. */
     private static final long RECENT_NANOS = 10 * SECOND_NANOS;
 
     /**
@@ -271,7 +274,8 @@ final class MemberMonitor {
                     SYNC_FAILED,
                     PROTOCOL_VIOLATION -> onDisconnect(member, textOf(reason));
             default -> {
-                // Don't blame the peer. The cause lies with this member, which reports it along with its new role.
+                // Don't report the peer as lost: this member caused the disconnect, and reports the cause along with
+                // its own role change.
             }
         }
     }
@@ -343,7 +347,7 @@ final class MemberMonitor {
         SortedSet<Long> others = others();
         peers.forEach((member, peer) -> {
             if (!others.contains(member)) {
-                // If the member is added again, it joins like a new one.
+                // Forget a removed member, so that it is treated as new if it is added again.
                 peer.listedNanos = NEVER;
                 peer.served = false;
                 peer.lost = false;
@@ -517,7 +521,10 @@ final class MemberMonitor {
 
     // ---- evidence ----
 
-    /** Returns the best evidence about another member: its own messages, or those of a member that hears from it. */
+    /**
+     * Returns what is known about another member's state, based on its own messages or on reports from a member that is
+     * in contact with it.
+     */
     private Evidence evidenceOf(long member, SortedMap<Long, LearnerStatus> learners) {
         Peer peer = peer(member);
         if (!isServing()) {
@@ -547,7 +554,8 @@ final class MemberMonitor {
     private Evidence withoutLeader(Peer peer) {
         if (!isReachable(peer)) {
             if (peer.connected && context.isDiskHung()) {
-                // The other members send votes only in reply, and this member won't vote until its disk has caught up.
+                // Silence proves nothing here: the other members send votes only in reply to this member's, and it
+                // won't vote until its disk has caught up.
                 return Evidence.unknown("this member is not voting, so it hears nothing from it");
             }
             return Evidence.missing(peer.connected ? NO_ANSWER : peer.failure);
@@ -566,7 +574,7 @@ final class MemberMonitor {
         return learner.silentNanos() >= GRACE_NANOS ? Evidence.missing(NO_ANSWER) : serving(learner.id());
     }
 
-    /** Returns the evidence about a member that is in contact over a quorum connection. */
+    /** Returns what is known about the state of a member that has a quorum connection to this one. */
     private Evidence serving(long member) {
         HealthExchange.State own = exchange.reported(member, member);
         return new Evidence(Presence.SERVING, own == null ? null : own.conditions(), null);

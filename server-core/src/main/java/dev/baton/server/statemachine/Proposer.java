@@ -64,13 +64,16 @@ final class Proposer {
     /** A multi takes about this many times its encoded size in memory, and is charged accordingly. */
     private static final int MULTI_COST_FACTOR = 16;
 
-    /** A write that fails on every leader, because the root cannot be deleted. */
+    /**
+     * A request to delete the root znode, which every leader rejects. It is forwarded in place of a write that must
+     * fail.
+     */
     private static final Delete.Request FAILING = new Delete.Request("/", -1);
 
     /**
-     * Replaces a write from a connection that no longer owns its session. A Baton leader recognizes it by the impossible
-     * version and rejects it with SESSIONMOVED, which makes the observer close the connection. An Apache ZooKeeper
-     * leader treats it like {@link #FAILING}.
+     * The request that is forwarded in place of a write from a connection that no longer owns its session. A Baton
+     * leader recognizes it by its impossible version and rejects it with SESSIONMOVED, which makes the observer close
+     * the connection. An Apache ZooKeeper leader rejects it like {@link #FAILING}.
      */
     private static final Delete.Request MOVED = new Delete.Request("/", ErrorCode.SESSION_MOVED.code());
 
@@ -125,14 +128,14 @@ final class Proposer {
     private long bytes;
 
     /**
-     * Numbers the clients' writes. The initial value differs between runs, because the leader may still have writes
-     * from before a restart.
+     * The counter that numbers client writes. Its initial value differs between runs, because the leader may still have
+     * writes from before this member restarted.
      */
     private int counter;
 
     private FairQueue<Writer> writers = new FairQueue<>();
 
-    /** The connection that {@link #pollWriter} has granted a single write. */
+    /** The connection that {@link #pollWriter} has just allowed to propose one write. */
     private @Nullable ClientConnection permitted;
 
     /** The learners with waiting requests. */
@@ -169,11 +172,13 @@ final class Proposer {
     }
 
     /**
-     * Returns whether the leader may expire a session or delete a container or TTL node. These writes have a reserve as
-     * large as the clients' capacity, so that client load cannot starve them.
+     * Returns whether the leader has capacity to expire a session or delete a container or TTL node. These internal
+     * writes have extra capacity of their own, as large as that for client writes, so that client load cannot starve
+     * them.
      */
     boolean hasReserveCapacity() {
-        // Clients can hold up to twice their capacity in bytes, because the last write may overshoot it.
+        // Client writes can take up to twice proposalBytesMax, because the last one admitted may overshoot it. The
+        // reserve for internal writes comes on top of that.
         return context.takesProposals()
                 && !context.digests.holdsWrites()
                 && bytes < 3L * context.limits.proposalBytesMax()
@@ -186,8 +191,8 @@ final class Proposer {
     }
 
     /**
-     * Removes the world's ADMIN permission from the root znode as soon as this leader may propose. Client writes are
-     * held back until then, so that none of them can exploit that permission first.
+     * Removes the ADMIN permission for {@code world:anyone} from the root znode as soon as this leader may propose.
+     * Client writes are held back until then, so that none of them can exploit that permission first.
      */
     private void protectRoot() {
         if (rootUnchecked && !lacksCapacity()) {
@@ -388,7 +393,8 @@ final class Proposer {
         byte[] entry = scratch.toByteArray();
         long held = Math.max(requestBytes, entry.length + txn.extraHeapBytes()) + txn.work();
         if (requestBytes > 0) {
-            // A client's write may fill the clients' capacity, but never the reserve.
+            // Cap what a client's write is charged, so that it cannot use up the capacity reserved for session expiry
+            // and other internal writes.
             held = Math.min(held, context.limits.proposalBytesMax());
         }
         add(new PendingWrite(header.clientId(), header.cxid(), zxid, held, txn, connection, request));
@@ -495,10 +501,12 @@ final class Proposer {
     }
 
     /**
-     * Forwards an observer's request to the leader. The leader regards this follower as the session's owner, so it
-     * cannot see a move between this follower and its observers. A request from a previous owner must not take effect
-     * after later ones, but the observer is waiting for a transaction, so the request is replaced by a write that
-     * always fails. The same is done for a request that is not a write.
+     * Forwards an observer's request to the leader.
+     *
+     * <p>The leader regards this follower as the owner of its observers' sessions, so it cannot detect that a session
+     * has moved among them. A request from a session's previous owner must not take effect after later requests, but it
+     * cannot simply be dropped, because the observer is waiting for a transaction. It is therefore replaced with a
+     * write that always fails, as is any request that is not a write.
      */
     private void relay(long observer, PeerMessage.Request request, boolean movedMeanwhile) {
         Session<ClientConnection> session = context.sessions.find(request.sessionId());
@@ -549,8 +557,8 @@ final class Proposer {
         if (session == null && isLocalElsewhere(request.sessionId()) && op != OpCode.CLOSE_SESSION) {
             return prepare(op, decoded, txnContext.ofLocalSession());
         }
-        // Reject writes of a closing session too. Its close is already proposed, so a later write could leave an
-        // orphaned ephemeral znode.
+        // Also reject writes from a session that is closing. The close is already proposed, so a later write could
+        // leave an orphaned ephemeral znode.
         if (session == null || session.closing() || session.local()) {
             return preparer.refuse(ErrorCode.SESSION_EXPIRED, txnContext);
         }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class QueuedRequest {
     /** How the server handles a request. */
     enum Kind {
-        /** Received during the handshake, and handled once that completes. */
+        /** The request arrived during the handshake, and is handled once the handshake completes. */
         DEFERRED,
         /** The server will reply from the tree. */
         READ,
@@ -59,7 +59,7 @@ final class QueuedRequest {
     /** The size of the request as the client sent it. */
     final int bytes;
 
-    /** The estimated heap usage of the request's content while it is queued. */
+    /** The estimated heap usage of the request while it is queued. */
     final int heapBytes;
 
     private final @Nullable OpRequest request;
@@ -73,7 +73,7 @@ final class QueuedRequest {
     /** The estimated cost of a read: the size of its reply, or the equivalent of other work. */
     int replyBytes;
 
-    /** The connection's running total of {@link #replyBytes}, up to this request. */
+    /** The sum of {@link #replyBytes} over all reads that the connection has queued, up to this request. */
     long readBytesUpTo;
 
     /**
@@ -121,7 +121,8 @@ final class QueuedRequest {
     }
 
     /**
-     * Returns false for a request that could not be decoded, and for credentials that the driver has already checked.
+     * Returns whether {@link #request()} is available. It is not for a frame that could not be decoded, or for
+     * credentials that were already checked before they were queued.
      */
     boolean hasRequest() {
         return request != null || packed != null;

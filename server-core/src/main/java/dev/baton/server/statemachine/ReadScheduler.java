@@ -20,7 +20,10 @@ final class ReadScheduler {
 
     private static final int READ_WORK = 256;
 
-    /** The work per request byte. Decoding a path and looking it up costs more per byte than sending a reply. */
+    /**
+     * The cost charged per byte of a request, in work units. Decoding a path and looking it up costs more per byte than
+     * sending a reply.
+     */
     private static final int REQUEST_BYTE_WORK = 16;
 
     private static final int ACL_ENTRY_WORK = 256;
@@ -32,7 +35,7 @@ final class ReadScheduler {
     private final WatchManager watches;
     private final FairQueue<ClientConnection> readers = new FairQueue<>();
 
-    /** The connection that {@link #poll} has granted a single read. */
+    /** The connection that {@link #poll} has just allowed to run one read. */
     private @Nullable ClientConnection permitted;
 
     private long turnWork;
@@ -133,7 +136,10 @@ final class ReadScheduler {
         }
     }
 
-    /** Returns the time at which {@link #poll} next has work. Leftover work needs a new turn immediately. */
+    /**
+     * Returns the time at which {@link #poll} must next be called, which is immediately if reads are left over from
+     * this turn of the event loop.
+     */
     long nextDeadlineNanos() {
         return readers.isEmpty() ? memory.nextDeadlineNanos() : context.nowNanos;
     }

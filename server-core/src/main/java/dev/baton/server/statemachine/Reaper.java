@@ -19,25 +19,26 @@ import java.util.Map;
  */
 final class Reaper {
     /**
-     * The maximum number of znodes deleted in one timed step. A step checks up to twice as many, since it also checks
-     * their parents.
+     * The maximum number of znodes that one step of the reaper deletes. A step checks up to twice as many, since it
+     * also checks their parents.
      */
     static final int STEP_ZNODES_MAX = 128;
 
     /**
-     * The budget of path characters per deletion. A step also stops when it exceeds this budget, since checking a path
-     * takes time proportional to its length.
+     * The average path length that a step of the reaper allows for each deletion. Checking a path takes time
+     * proportional to its length, so a step stops early if the paths are longer.
      */
     private static final int CHARS_PER_ZNODE = 512;
 
     /**
-     * A pass starts early once the candidates for deletion have grown by this many bytes, or about 17,000 empty
-     * containers.
+     * The reaper starts its next pass early once childless containers and TTL nodes have grown by this many bytes,
+     * which is about 17,000 empty containers.
      */
     private static final long EARLY_PASS_BYTES = 4 << 20;
 
     /**
-     * Limits early passes to one per second at the default interval. A longer interval makes them proportionally rarer.
+     * Limits how often a pass may start ahead of schedule: once per second at the default check interval, and
+     * proportionally less often at a longer one.
      */
     private static final int PASSES_PER_INTERVAL_MAX = 60;
 
@@ -46,7 +47,9 @@ final class Reaper {
     private static final long STEP_NANOS = 5 * NANOS_PER_MILLI;
     private static final long NEVER = Long.MAX_VALUE;
 
-    /** With a rate limit, the length of time whose allowance of deletions a single step may use. */
+    /**
+     * The maximum burst under a rate limit: one step may delete as many znodes as the limit allows in this much time.
+     */
     private static final long BURST_NANOS = 100 * NANOS_PER_MILLI;
 
     private final ReaperPolicy policy;
@@ -56,7 +59,8 @@ final class Reaper {
     private final ArrayDeque<String> due = new ArrayDeque<>();
     private final int stepDeletionsMax;
 
-    // Deletions use at most half of the proposal capacity. Clients keep the rest, and session expiry has its reserve.
+    // Deletions use at most half of the capacity for proposals. The rest is left to clients; session expiry has
+    // separate capacity.
     private final int inFlightMax;
     private final int inFlightCharsMax;
 
@@ -68,7 +72,10 @@ final class Reaper {
     /** The last observed value of {@link DataTree#reapableCreateCount}. */
     private long createCount;
 
-    /** The number of deletions that the pass may propose in addition to its timed steps. */
+    /**
+     * The number of extra deletions allowed in this pass, to keep up with clients that create containers and TTL nodes
+     * meanwhile.
+     */
     private int extraDeletions;
 
     /** The zxid of the last deletion. */
@@ -91,8 +98,8 @@ final class Reaper {
     private long lowestBytes;
 
     /**
-     * The earliest time of the next step. It also applies across passes, so that short intervals respect the rate
-     * limit.
+     * The earliest time for the next batch of deletions. It carries over from one pass to the next, so that the rate
+     * limit holds even with a short check interval.
      */
     private long nextStepNanos = Long.MIN_VALUE;
 
@@ -148,8 +155,8 @@ final class Reaper {
     }
 
     /**
-     * Deletes two more znodes for each container or TTL node that clients create during a pass. Timed steps alone have
-     * a fixed rate, which a single pipelining client can exceed.
+     * Allows two extra deletions for each container or TTL node that clients create during a pass. The reaper otherwise
+     * deletes at a fixed rate, which a single pipelining client can exceed.
      */
     private void keepPaceWithClients() {
         long created = context.tree.reapableCreateCount() - createCount;
@@ -194,7 +201,8 @@ final class Reaper {
         if (isInPass() && now >= nextStepNanos) {
             int deleted = step(stepDeletionsMax);
             long rateNanos = policy.limitsRate() ? deleted * NANOS_PER_MINUTE / policy.perMinuteMax() : 0;
-            // Schedule from when this step was due, so that late turns don't lower the rate.
+            // Schedule the next step relative to when this one was due, so that delays in the event loop don't lower
+            // the deletion rate.
             nextStepNanos = Math.max(nextStepNanos + Math.max(STEP_NANOS, rateNanos), now + 1);
         }
     }
@@ -205,8 +213,9 @@ final class Reaper {
         if (due.isEmpty() && hasRoom()) {
             search();
         }
-        // While a voter is lagging, take only one step after each client write. Running freely would leave that voter
-        // behind, and waiting for it would starve the reaper, since clients refill its backlog as soon as it shrinks.
+        // While a voter is lagging, run only one batch of deletions after each client write. Deleting at full speed
+        // would leave that voter further behind. Waiting for it to catch up would starve the reaper, since client
+        // writes refill its backlog as soon as it shrinks.
         boolean waits = context.zab.lastZxid() == lastZxid && context.zab.awaitsSlowVoter();
         int deleted = waits ? 0 : deleteDue(deletionsMax);
         if (!isInPass()) {
@@ -267,12 +276,13 @@ final class Reaper {
 
     private void search() {
         advanceReapMillis();
-        // The tree still contains the znodes whose deletion is in flight, so the search must reach beyond them.
+        // The tree still contains the znodes whose deletion is in flight, so ask for that many more results and skip
+        // them.
         DataTree.Reapable found =
                 context.tree.reapable(reapMillis, policy.neverUsedMillis(), inFlight.size() + inFlightMax);
         found.paths().stream().filter(path -> !inFlight.containsKey(path)).forEach(due::add);
-        // The pass finishes with the first complete search. If it continued while there was anything to delete, it
-        // would delete the container of a busy lock every time the lock was free.
+        // End the pass after the first search that finds all due znodes. If the pass continued while there was anything
+        // to delete, it would delete the container of a busy lock every time the lock was free.
         moreDue = !found.complete();
     }
 
@@ -281,8 +291,8 @@ final class Reaper {
     }
 
     /**
-     * Follows the wall clock, but advances at most 25% faster than elapsed time. If an operator or a hypervisor sets
-     * the clock forward by hours, clients still have time to renew their TTL nodes.
+     * Advances the reaper's clock toward the wall clock, at most 25% faster than real time. If an operator or a
+     * hypervisor sets the wall clock forward by hours, clients then still have time to renew their TTL nodes.
      */
     private void advanceReapMillis() {
         long passedMillis = (context.nowNanos - reapMillisNanos) / NANOS_PER_MILLI;

@@ -56,10 +56,16 @@ final class ReplyMemory {
     private final Pool ordinary = new Pool();
     private long cacheBytesMax;
 
-    /** The channels whose unsent bytes exceed the free allowance. A closed channel stays here while it is flushing. */
+    /**
+     * The channels with more unsent bytes than every connection is allowed without a reservation. A closed channel
+     * stays here while it is flushing.
+     */
     private final Set<ClientChannel> holders = new LinkedHashSet<>();
 
-    /** The connection that {@link #pollReady} has taken from the front of a queue. */
+    /**
+     * The waiting connection that {@link #pollReady} has just returned, which may now reserve memory ahead of the
+     * others.
+     */
     private @Nullable ClientConnection woken;
 
     private long pollNanos = NEVER;
@@ -130,13 +136,16 @@ final class ReplyMemory {
         return false;
     }
 
-    /** Returns whether a reply that cannot wait may be built. */
+    /**
+     * Returns whether there is memory for a reply that must be built immediately. Only a large reply can be refused.
+     */
     boolean admitNow(long bytes) {
         return !isLarge(bytes) || fitsAfterUpdate(large, bytes);
     }
 
     /**
-     * Sets the cache limit before an admitted reply is built. A single huge reply may take the cache's share as well.
+     * Sets the size limit of the child list cache before a reply is built. A single huge reply may use the cache's
+     * memory as well.
      */
     void limitCache(long admittedBytes) {
         long excess = large.used + (isLarge(admittedBytes) ? admittedBytes : 0) - large.max;
@@ -203,7 +212,8 @@ final class ReplyMemory {
         if (progress || before == 0) {
             channel.progressNanos = context.nowNanos;
         }
-        // Count everything that the client has read against its large reply, since only small frames can precede it.
+        // Attribute all bytes that the client has read to its large reply. That is close enough, since only small
+        // frames can precede it.
         long largeLeft = Math.max(0, channel.largeBytes - Math.max(0, before - (waiting - added)));
         count(channel, free ? 0 : waiting, free ? 0 : Math.min(waiting, largeLeft + addedLarge));
         return progress;

@@ -430,7 +430,7 @@ final class RequestPipeline {
         dequeue(connection);
         switch (head.kind) {
             case READ, SYNC, BARRIER -> {
-                // There is nothing more to send.
+                // The reply to a read or sync has already been written, and an internal sync has none.
             }
             case MALFORMED ->
                 replies.header(

@@ -73,7 +73,9 @@ public final class Server implements PeerListener {
     /** The token of the storage operation that built the current tree, or 0. */
     private long builtTreeToken;
 
-    /** Whether an empty tree stands in for the one that the storage is building. */
+    /**
+     * Whether the server has replaced its tree with an empty one, to free heap while the storage builds the next tree.
+     */
     private boolean treeEmptied;
 
     /** The time at which this member starts serving reads if there is still no leader. */
@@ -120,8 +122,8 @@ public final class Server implements PeerListener {
         context.nowNanos = started ? Math.max(context.nowNanos, nowNanos) : nowNanos;
         context.wallMillis = wallMillis;
         zab.setTime(context.nowNanos);
-        // While members disagree about the data, prefer a DIFF of any size: a snapshot would overwrite the data that
-        // can settle the dispute.
+        // While the members' digests disagree, prefer a DIFF of any size: a snapshot would overwrite the learner's
+        // data, which may be needed to decide who is right.
         zab.setSnapshotBytes(context.digests.isDisputed() ? Long.MAX_VALUE : snapshotBytes());
         service.reads.beginTurn();
         if (!started) {
@@ -278,7 +280,10 @@ public final class Server implements PeerListener {
         }
     }
 
-    /** Renews the session of a connection that the driver is not reading from, through no fault of the client. */
+    /**
+     * Renews the session of a connection from which the server has paused reading, so that the pause does not make the
+     * session expire.
+     */
     public void heldBack(ClientChannel channel) {
         if (channel.connection != null) {
             service.sessionManager.touch(channel.connection.sessionId());
@@ -556,7 +561,7 @@ public final class Server implements PeerListener {
         takeResults();
     }
 
-    // ---- results of the core ----
+    // ---- results of the ZAB state machine ----
 
     /** Finishes an event that may have committed entries or ended a leadership transfer, and resumes blocked writes. */
     private void takeResultsAndResume() {
@@ -599,7 +604,8 @@ public final class Server implements PeerListener {
             }
             context.digests.leaveIfOutvoted();
             if (context.isServing()) {
-                // New writes queue behind waiting ones, so every event that frees capacity must resume those.
+                // New writes queue behind the ones that are waiting for capacity, so resume the waiting ones after
+                // every event that may have freed some.
                 service.admitWriters();
             }
         }
@@ -673,11 +679,12 @@ public final class Server implements PeerListener {
             context.digests.beginLeading();
         }
         if (context.config.features().protectRoot()) {
-            // Admitting writers also proposes the root's new ACL, unless the digests must be compared first.
+            // This also proposes the root znode's protected ACL, unless the leader must first compare digests with its
+            // learners.
             service.admitWriters();
         }
-        // Don't report a standalone server's startup here: it is ready in its first turn, and the driver reports that
-        // once the ports are open.
+        // Don't report here that a standalone server has started serving. It is ready before its ports are open, so the
+        // driver reports it once they are.
         boolean restored = builtTreeToken != 0;
         if (!zab.isStandalone() || restored) {
             reportService();

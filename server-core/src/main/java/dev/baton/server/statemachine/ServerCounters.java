@@ -45,7 +45,7 @@ final class ServerCounters {
 
     final DurationSummary sampledWriteMicros = new DurationSummary();
 
-    /** The following fields are cleared when the server's statistics are reset. */
+    /** The number of packets received. This field and the following ones are cleared when the statistics are reset. */
     long receivedCount;
 
     long sentCount;

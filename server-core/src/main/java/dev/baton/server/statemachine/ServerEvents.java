@@ -90,7 +90,7 @@ public interface ServerEvents {
     default void serving(ServerView.Mode mode, long leader, long zxid) {}
 
     /**
-     * A leadership transfer from this member, requested by an operator, has succeeded or failed. {@link #serving}
+     * An operator's request to transfer leadership away from this member has succeeded or failed. {@link #serving}
      * follows when this member serves clients again.
      *
      * @param problem why the other member did not take over, or null if it did

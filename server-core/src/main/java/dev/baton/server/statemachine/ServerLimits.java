@@ -109,7 +109,10 @@ public record ServerLimits(
             return Math.min(watchBytesMax, Math.max(left, watchBytesMax / LIMIT_PER_MINIMUM));
         }
 
-        /** Returns the limit for large replies, given the size of the tree and watches. One znode always fits. */
+        /**
+         * Returns the memory limit for large replies, given the size of the tree and watches. It is always enough for a
+         * reply with one znode's data.
+         */
         long replyBytesAllowed(long treeAndWatchBytes) {
             long minimum = Math.max(replyBytesMax / LIMIT_PER_MINIMUM, txnBytesMax);
             return Math.min(replyBytesMax, Math.max(sharedBytesMax - treeAndWatchBytes, minimum));

@@ -610,7 +610,10 @@ public final class ServerView {
         return new ZxidDigest(tree.lastZxid(), tree.digest());
     }
 
-    /** Describes how this member's data differs from that of others, with the remedy. Returns null if it does not. */
+    /**
+     * Describes how this member's data differs from that of other members, and how to fix it. Returns null if no
+     * difference is known.
+     */
     public @Nullable String dataProblem() {
         return context.digests.problem();
     }

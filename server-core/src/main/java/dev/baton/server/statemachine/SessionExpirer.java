@@ -20,8 +20,8 @@ final class SessionExpirer {
     private final LocalSessions locals;
 
     /**
-     * A deadline that the server noticed too late. Sessions that were due then do not expire before
-     * {@link #graceEndNanos}.
+     * An expiry deadline that the server noticed too late, for example after a long pause. Sessions that were due then
+     * get a grace period until {@link #graceEndNanos}.
      */
     private long lateDeadlineNanos = Long.MAX_VALUE;
 

@@ -254,10 +254,11 @@ final class SessionManager {
     }
 
     /**
-     * Detaches a session from its previous connection, here or on an observer, and asks the leader to revalidate it.
-     * The leader may have rejected some of that connection's writes, or another member may have answered reads since.
-     * The leader would accept the remaining writes once this revalidation makes this member the owner again, even if
-     * the client has abandoned this attempt by then.
+     * Asks the leader to revalidate a session, after detaching it from its previous connection here or on an observer.
+     *
+     * <p>Revalidation makes this member the session's owner again, so the leader would accept any writes still queued
+     * on the previous connection. That would break the session's ordering: the leader may have rejected earlier writes
+     * from that connection, or another member may have answered reads since.
      */
     private void revalidateWithLeader(PendingRevalidation pending) {
         long id = pending.request.sessionId();
@@ -325,9 +326,10 @@ final class SessionManager {
                     .filter(touch -> context.tree.sessions().contains(touch.sessionId()))
                     .toList());
         }
-        // A follower needs its record of the owner for as long as an old connection may be open. Under an Apache
-        // leader, however, a rejected write does not make the client reconnect. Only the owner renews the record then,
-        // or a delayed connection attempt elsewhere would block the client's writes forever.
+        // A follower must remember which member owns a session for as long as an old connection may be open, so
+        // activity on any learner normally renews the session. Under an Apache ZooKeeper leader, only the owner's
+        // activity does. A rejected write does not make the client reconnect there, so a wrong owner, recorded for a
+        // delayed connection attempt, would otherwise block the client's writes forever.
         boolean anyLearnerRenews = context.isLeading() || context.zab.followsBaton();
         for (SessionTouch touch : touches) {
             Session<ClientConnection> session = context.sessions.find(touch.sessionId());
@@ -384,8 +386,8 @@ final class SessionManager {
     }
 
     private void create(ClientConnection connection) {
-        // Neither count is complete: the tree omits local and proposed sessions, and a learner's tracker omits those of
-        // other members.
+        // Take the larger of two incomplete session counts: the tree omits local and proposed sessions, and a learner's
+        // tracker omits the sessions of other members.
         int count = Math.max(context.sessions.count(), context.tree.sessions().size() + context.sessions.localCount());
         if (count >= context.limits.memory().sessionsMax() && !connection.channel.isInternal()) {
             // Just close the connection: the handshake reply has no error code, and "expired" would be wrong and would

@@ -22,7 +22,7 @@ public record SessionPolicy(int tickMillis, int timeoutMillisMin, int timeoutMil
         UPGRADED
     }
 
-    /** Creates a policy without local sessions. */
+    /** Creates a policy with local sessions disabled. */
     public SessionPolicy(int tickMillis, int timeoutMillisMin, int timeoutMillisMax) {
         this(tickMillis, timeoutMillisMin, timeoutMillisMax, Local.NONE);
     }

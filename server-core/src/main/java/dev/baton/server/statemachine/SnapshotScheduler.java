@@ -181,7 +181,7 @@ final class SnapshotScheduler {
         return lastZxid;
     }
 
-    /** Throws if the running snapshots retain more old state than the limit allows. */
+    /** Throws if the running snapshots keep more copies of modified znodes in memory than the limit allows. */
     void verify() {
         long bytes = context.tree.oldStateBytes();
         Verify.that(

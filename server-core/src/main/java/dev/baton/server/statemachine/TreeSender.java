@@ -10,9 +10,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the tree to learners that need all of it, in slices between transactions. Each learner has a separate snapshot,
- * and the learners take turns, so a slow learner does not delay the others. Transactions that are committed meanwhile
- * stay in the leader's window and follow the snapshot.
+ * Sends a snapshot of the data tree to each learner that needs one, in slices between transactions. Each learner has a
+ * separate snapshot, and the learners take turns, so a slow learner does not delay the others. Transactions that are
+ * committed meanwhile stay in the leader's in-memory log and are sent after the snapshot.
  */
 final class TreeSender {
     private final ServerOutbox out;
@@ -25,7 +25,10 @@ final class TreeSender {
     /** The learner that received the last slice. */
     private long lastServed = Long.MIN_VALUE;
 
-    /** @param oldStateBytesMax the maximum bytes of old state that snapshots may retain; see {@link SnapshotPolicy} */
+    /**
+     * @param oldStateBytesMax the maximum memory that running snapshots may use for copies of znodes that have since
+     *     changed; see {@link SnapshotPolicy}
+     */
     TreeSender(ServerOutbox out, DataTree tree, long oldStateBytesMax) {
         this.out = out;
         this.tree = tree;

@@ -36,10 +36,13 @@ public final class Trends {
 
     private static final int CHANGES_MAX = 64;
 
-    /** How early the sampling timer may fire, as measured by the wall clock. */
+    /** How far ahead of the wall clock's sampling time the timer may fire and still take that sample. */
     private static final long EARLY_MILLIS_MAX = 500;
 
-    /** How far in the future an entry's timestamp may be. Entries from a faster clock would displace correct ones. */
+    /**
+     * How far in the future a received timestamp may be. Entries from a member whose clock runs further ahead would
+     * displace correct ones.
+     */
     private static final long AHEAD_MILLIS_MAX = 60_000;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -142,7 +145,8 @@ public final class Trends {
         }
         informed.add(peer);
         for (Member member : view()) {
-            // Skip LOST and RETURNED: a former leader may have lost the others only because it was partitioned.
+            // Don't pass on past LOST and RETURNED changes: a former leader may have reported the other members as lost
+            // only because it was partitioned itself.
             member.changes().stream()
                     .filter(change -> change.state() != State.LOST && change.state() != State.RETURNED)
                     .forEach(change -> zab.sendTrend(peer, change));

@@ -23,10 +23,13 @@ final class WriteStages {
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long NANOS_PER_MICRO = 1_000;
 
-    /** The time at which a log position (appended or durable) reached a zxid. */
+    /** The time at which the transaction log reached a zxid, either by appending it or by making it durable. */
     private record Mark(long zxid, long nanos) {}
 
-    /** The most recent marks of one log position, in ascending order of zxid and time. */
+    /**
+     * A bounded history of when the transaction log reached each zxid, oldest first. There is one for appended entries
+     * and one for durable entries.
+     */
     private static final class Marks {
         private static final int COUNT_MAX = 4_096;
 
@@ -46,8 +49,8 @@ final class WriteStages {
         }
 
         /**
-         * Returns when the position reached a zxid, or {@code now} if it has not yet. Searches from the newest mark,
-         * since most writes are answered quickly.
+         * Returns when the log reached a zxid, or {@code now} if it has not yet. Searches from the newest record, since
+         * most writes are answered quickly.
          */
         long reached(long zxid, long now) {
             long found = now;
@@ -121,8 +124,8 @@ final class WriteStages {
     }
 
     /**
-     * Returns the lagging members. The result is cached because, after a stall, one turn can answer thousands of slow
-     * writes.
+     * Returns the members that have not acknowledged the latest transactions. The result is cached because, after a
+     * stall, one turn of the event loop can answer thousands of slow writes.
      */
     private List<Long> membersBehind(long now) {
         if (behindNanos != now) {
@@ -135,7 +138,7 @@ final class WriteStages {
         return behind;
     }
 
-    /** Shortens a path for the log and for the list of recent slow writes, which keeps it in memory. */
+    /** Truncates a long path before it is logged or kept in memory in the list of recent slow writes. */
     static String shortened(String path) {
         return path.length() <= PATH_CHARS_MAX ? path : path.substring(0, PATH_CHARS_MAX) + "...";
     }

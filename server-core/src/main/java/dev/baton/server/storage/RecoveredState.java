@@ -35,7 +35,7 @@ public record RecoveredState(
     /** The value of {@link #snapshotZxid()} if no snapshot was found at startup. */
     public static final long NO_SNAPSHOT = -1;
 
-    /** Creates the state of a directory that has no ensemble record. */
+    /** Creates the state of a data directory that does not record which ensemble it belongs to. */
     public RecoveredState(
             DataTree tree,
             long lastZxid,
@@ -84,7 +84,7 @@ public record RecoveredState(
         return new RecoveredState(new DataTree(), 0, NO_SNAPSHOT, 0, 0, 0);
     }
 
-    /** Returns a copy with a different ensemble record. */
+    /** Returns a copy with a different record of the ensemble that the data belongs to. */
     public RecoveredState withEnsemble(EnsembleRecord owner) {
         return new RecoveredState(
                 tree,

@@ -105,8 +105,8 @@ public final class AclTable {
     }
 
     /**
-     * Returns the reference for an ACL without incrementing its use count. It may stay unused until
-     * {@link #dropUnused()}.
+     * Returns the reference for an ACL, adding the ACL if it is new, without incrementing its use count.
+     * {@link #dropUnused()} removes it if no znode has used it by then.
      */
     int define(List<Acl> acl) {
         Integer known = references.get(acl);

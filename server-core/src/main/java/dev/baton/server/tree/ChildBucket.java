@@ -248,7 +248,10 @@ final class ChildBucket implements Children {
         }
     }
 
-    /** Returns the lower half of the hash. The directory uses the upper half. */
+    /**
+     * Returns the lower half of a name's hash, which is the part that buckets use. {@link ChildDirectory} uses the
+     * upper half to select the bucket.
+     */
     private static short tagOf(int hash) {
         short tag = (short) hash;
         return tag == 0 ? 1 : tag;

@@ -19,7 +19,7 @@ final class ChildDirectory implements Children {
      * adjacent entries.
      */
     private ChildBucket[] segments;
-    /** The number of hash bits that each entry's bucket uses. */
+    /** For each directory entry, the number of hash bits that select its bucket. */
     private byte[] depths;
 
     private int depth;
@@ -54,8 +54,8 @@ final class ChildDirectory implements Children {
     public Children add(Znode child, NameHash hashing) {
         int hash = child.nameHash(hashing);
         int index = indexOf(hash);
-        // At the maximum depth, the bucket just grows. That happens only if 65,536 buckets are full or a client knows
-        // the seed.
+        // A bucket at the maximum depth cannot be split, so let it grow. That happens only if 65,536 buckets are full
+        // or a client knows the hash seed.
         while (segments[index].size() >= ChildBucket.SIZE_MAX && depths[index] < DEPTH_MAX) {
             split(index, hashing);
             index = indexOf(hash);

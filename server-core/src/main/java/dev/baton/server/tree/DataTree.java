@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * {@code /zookeeper/config}. It has a single owner, and only the owner may call its methods.
  */
 public final class DataTree {
-    /** A fixed seed, for trees whose clients can be trusted not to choose names with colliding hashes. */
+    /** A fixed hash seed, for trees whose clients can be trusted not to choose names with colliding hashes. */
     public static final long DEFAULT_HASH_SEED = 0x2545F4914F6CDD1DL;
 
     /** The znode that contains the configuration of the ensemble. */
@@ -178,9 +178,9 @@ public final class DataTree {
     }
 
     /**
-     * Closes all sessions and deletes all ephemeral znodes, for a restore. A client that resumed its session on
-     * restored data would keep locks that the data does not show, and locks that it has since released would stay
-     * blocked.
+     * Closes all sessions and deletes all ephemeral znodes, as part of a restore. Otherwise a client could resume its
+     * session and believe that it holds a lock that is missing from the restored data, and locks released after the
+     * backup would be held again.
      *
      * @param zxid the zxid of the restored state, which is higher than all zxids in this tree
      */
@@ -264,8 +264,8 @@ public final class DataTree {
     }
 
     /**
-     * Starts a snapshot with no limit on retained old state, for a tree that will not change meanwhile or that has
-     * enough memory.
+     * Starts a snapshot that may use unlimited memory for copies of znodes that change while it runs. Use this only if
+     * the tree will not change meanwhile, or if there is enough memory.
      */
     public TreeSnapshotter beginSnapshot() {
         return beginSnapshot(Long.MAX_VALUE);
@@ -282,7 +282,7 @@ public final class DataTree {
         return store.beginSnapshot(oldStateBytesMax);
     }
 
-    /** Returns the bytes of old state that all running snapshots keep in memory. */
+    /** Returns the memory that all running snapshots use for copies of znodes that have since changed, in bytes. */
     public long oldStateBytes() {
         return store.oldStateBytes();
     }

@@ -53,7 +53,8 @@ final class ReapIndex {
         if (!isCandidate(node)) {
             return;
         }
-        // A container's cversion may already count the child that it is about to get, so it does not identify the set.
+        // Try both container sets. The cversion normally tells which one applies, but it may already include the child
+        // that is about to be added.
         boolean removed = node.lifetime() == ZnodeLifetime.TTL
                 ? ttlNodes.remove(node)
                 : unusedContainers.remove(node) || usedContainers.remove(node);
@@ -75,7 +76,8 @@ final class ReapIndex {
 
     /** Implements {@link DataTree#reapable(long, long, int)}. */
     DataTree.Reapable due(long wallMillis, long neverUsedMillis, int max) {
-        // The sets take turns, so that a backlog of containers cannot keep expired TTL nodes alive, or vice versa.
+        // Alternate between the sets, so that a backlog of containers cannot delay the deletion of expired TTL nodes,
+        // or vice versa.
         ArrayDeque<Cursor> cursors = new ArrayDeque<>(List.of(
                 new Cursor(usedContainers.iterator(), node -> true),
                 new Cursor(

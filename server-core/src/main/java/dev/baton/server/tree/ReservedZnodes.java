@@ -4,7 +4,10 @@ import dev.baton.data.Acl;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** The znodes that exist before any transaction. All their zxids and times are 0. */
+/**
+ * Creates the znodes that exist before any transaction, such as {@code /zookeeper}. All zxids and timestamps in their
+ * stats are 0.
+ */
 final class ReservedZnodes {
     static final String ZOOKEEPER = "/zookeeper";
     static final String QUOTA = "/zookeeper/quota";
@@ -35,8 +38,10 @@ final class ReservedZnodes {
     }
 
     /**
-     * Adds a reserved znode and returns it, or null if it already exists. The caller may still modify a znode that is
-     * excluded from the digest.
+     * Adds a reserved znode to the tree, unless it already exists.
+     *
+     * @return the new znode, or null if it already existed. The caller may modify its fields directly only if it is
+     *     below {@code /zookeeper}, since those znodes are excluded from the digest
      */
     private static @Nullable Znode add(TreeStore store, String path) {
         byte[] bytes = path.getBytes(StandardCharsets.UTF_8);

@@ -39,20 +39,23 @@ public final class SequenceCounter {
     }
 
     /**
-     * Returns the value that the parent's counter needs, judging by the name of a child alone, or 0 if the child does
-     * not look sequential. Ten digits without a leading zero are more likely a timestamp than a sequence number.
+     * Returns the minimum value of the parent's sequence counter that a child's name implies, or 0 if the name does not
+     * look sequential. Ten digits without a leading zero are taken for a timestamp rather than a sequence number.
      */
     public static int impliedBy(String path) {
         int number = numberOf(path);
         return number >= 0 && path.charAt(path.length() - DIGITS) == '0' ? number + 1 : 0;
     }
 
-    /** Returns the path of the marker that advances the counter of a parent to a value. */
+    /** Returns the path of the special child whose creation advances a parent's sequence counter to the given value. */
     public static String markerPath(String parent, int value) {
         return ZnodePath.child(parent, MARKER_PREFIX + value + MARKER_SUFFIX);
     }
 
-    /** Returns the counter value that a marker znode requests, or 0 if the path is not that of a marker. */
+    /**
+     * Returns the value to which creating a znode at this path advances its parent's sequence counter, or 0 for an
+     * ordinary path.
+     */
     public static int requestedBy(String path) {
         if (!path.endsWith(MARKER_SUFFIX)) {
             return 0;

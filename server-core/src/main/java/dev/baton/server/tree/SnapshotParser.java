@@ -57,8 +57,7 @@ public final class SnapshotParser {
     }
 
     /**
-     * The fields of a snapshot body, in order. Consecutive numbers are combined into one field, because each field has
-     * overhead.
+     * The fields of a snapshot body, in order. Consecutive fixed-size numbers are parsed as one field, which is faster.
      */
     private enum Field {
         SESSION_COUNT,

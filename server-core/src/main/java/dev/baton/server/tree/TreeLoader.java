@@ -212,7 +212,7 @@ public final class TreeLoader implements SnapshotParser.Visitor {
         if (known != null && length == parentLength && samePath(length)) {
             return known;
         }
-        // In preorder, a new parent is most often the znode that was just read.
+        // Snapshots list znodes in preorder, so when the parent changes, it is usually the znode that was just read.
         Znode last = previous;
         boolean isLast = last != null && previousLength == length && last.pathEquals(path, length);
         Znode found = isLast ? last : store.walk(path, 0, length);

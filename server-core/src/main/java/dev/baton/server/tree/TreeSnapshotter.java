@@ -45,12 +45,15 @@ public final class TreeSnapshotter {
     /** Full slices of znodes that were encoded early because they were about to change, waiting to be emitted. */
     private final ArrayDeque<byte[]> ahead = new ArrayDeque<>();
 
-    /** The most recently saved old state, which does not fill a slice yet. */
+    /** The znodes most recently encoded ahead of a change, which do not fill a slice yet. */
     private final WireWriter latest = new WireWriter();
 
     private long oldStateBytes;
 
-    /** The number of leading bytes of the pending old state that do not count toward the limit. */
+    /**
+     * The number of buffered bytes that are exempt from the snapshots' memory limit: the sessions and ACLs at the start
+     * of this snapshot.
+     */
     private long uncountedBytes;
 
     private final WireWriter slice = new WireWriter(0);
@@ -75,8 +78,8 @@ public final class TreeSnapshotter {
     /**
      * Captures the sessions and ACLs. The store calls this once, after registering this snapshot.
      *
-     * @param alone whether no other snapshot is running. If so, these bytes do not count toward the limit; otherwise a
-     *     tree with many sessions or ACLs could never be snapshotted
+     * @param alone whether no other snapshot is running. If so, the captured bytes do not count toward the snapshots'
+     *     memory limit; otherwise a tree with many sessions or ACLs could never be snapshotted
      */
     void begin(boolean alone) {
         store.sessions.write(latest);
@@ -99,8 +102,9 @@ public final class TreeSnapshotter {
     }
 
     /**
-     * Passes one turn's slices to the receiver: a quarter of the pending old state, plus one more slice. With only one
-     * slice per turn, old state would pile up whenever a turn changed more than that, even for a fast receiver.
+     * Passes the next slices to the receiver: a quarter of the znodes that were buffered because they changed, plus one
+     * more slice. With only one slice per turn of the event loop, that buffer would grow under heavy writes, even for a
+     * fast receiver.
      *
      * @return whether more remains; if false, the body is complete and this object must not be used again
      * @throws IllegalStateException if the snapshot {@linkplain #hasEnded() has ended}
@@ -154,8 +158,8 @@ public final class TreeSnapshotter {
     }
 
     /**
-     * Returns whether the snapshot is complete or was canceled. A change to the tree cancels it if too much old state
-     * has piled up.
+     * Returns whether the snapshot is complete or was canceled. The tree cancels a snapshot that has buffered too many
+     * copies of changed znodes.
      */
     public boolean hasEnded() {
         return ended;

@@ -148,8 +148,8 @@ final class TreeStore {
     }
 
     /**
-     * Removes a znode and everything below it. A znode has children here only if a replay runs over a later state. The
-     * children then belong to a later znode at this path, and the replay creates them again.
+     * Removes a znode and everything below it. A deleted znode can have children only while the log is replayed over a
+     * fuzzy snapshot. The children then belong to a later znode at the same path, and the replay creates them again.
      */
     void detach(Znode node, byte[] path, int length) {
         if (node.children != null) {
@@ -258,7 +258,10 @@ final class TreeStore {
         snapshotters.remove(ended);
     }
 
-    /** Counts old state that a snapshot retains in memory, and cancels the newest snapshots while over the limit. */
+    /**
+     * Accounts for the memory that a snapshot uses for copies of changed znodes, and cancels the newest snapshots while
+     * the total is over the limit.
+     */
     void keepOldState(long bytes, long max) {
         oldStateBytes += bytes;
         while (oldStateBytes > max) {

@@ -201,7 +201,8 @@ final class TxnApplier {
     }
 
     /**
-     * Returns the result for an operation of a failed multi: 0 before the failed operation, and an error from there on.
+     * Returns the result for one operation of a failed multi. Its code is 0 for the operations before the one that
+     * failed, and an error for the rest.
      */
     private static ApplyResult notApplied(Txn body, boolean afterFailure) {
         int err = 0;

@@ -21,8 +21,8 @@ public record CloseSessionTxn(@Nullable List<String> paths) implements Txn {
     }
 
     /**
-     * Returns whether the record is absent, that is, nothing or only a digest is left to read. A record could be
-     * mistaken for a digest only if it listed two empty paths, which no session can own.
+     * Returns whether the transaction has no list of ephemeral znodes, that is, nothing or only a digest is left to
+     * read. A list could be mistaken for a digest only if it held two empty paths, which no session can own.
      */
     private static boolean isAbsent(WireReader in) {
         return in.remaining() == 0 || in.remaining() == TxnDigest.BYTES && in.peekInt() == TxnDigest.VERSION;

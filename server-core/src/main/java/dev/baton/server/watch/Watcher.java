@@ -25,7 +25,10 @@ public final class Watcher {
     /** The watch table entries that contain this watcher. The mode bits are always {@link WatchModes#ANY}. */
     final PackedIntMap entries = new PackedIntMap();
 
-    /** The last change that the manager has checked for this watcher, so that the watcher receives each change once. */
+    /**
+     * The number of the last tree change that was checked for this watcher. It keeps a watcher with several matching
+     * watches from being notified twice.
+     */
     long seenChange;
 
     long sizeBytes;

@@ -132,10 +132,10 @@ final class ConnectedLearners {
     }
 
     /**
-     * Confirms the ensemble identity once a quorum has it on disk, and then tells the serving learners. Only members
-     * that store identities count toward this quorum.
+     * Marks the ensemble's ID as confirmed once a quorum has stored it, and then tells the serving learners. Only
+     * members that can store the ID count toward this quorum.
      *
-     * @param syncedVoters the voters that have acknowledged this epoch's history, and with it the identity
+     * @param syncedVoters the voters that have acknowledged this epoch's history, and with it the ID
      */
     void confirmEnsemble(long epoch, Set<Long> syncedVoters) {
         EnsembleGuard guard = context.guard;
@@ -177,8 +177,8 @@ final class ConnectedLearners {
     }
 
     /**
-     * Raises each voter's mark to its last transaction that is both committed and durable, and broadcasts the marks if
-     * they changed. That way the followers also notice if a voter later returns with less data.
+     * Records each voter's last transaction that is both committed and durable, and broadcasts these high-water marks
+     * if they changed. The followers can then also detect a voter that later returns with less data.
      */
     void reportHistories(long epoch) {
         boolean changed = context.reportCommitted();
@@ -201,8 +201,8 @@ final class ConnectedLearners {
     }
 
     /**
-     * Returns the voters that send only PROGRESS instead of replying, if the quorum depends on them. Otherwise returns
-     * an empty list.
+     * Returns the voters that are alive but too far behind to answer pings in time, if there is no quorum without them.
+     * Otherwise returns an empty list.
      */
     List<LearnerProgress> lateForQuorum(long nowNanos) {
         List<LearnerProgress> late = byId.values().stream()

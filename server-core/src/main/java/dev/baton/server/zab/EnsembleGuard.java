@@ -58,16 +58,16 @@ final class EnsembleGuard {
     }
 
     /**
-     * Returns the identity that this member is bound to. A member without transactions has nothing to lose, so it may
-     * join any ensemble.
+     * Returns the identity of the only ensemble that this member may join. Returns none if the member has no
+     * transactions, since it then has nothing to lose and may join any ensemble.
      */
     EnsembleId boundId() {
         return context.log.last() == Zxid.NONE ? EnsembleId.NONE : ensemble.id();
     }
 
     /**
-     * Returns the identity that this member sends to a leader, or none if it has data that it wrote in standalone mode.
-     * A leader that adopted the identity of such data would wrongly appear to have that data.
+     * Returns the ensemble identity that this member reports to a leader, or none if it has data that it wrote in
+     * standalone mode. A leader might adopt the reported identity, and would then wrongly appear to have that data.
      */
     EnsembleId idForLeader() {
         return ensemble.hasStandaloneData() ? EnsembleId.NONE : boundId();
@@ -102,7 +102,7 @@ final class EnsembleGuard {
     }
 
     /**
-     * Returns whether this member went standalone after being part of an ensemble, so that its unshared transactions
+     * Returns whether this member ran standalone after being part of an ensemble. The transactions that it wrote then
      * may have the same zxids as different transactions in that ensemble.
      */
     boolean hasForkedHistory(EnsembleId leader) {
@@ -131,8 +131,8 @@ final class EnsembleGuard {
     }
 
     /**
-     * Adopts the identity that a leader sends with its history. If the leader has none, this member drops the identity
-     * of any data that it wrote in standalone mode, because other followers may have a different one.
+     * Adopts the ensemble identity that a leader sends with its history. If the leader sends none, this member drops
+     * any identity derived from its own standalone data, because other followers may have derived a different one.
      */
     void follow(EnsembleId leader) {
         EnsembleId own = ensemble.id();
@@ -143,9 +143,9 @@ final class EnsembleGuard {
     }
 
     /**
-     * Returns the identity that this leader sends to its learners. The identity of standalone data is final only for
-     * this member, so it is sent as unconfirmed: Apache ZooKeeper members do not store it, and other members may never
-     * learn it.
+     * Returns the ensemble identity that this leader sends to its learners. An identity derived from standalone data is
+     * sent as unconfirmed, even though this member regards it as final, because a quorum may never store it: Apache
+     * ZooKeeper members do not.
      */
     EnsembleId idForLearners(long epoch) {
         EnsembleId own = ensemble.id();
@@ -179,9 +179,9 @@ final class EnsembleGuard {
     }
 
     /**
-     * Persists changed marks after an event. To avoid an fsync for every write, marks are stored at most every five
-     * seconds. They are stored immediately if an epoch has changed or if this member has lost data, which it must still
-     * know after a crash.
+     * Persists the voters' high-water marks, which are used to detect data loss, if they have changed. To avoid an
+     * fsync for every write, they are stored at most every five seconds. They are stored immediately if an epoch has
+     * changed or if this member has lost data, which it must still know after a crash.
      */
     void storeMarks() {
         ReportedHistories histories = context.election.histories();

@@ -24,8 +24,8 @@ final class EpochDiscovery {
         this.context = context;
         this.learners = learners;
         ReportedHistories histories = context.election.histories();
-        // Include the epochs in the stored marks: a voter that has lost its disk no longer reports the epoch that it
-        // once promised.
+        // Also consider the epochs that the voters are known to have reached earlier: a voter that has lost its disk no
+        // longer reports the epoch that it once promised.
         agreement = new EpochAgreement(
                 context.quorum(),
                 context.self(),
@@ -41,8 +41,9 @@ final class EpochDiscovery {
     }
 
     /**
-     * Adds a connected learner to the epoch agreement. A learner that has already promised a later epoch cannot promise
-     * this one, so it joins without a vote until the next election.
+     * Adds a connected learner to the agreement on the new epoch, or proposes the epoch to it if one has already been
+     * chosen. A learner that has promised a later epoch cannot promise this one, so it follows as a non-voting member
+     * until the next election.
      */
     void onLearner(LearnerProgress learner, long acceptedEpoch) {
         if (epoch == 0) {
@@ -54,8 +55,8 @@ final class EpochDiscovery {
     }
 
     /**
-     * Sends the ensemble identity to a learner that belongs to another ensemble. The message contains the epoch, so it
-     * too is held back until the epoch is on disk.
+     * Sends this ensemble's identity to a learner that belongs to another ensemble, so that the learner can report the
+     * mismatch. The message also contains the new epoch, so it is held back until that epoch is on disk.
      */
     void sendEnsembleId(PeerMessage.LearnerInfo learner) {
         context.sendAfter(
@@ -87,8 +88,8 @@ final class EpochDiscovery {
 
     /**
      * Assigns a version to the initial, unversioned configuration from the members' files. Members can then distinguish
-     * it from the configuration of a joining member, which may list only part of the ensemble (ZOOKEEPER-1783). It is
-     * agreed on together with the history of the epoch.
+     * it from the configuration of a joining member, which may list only part of the ensemble (ZOOKEEPER-1783). The
+     * learners adopt the versioned configuration when they synchronize with this leader.
      */
     private void adoptFirstConfiguration() {
         if (context.lists.areStatic()) {
@@ -142,9 +143,9 @@ final class EpochDiscovery {
     }
 
     /**
-     * Returns the voters that this leader is waiting for even though it has a quorum, or null if there are none. The
-     * election cannot rule this out: an Apache ZooKeeper member may reveal its data loss only in its promise, and a
-     * voter can fail after voting.
+     * Returns the voters that this leader must wait for even though it has a quorum, because members of that quorum
+     * have lost data. Returns null if there are none. The election applies the same rule, but an Apache ZooKeeper
+     * member may reveal its data loss only afterwards, and a voter can fail after voting.
      */
     @Nullable
     Hold hold() {

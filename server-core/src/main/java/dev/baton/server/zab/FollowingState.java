@@ -94,8 +94,8 @@ final class FollowingState implements RoleState {
     private long acknowledged;
 
     /**
-     * The end of the log when this member began serving. A large backlog is normal until the disk has reached this
-     * zxid.
+     * The last zxid in the log when this member began serving. Until the disk has caught up to it, a large write
+     * backlog is expected and is no reason to leave the leader.
      */
     private long caughtUpAt;
 
@@ -107,13 +107,17 @@ final class FollowingState implements RoleState {
     private long timeoutAt;
 
     /**
-     * When this member may next probe whether the elected member, which has not accepted it yet, still intends to lead.
+     * The earliest time for the next check that the elected member, which has not accepted this follower yet, still
+     * intends to lead.
      */
     private long probeAt;
 
     private long probeIntervalNanos = PROBE_NANOS_MIN;
 
-    /** Whether the master has opened a new election connection, and has sent nothing on the quorum connection since. */
+    /**
+     * Whether the leader (or observer master) has opened a new election connection and has sent nothing on the quorum
+     * connection since, which suggests that it has restarted.
+     */
     private boolean masterReconnected;
 
     /** When synchronization started, and when the next {@link PeerMessage.Progress} is due. */
@@ -128,11 +132,15 @@ final class FollowingState implements RoleState {
     private long adoptedToken;
 
     /**
-     * When further entries may be appended after the leader's epoch is stored: just after the ACK of NEWLEADER is sent.
+     * The earliest time at which entries received after NEWLEADER may be appended, which is just after the ACK of
+     * NEWLEADER is sent.
      */
     private long appendableAt = Election.NEVER;
 
-    /** Whether the buffer has overflowed, so that entries were appended to the log early. */
+    /**
+     * Whether the synchronization buffer has overflowed, so that entries were appended to the log before NEWLEADER
+     * arrived.
+     */
     private boolean overflowed;
 
     private boolean readingPaused;
@@ -246,7 +254,7 @@ final class FollowingState implements RoleState {
 
     private int offeredFeatures() {
         int features = context.config.features();
-        // In a LearnerInfo, this bit is a request for a snapshot and not just a capability.
+        // Unlike the other feature bits, a learner sets SNAPSHOT_ON_DEMAND only when it actually needs a snapshot.
         return context.snapshotNeeded ? features : features & ~PeerFeatures.SNAPSHOT_ON_DEMAND;
     }
 
@@ -296,9 +304,9 @@ final class FollowingState implements RoleState {
     }
 
     /**
-     * Leaves an elected member that is not going to lead, because it has given up or now votes for a better candidate.
-     * That member also accepts connections during an election, so this one would otherwise wait for it until
-     * {@code initLimit}.
+     * Stops trying to follow an elected member that is not going to lead, because it has given up or now votes for a
+     * better candidate. That member keeps accepting connections during an election, so this one would otherwise wait
+     * for it until {@code initLimit} expires.
      */
     @Override
     public void onLookingPeer(long nowNanos, long peer, Vote vote) {
@@ -309,9 +317,9 @@ final class FollowingState implements RoleState {
     }
 
     /**
-     * Shortens the timeout when the leader opens a new election connection, because it has probably restarted. A
-     * machine that loses power does not close its connections, so this member would otherwise wait for
-     * {@code initLimit}, which can be hours. Any byte from the leader restores the full timeout.
+     * Shortens the timeout when the leader opens a new election connection, because it has probably restarted. A host
+     * that loses power does not close its connections, so this member would otherwise wait for {@code initLimit}, which
+     * can be hours. Any byte from the leader restores the full timeout.
      */
     void onElectionConnection(long nowNanos, long peer) {
         if (peer == master && stage != Stage.CONNECTING && stage != Stage.SERVING && timeoutAt != Election.NEVER) {
@@ -371,8 +379,8 @@ final class FollowingState implements RoleState {
 
     private boolean onMasterMessage(long nowNanos, PeerMessage message) {
         if (stage == Stage.INTRODUCED && message instanceof PeerMessage.LearnerInfo) {
-            // Delayed votes made the two members elect each other, and one accepted the other's connection between two
-            // of its own connection attempts.
+            // The supposed leader is introducing itself as a learner: delayed votes have made the two members elect
+            // each other. Start a new election.
             context.leave(TransitionReason.LEADER_LOST);
             return false;
         }
@@ -413,12 +421,12 @@ final class FollowingState implements RoleState {
             return leaveAndKeepData("ensemble " + ensemble);
         }
         if (epoch < context.currentEpoch()) {
-            // A quorum follows this leader, so a later history cannot come from this ensemble.
+            // A quorum follows this leader, so a history that is ahead of the leader's cannot come from this ensemble.
             return leaveAndKeepData("an ensemble in epoch " + epoch);
         }
-        // A member that has promised a later epoch must not acknowledge anything to this leader. It can still learn
-        // from it, or it would be locked out for as long as this leader lasts. LearnerInfo has already told the leader
-        // whether this member votes, so if that turns out to be wrong, it has to reconnect.
+        // A member that has promised a later epoch must not acknowledge anything to this leader. It may still follow as
+        // a non-voter; otherwise it would be locked out for as long as this leader lasts. Its first message has already
+        // told the leader whether it votes, so it must reconnect to change that.
         if (epoch < context.acceptedEpoch() != nonVoting) {
             if (nonVoting) {
                 context.leave(TransitionReason.EPOCH_OVERTAKEN);
@@ -428,18 +436,18 @@ final class FollowingState implements RoleState {
             return true;
         }
         if (epoch > context.acceptedEpoch()) {
-            // A crash must not undo the promise, so send it only once it is durable. By then all earlier entries are
-            // durable too, so the reply describes a history that is on disk (ZOOKEEPER-335, 1081). A member that has
-            // lost transactions cannot vouch that the leader has them, and only a leader that exchanges marks takes
-            // this into account.
+            // Send ACKEPOCH only once the promise is durable, so that a crash cannot undo it. By then all earlier
+            // entries are durable too, so the reply describes a history that is on disk (ZOOKEEPER-335, 1081). A member
+            // that has lost transactions cannot confirm that the leader has them, which only a leader that tracks data
+            // loss takes into account.
             boolean counts =
                     context.election.mayPromise(PeerFeatures.has(leaderFeatures, PeerFeatures.HISTORY_REPORTS));
             int current = counts ? (int) context.currentEpoch() : PeerMessage.AckEpoch.NOT_A_PROMISE;
             long promise = context.setEpochs(epoch, context.currentEpoch());
             context.sendAfter(promise, master, new PeerMessage.AckEpoch(current, reportedZxid()));
         } else {
-            // This epoch is not new to this member, which may have promised it to a different leader. Promising an
-            // epoch only once is what prevents two leaders from sharing it.
+            // This member accepted the same epoch before, possibly from a different leader, so the reply must not count
+            // as a promise. Promising each epoch only once is what prevents two leaders from sharing it.
             context.send(master, new PeerMessage.AckEpoch(PeerMessage.AckEpoch.NOT_A_PROMISE, reportedZxid()));
         }
         stage = Stage.PROMISED;
@@ -510,9 +518,10 @@ final class FollowingState implements RoleState {
     }
 
     /**
-     * Truncates the log, provided that it has an entry at {@code zxid}; otherwise the result would differ from the
-     * history that the leader expects. The log cannot be truncated below this member's own snapshot either. Such a
-     * snapshot came from a short-lived leader (ZOOKEEPER-4837), and only another snapshot can replace it.
+     * Truncates the log to {@code zxid}, provided that the log has an entry there; otherwise the result would differ
+     * from the history that the leader expects. Truncation is also impossible if this member's snapshot is later than
+     * {@code zxid}. Such a snapshot came from a short-lived leader (ZOOKEEPER-4837), and only another snapshot can
+     * replace it.
      */
     private boolean onTrunc(long zxid) {
         if (zxid < context.knownCommitted()) {
@@ -586,7 +595,7 @@ final class FollowingState implements RoleState {
             overflowed = true;
         }
         if (overflowed && isSyncing()) {
-            // The window holds each entry until it is applied, so apply them now to free the memory.
+            // The in-memory log keeps each entry until it is applied, so apply the entries now to free the memory.
             context.log.releaseUncommitted();
         }
         boolean full = isSyncing() && buffer.committedBytes() + context.log.backlogBytes() > 2 * bytesMax;
@@ -771,7 +780,8 @@ final class FollowingState implements RoleState {
     }
 
     private boolean onInform(LogEntry entry) {
-        // Observers send no ACKs, so one would appear silent while the next ping is queued behind many entries.
+        // An observer sends no ACKs, so without PROGRESS it would appear silent while the leader's next ping is queued
+        // behind many entries.
         if (context.nowNanos() - answeredAt > progressIntervalNanos()
                 && PeerFeatures.has(leaderFeatures, PeerFeatures.PROGRESS)) {
             answeredAt = context.nowNanos();
@@ -814,7 +824,8 @@ final class FollowingState implements RoleState {
     @Override
     public void onPersisted(long nowNanos) {
         if (stage == Stage.SYNCED && appendableAt == Election.NEVER && context.isDurable(adoptedToken)) {
-            // Strictly later than now, so that the ACK of NEWLEADER is sent before anything else is appended.
+            // Set a time strictly later than now, so that the ACK of NEWLEADER is sent before any further entries are
+            // appended.
             appendableAt = nowNanos + 1;
         }
         limitBuffer(nowNanos);
@@ -866,15 +877,17 @@ final class FollowingState implements RoleState {
     }
 
     /**
-     * Extends the timeout while a snapshot is arriving, since a large one can exceed any fixed limit. After the last
-     * chunk there is no timeout, because it is then the leader that waits for this member.
+     * Extends the timeout while a snapshot is arriving, since a large one can take longer than any fixed limit. The
+     * timeout is disabled after the last chunk, because this member expects nothing from the leader while it loads the
+     * snapshot.
      */
     void onSnapshotProgress(long nowNanos, long peer, boolean complete) {
         if (snapshotAwaited && peer == master) {
             masterReconnected = false;
             timeoutAt = complete ? Election.NEVER : nowNanos + context.config.initLimitNanos();
-            // The storage validates the snapshot by loading it, and the heap may not fit two trees. If validation
-            // fails, the old tree is rebuilt from disk, so drop it only if all writes have completed.
+            // Drop the old tree to make room: the storage validates the snapshot by loading it, and the heap may not
+            // fit two trees. This is safe only if all writes have completed, because the old tree is rebuilt from disk
+            // if validation fails.
             context.treeDropped = complete && context.isStorageIdle() && context.log.last() != Zxid.NONE;
         }
     }
@@ -923,7 +936,8 @@ final class FollowingState implements RoleState {
     public long deadlineNanos() {
         long next = Math.min(timeoutAt, progressAt);
         if (readingPaused && buffer.committedBytes() > context.config.window().syncBytesMax()) {
-            // Only an append can drain the buffer, and no message will trigger one while reading is paused.
+            // Wake up when appending is allowed again. Only appending drains the buffer, and while reading is paused no
+            // message will arrive to trigger it.
             next = Math.min(next, appendableAt);
         }
         return Math.min(next, observerMaster == null ? retryAt : observerMaster.deadlineNanos());

@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  * history. Once a quorum has that history, it starts numbering and committing transactions. Learners that connect later
  * go through the same steps individually while the leader serves the others.
  *
- * <p>A standalone server is a leader that is its own quorum. It never establishes an epoch: epoch 0 marks data that no
- * ensemble has, and without that marker, members that have no ensemble identity could take different transactions with
- * the same zxid to be equal.
+ * <p>A standalone server is a leader that is its own quorum. It never starts a new epoch, so epoch 0 identifies data
+ * that was written outside any ensemble. Without that distinction, members could mistake different transactions with
+ * the same zxid for the same one.
  */
 final class LeadingState implements RoleState {
     private final ZabContext context;
@@ -136,9 +136,9 @@ final class LeadingState implements RoleState {
     public void onPeerUp(long nowNanos, long peer) {}
 
     /**
-     * Steps down if the quorum is lost after the epoch was chosen, even before that quorum has the history. Otherwise a
-     * voter that crashes after every start could elect two leaders in turn. Both would wait for it, and neither would
-     * follow the other.
+     * Handles a learner's disconnect, and steps down if the quorum is lost once the epoch has been chosen, even if
+     * synchronization is not complete. Otherwise a voter that keeps crashing could help elect two leaders in turn, and
+     * both would wait for it instead of one following the other.
      */
     @Override
     public void onPeerDown(long nowNanos, long peer) {
@@ -177,10 +177,9 @@ final class LeadingState implements RoleState {
     }
 
     /**
-     * Shortens the timeout if a voter votes differently before this leader has chosen an epoch. A quorum may be
-     * electing another member, and everyone would be held up if this one waited for the full timeout (ZOOKEEPER-3109).
-     * The same applies later in discovery if members have lost data, since this leader may then need a promise from
-     * every voter.
+     * Shortens this leader's timeout if a voter starts voting for someone else before the epoch is chosen. A quorum may
+     * be electing another member, and waiting for the full timeout would delay everyone (ZOOKEEPER-3109). If members
+     * have lost data, this applies throughout discovery, since the leader may then need a promise from every voter.
      */
     @Override
     public void onLookingPeer(long nowNanos, long peer, Vote vote) {
@@ -276,7 +275,8 @@ final class LeadingState implements RoleState {
         learner.lastZxid = ack.lastZxid();
         learner.stage = LearnerProgress.Stage.EPOCH_ACKED;
         if (ack.isPromise()) {
-            // Record this before counting the promise, which may itself reveal that the voter has lost data.
+            // Record the voter's history before counting its promise, because the history may reveal that the voter has
+            // lost data.
             context.election.histories().recordHistory(learner.id, new HistoryEnd(ack.currentEpoch(), ack.lastZxid()));
             context.waits.warnIfDataLost(learner.id);
         }
@@ -308,8 +308,8 @@ final class LeadingState implements RoleState {
         if (phase == ZabPhase.DISCOVERY && epochDiscovery.isAgreed()) {
             beginSynchronization(nowNanos);
         }
-        // For safety, a quorum without this member would suffice. But the leader's tree must have the whole history
-        // before the leader prepares the first request on it.
+        // Wait for this leader's own disk too. Any quorum would be enough for safety, but the leader must have applied
+        // the whole history to its tree before it can prepare the first request.
         if (phase == ZabPhase.SYNCHRONIZATION
                 && context.isDurable(currentEpochToken)
                 && context.quorum().isQuorum(sid -> sid == context.self() || syncedVoters.contains(sid))) {
@@ -346,9 +346,9 @@ final class LeadingState implements RoleState {
     }
 
     /**
-     * Starts synchronizing a learner that is waiting for it. One that cannot be elected waits until this leader's epoch
-     * is durable. Otherwise a crash could leave it ahead of all candidates, and no leader could get its promise, which
-     * a membership change may need.
+     * Starts synchronizing a learner that has acknowledged the epoch. A learner that cannot be elected must wait until
+     * this leader's epoch is durable. Otherwise a crash of the leader could leave that learner ahead of every candidate
+     * and unable to support any of them, which could block a membership change.
      */
     private void synchronize(LearnerProgress learner, long nowNanos) {
         if (learner.stage == LearnerProgress.Stage.EPOCH_ACKED
@@ -379,9 +379,9 @@ final class LeadingState implements RoleState {
             context.activate(pending);
         }
         if (pending != null && context.lists.isChangeWaiting(context.active())) {
-            // This epoch activated a member list that an earlier leader left pending. The list in the file needs an
-            // epoch of its own, which a healthy ensemble would never start, so force an election. The other members
-            // learn the active list from the votes.
+            // This epoch has activated a member list that an earlier leader left pending, and this member's file has
+            // yet another list. An epoch can activate only one list, so force an election to start a new epoch. The
+            // other members learn the active list from the votes.
             context.trace("completed an earlier membership change, and starting an election to apply the member list"
                     + " in this member's file");
             context.leave(TransitionReason.RECONFIGURED);
@@ -414,8 +414,8 @@ final class LeadingState implements RoleState {
     }
 
     /**
-     * Hands over to another leader. This member waits for the learners to disconnect when they receive the new
-     * configuration, because that message could be lost if it closed their connections first.
+     * Hands leadership over to another member. This member then waits for the learners to disconnect, which they do on
+     * receiving the new configuration. If it closed their connections first, that message could be lost.
      */
     private void stepDown(long next, long nowNanos) {
         successor = next;
@@ -613,8 +613,9 @@ final class LeadingState implements RoleState {
             return;
         }
         timeoutAt = Math.max(timeoutAt, learner.disconnectAt(context.config));
-        // Learners that already have the history wait only syncLimit for UPTODATE. If they left, this leader would lose
-        // its quorum and the slow transfer would start over, so ping them. They don't reply before UPTODATE.
+        // Ping the learners that are already synchronized, since they give up if they hear nothing within syncLimit. If
+        // they left, this leader would lose its quorum and the slow transfer would start over. They don't answer pings
+        // before UPTODATE.
         learners.synced().forEach(waiting -> context.send(waiting.id, new PeerMessage.Ping(context.log.last())));
     }
 

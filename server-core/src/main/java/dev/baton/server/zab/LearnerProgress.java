@@ -46,7 +46,7 @@ final class LearnerProgress {
     /** The last entry whose commit the leader has sent. */
     long committedSent;
 
-    /** The zxid up to which the leader must send entries before it sends NEWLEADER. */
+    /** The last zxid that the leader must send to this learner before NEWLEADER. */
     long target;
 
     /** The last entry of the history that the learner confirms with its ACK of NEWLEADER. */
@@ -95,7 +95,7 @@ final class LearnerProgress {
     /** The number of transactions that the learner lacked when it connected. */
     long missingCount;
 
-    /** Since when an acknowledgment from the learner has been outstanding. */
+    /** The time since which the leader has been waiting for an acknowledgment from the learner. */
     long unackedSince;
 
     /**
@@ -132,7 +132,10 @@ final class LearnerProgress {
         }
     }
 
-    /** Returns whether this learner last reported that it is still working through entries queued ahead of a ping. */
+    /**
+     * Returns whether the learner's last message reported that it is still working through a backlog, and so has not
+     * reached the leader's latest ping yet.
+     */
     boolean hasBacklog() {
         return progressAt > answeredAt;
     }

@@ -87,8 +87,8 @@ final class LearnerStream {
     }
 
     /**
-     * Returns whether to send a snapshot instead, because the plan's entries are larger than one, too large for the
-     * learner, or unreadable.
+     * Returns whether to send a snapshot instead of log entries, because the entries are larger than a snapshot, too
+     * large for the learner to buffer, or unreadable.
      */
     private boolean prefersSnapshot(LearnerProgress learner, SyncPlan plan) {
         long bytes = context.log.history().bytesBetween(plan.from(), committed());
@@ -145,14 +145,15 @@ final class LearnerStream {
         learner.sent = from;
         learner.committedSent = from;
         learner.acked = from;
-        // An observer's target is the last committed entry. Observers receive no uncommitted entries, so a later target
-        // would delay NEWLEADER.
+        // Synchronize an observer only up to the last committed entry. Observers receive no uncommitted entries, so
+        // waiting for a later one would delay NEWLEADER.
         learner.target = learner.observer ? Math.max(from, committed()) : context.log.last();
         sendPending(learner, nowNanos);
     }
 
     /**
-     * Sends each learner as much as it can take now. Returns the learners that need entries no longer in the window.
+     * Sends each learner as much as it can take now. Returns the learners that need entries that are no longer in
+     * memory.
      */
     List<LearnerProgress> sendPending(ConnectedLearners learners, long nowNanos) {
         boolean allWithinWindow = true;
@@ -169,7 +170,7 @@ final class LearnerStream {
     /**
      * Sends as much as the learner can take now.
      *
-     * @return false if the entries that the learner needs next are no longer in the window
+     * @return false if the entries that the learner needs next are no longer in memory
      */
     private boolean sendPending(LearnerProgress learner, long nowNanos) {
         if (!isWithinWindow(learner)) {
@@ -203,17 +204,14 @@ final class LearnerStream {
         return established || pending == null ? context.active() : pending;
     }
 
-    /**
-     * Returns whether the window still has the entries that the learner needs next, or the learner needs none at the
-     * moment.
-     */
+    /** Returns whether the entries that the learner needs next are still in memory, or it needs none at the moment. */
     private boolean isWithinWindow(LearnerProgress learner) {
         return !learner.streams() || learner.congested || firstNeeded(learner) >= context.log.windowFloor();
     }
 
     /**
-     * Returns the zxid after which the window must have all entries. A learner that needs one COMMIT for each
-     * transaction also needs the entries whose commits it has not received.
+     * Returns the zxid after which all entries must still be in memory to serve this learner. A learner that needs a
+     * separate COMMIT for each transaction also needs the entries whose COMMIT it has not received.
      */
     private static long firstNeeded(LearnerProgress learner) {
         return PeerFeatures.has(learner.features, PeerFeatures.CUMULATIVE) ? learner.sent : learner.committedSent;

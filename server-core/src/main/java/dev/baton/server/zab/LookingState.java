@@ -42,7 +42,8 @@ final class LookingState implements RoleState {
         // Vote with the end of the log, not the last applied entry: any logged entry may have been committed
         // (ZOOKEEPER-2845).
         if (reason == TransitionReason.QUORUM_SILENT) {
-            // This former leader may be able to send but not receive, in which case it could win and never find out.
+            // This member stepped down because it heard nothing from its followers. If it can send but not receive, it
+            // could win the election and never find out, so it doesn't stand as a candidate yet.
             context.election.startWithoutVote(nowNanos, context.log.last(), context.currentEpoch());
         } else {
             context.election.start(nowNanos, context.log.last(), context.currentEpoch());
@@ -111,7 +112,8 @@ final class LookingState implements RoleState {
     @Override
     public long deadlineNanos() {
         ElectionResult result = context.election.result();
-        // If there is a result but this member is still looking, it is backing off from that leader.
+        // If the election has a result but this member is still looking, it is waiting out a backoff before it retries
+        // that leader.
         long next = result == null ? context.election.deadlineNanos() : context.guard.backoffUntil(result.leader());
         return Math.min(next, copy.deadlineNanos());
     }

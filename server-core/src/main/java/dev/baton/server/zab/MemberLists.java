@@ -53,7 +53,8 @@ final class MemberLists {
     EnsembleConfig active(EnsembleRecord found) {
         EnsembleConfig storedActive = found.active();
         if (replaced(found) != null) {
-            // The forced list must supersede every list that this member has stored.
+            // Give the list that the operator has forced a version above that of every list that this member has
+            // stored.
             EnsembleConfig last = Objects.requireNonNull(ZabConfig.latest(storedActive, found.pending()));
             return file.withVersion(last.version() + 1);
         }
@@ -63,9 +64,9 @@ final class MemberLists {
     }
 
     /**
-     * Returns a stored list that the operator is overriding with the one in the file, or null if there is none. That
-     * can be the pending list, since an election needs a quorum of it too. Whole entries are compared, because
-     * replacement machines may reuse the IDs of lost ones.
+     * Returns the stored member list that the operator is overriding with the one in the configuration file, or null if
+     * there is none. It may be the pending list, since an election needs a quorum of that too. Addresses are compared
+     * as well as IDs, because replacement hosts may reuse the IDs of lost ones.
      */
     private @Nullable EnsembleConfig replaced(EnsembleRecord found) {
         return Stream.of(found.active(), found.pending())
@@ -115,7 +116,10 @@ final class MemberLists {
         return reconfiguration != null && !haveSameVoters(active, file);
     }
 
-    /** Adds both lists to a vote: the one from the file, as Apache ZooKeeper sends it, and the active one. */
+    /**
+     * Adds two member lists to a vote: the one from this member's file, which Apache ZooKeeper also sends, and the
+     * active one.
+     */
     Notification withLists(Notification vote, EnsembleConfig active) {
         return reconfiguration == null ? vote : vote.withLists(file.text(), active.version() == 0 ? "" : active.text());
     }
@@ -143,8 +147,8 @@ final class MemberLists {
     }
 
     /**
-     * Warns if another member's file lists different voters. Observers need not appear in the other members' lists,
-     * which {@code baton backup follow} relies on.
+     * Warns if another member's file lists different voters. Observers are not compared, because they need not appear
+     * in the other members' lists; {@code baton backup follow} relies on that.
      */
     void compare(long peer, String text, EnsembleGuard guard) {
         EnsembleConfig other = parse(text);

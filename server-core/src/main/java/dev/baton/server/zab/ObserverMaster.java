@@ -14,9 +14,9 @@ import dev.baton.server.zab.log.Zxid;
  */
 final class ObserverMaster {
     /**
-     * The number of pings per leader ping. Session activity on an observer takes two hops to reach the leader, and
-     * clients rely on it arriving within a third of their session timeout, which can be as little as two thirds of a
-     * tick.
+     * How many times an observer master pings its observers within one ping interval of the leader. Session activity on
+     * an observer takes two hops to reach the leader. Clients rely on it arriving within a third of their session
+     * timeout, which can be as short as two thirds of a tick.
      */
     private static final int PINGS_PER_LEADER_PING = 4;
 
@@ -143,9 +143,9 @@ final class ObserverMaster {
     }
 
     /**
-     * Returns whether an observer has received entries of this epoch from a faster member, and their commits have not
-     * reached this follower yet. The observer has to wait for those commits, because a TRUNC would remove committed
-     * entries.
+     * Returns whether an observer is ahead of this follower, because it previously received commits of this epoch from
+     * a faster member. The observer must then wait until this follower catches up, because a TRUNC would remove
+     * committed entries.
      */
     private boolean isAhead(LearnerProgress observer) {
         return observer.lastZxid > Math.max(Zxid.start(epoch), context.log.committed());
@@ -156,7 +156,8 @@ final class ObserverMaster {
         if (observer != null) {
             observer.congested = congested;
             if (observer.isSyncing() && !congested) {
-                // Treat a drained connection as progress. An observer without PROGRESS gives no other sign of life.
+                // Treat a connection that has drained as progress. An observer that does not send PROGRESS messages
+                // gives no other sign of life during synchronization.
                 observer.heardAt = nowNanos;
             }
         }

@@ -33,8 +33,8 @@ public final class PeerFeatures {
     public static final int NAMED_LEADER = 16;
 
     /**
-     * The member includes the voters' marks in its notifications: how far each voter's history is known to have
-     * reached.
+     * The member's election notifications include how far each voter's history is known to have reached, which lets
+     * members detect a voter that has lost data.
      */
     public static final int HISTORY_REPORTS = 32;
 

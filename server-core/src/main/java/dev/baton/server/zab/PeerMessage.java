@@ -128,7 +128,10 @@ public sealed interface PeerMessage {
      * @param lastZxid the last zxid in that history
      */
     record AckEpoch(int currentEpoch, long lastZxid) implements PeerMessage {
-        /** The learner accepted this epoch earlier, perhaps from another leader, so the leader must not count it. */
+        /**
+         * The {@code currentEpoch} sent by a learner that had already accepted the proposed epoch, perhaps from another
+         * leader. The leader must not count such a reply toward its quorum.
+         */
         public static final int NOT_A_PROMISE = -1;
 
         public boolean isPromise() {

@@ -20,7 +20,7 @@ public record PersistentZabState(long acceptedEpoch, long currentEpoch, ZxidRang
                 () -> "accepted epoch " + acceptedEpoch + " is older than current epoch " + currentEpoch);
     }
 
-    /** Creates the state of a member whose data directory has no ensemble record. */
+    /** Creates the state of a member whose data directory does not record which ensemble it belongs to. */
     public PersistentZabState(long acceptedEpoch, long currentEpoch, ZxidRanges history) {
         this(acceptedEpoch, currentEpoch, history, EnsembleRecord.NONE);
     }

@@ -16,7 +16,10 @@ sealed interface RoleState permits LookingState, FollowingState, LeadingState {
     /** Handles a closed quorum connection. {@link ZabContext#connectedPeers} no longer contains the peer. */
     void onPeerDown(long nowNanos, long peer);
 
-    /** Handles a message from an open quorum connection. Returns whether it is valid and the server must act on it. */
+    /**
+     * Handles a message from an open quorum connection. Returns true if the message is valid and must also be passed on
+     * to the server.
+     */
     boolean onMessage(long nowNanos, long from, PeerMessage message);
 
     /** Handles a vote from another member that is looking for a leader. */

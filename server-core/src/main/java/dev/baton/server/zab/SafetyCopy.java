@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * volumes.
  *
  * <p>The copy cannot change the result of an election in which any voter still has its own data. It is stored without
- * an epoch, as if a crash had interrupted the member's first synchronization, so the member promises nothing, stays
- * below its mark, and beats only empty members. The election continues during the transfer, and a result cancels the
- * transfer.
+ * an epoch, as if a crash had interrupted the member's first synchronization. The member therefore still counts as
+ * having lost data, and can win an election only against empty members. The election continues during the transfer, and
+ * electing a leader cancels the transfer.
  *
  * <p>Each member plays both parts: it can request a copy from one <em>source</em>, and serve requests from others.
  *
@@ -33,7 +33,7 @@ final class SafetyCopy {
 
     private long source = ZabContext.NOBODY;
 
-    /** The source's ensemble identity, or null until the source has replied. */
+    /** The ensemble identity of the member being copied from, or null until that member has replied. */
     private @Nullable EnsembleId ensemble;
 
     private boolean snapshotAwaited;
@@ -45,7 +45,10 @@ final class SafetyCopy {
         this.context = context;
     }
 
-    /** Returns whether a message asks for a copy. Its sender is not a learner, so no other role may accept it. */
+    /**
+     * Returns whether a message asks for a copy of this member's data. Its sender is not a learner, so the message must
+     * not be handled as if it were.
+     */
     static boolean isRequest(PeerMessage message) {
         return message instanceof PeerMessage.LearnerInfo info
                 && PeerFeatures.has(info.features(), PeerFeatures.SAFETY_COPY);
@@ -86,8 +89,9 @@ final class SafetyCopy {
      * Returns the voter to request a safety copy from, or {@link ZabContext#NOBODY} if no copy is allowed or possible.
      */
     private long bestSource() {
-        // Only an empty member copies, so a copy never replaces anything. Its mark must have an epoch, because the copy
-        // must stay below that mark.
+        // Only a member without data may copy, so a copy never overwrites anything. The member must also be known to
+        // have reached some epoch before, so that it still counts as having lost data once it has the copy, which is
+        // stored with epoch 0.
         boolean mayCopy = context.log.last() == Zxid.NONE
                 && context.currentEpoch() == 0
                 && context.election.histories().mark(context.self()).epoch() > 0
@@ -161,8 +165,8 @@ final class SafetyCopy {
     }
 
     private void onSnap(long nowNanos, long zxid) {
-        // If this member leads with the copy, it will choose an epoch above all marks. That epoch must also be above
-        // the copy's.
+        // Accept the copy only if its epoch is not above the highest one known here. If this member later leads, the
+        // epoch that it chooses is then certain to be above the copy's.
         ReportedHistories histories = context.election.histories();
         if (zxid > Zxid.NONE && Zxid.epoch(zxid) <= histories.highestEpoch()) {
             snapshotAwaited = true;
@@ -185,12 +189,12 @@ final class SafetyCopy {
             return;
         }
         context.guard.follow(ensemble);
-        // Without an epoch file, recovery would take the epoch of the snapshot. This member could then reach its mark,
-        // and count as intact although the source may lack writes that this member once acknowledged.
+        // Store epoch 0 explicitly. Without an epoch file, recovery would assume the snapshot's epoch, and this member
+        // would no longer count as having lost data, although the copy may lack writes that it once acknowledged.
         context.setEpochs(context.acceptedEpoch(), 0);
         context.installSnapshot(zxid);
-        // Nobody has compared the source's digest. If a leader built on a damaged copy, this member and its source
-        // could outvote the member with the correct data.
+        // The copied data has not been verified against a quorum's digest, so ask the next leader for a snapshot. If
+        // the copy were corrupt and kept, this member and its source could outvote the member with the correct data.
         context.snapshotNeeded = true;
         context.trace("this member has copied the data of member " + peer + " up to " + Zxid.format(zxid)
                 + " while it waits for a leader. The ensemble uses the copy only if no voter has kept its own data.");

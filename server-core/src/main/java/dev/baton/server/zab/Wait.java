@@ -3,9 +3,9 @@ package dev.baton.server.zab;
 import java.util.SortedSet;
 
 /**
- * A deliberate wait that keeps a member from serving in order to protect data.
+ * Describes why a member is deliberately not serving yet, in order to protect data.
  *
- * @param members the other members on which the wait depends
+ * @param members the other members that it is waiting for
  * @param text one line that tells the operator whom the member is waiting for, for how long, and how to end the wait.
  *     The first sentence has no subject, so that the caller can prefix the member's name
  */

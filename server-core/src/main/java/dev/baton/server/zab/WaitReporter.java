@@ -13,9 +13,9 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the operator about data loss and about every wait that protects data: whom this member is waiting for, for how
- * long, and how to end the wait. The log and the status output show the same text. The protocol does not depend on this
- * class.
+ * Tells the operator about data loss, and about any delay in electing a leader that serves to protect data: whom this
+ * member is waiting for, for how long, and how to end the wait. The log and the status output show the same text. The
+ * protocol does not depend on this class.
  */
 final class WaitReporter {
     private static final long SECOND = 1_000_000_000;
@@ -23,7 +23,8 @@ final class WaitReporter {
     private static final String RUNBOOK = "See 'No quorum' in the runbook.";
 
     /**
-     * Added to advice about moving data away, because a member refuses to start with only one of its two directories.
+     * A reminder added to advice about moving data away: both data directories must be moved, because a member refuses
+     * to start with only one of them.
      */
     private static final String BOTH_DIRECTORIES = "If dataLogDir is set, move its version-2 directory away too.";
 
@@ -52,7 +53,7 @@ final class WaitReporter {
     /** When this member first started waiting after it last served. Failed elections in between do not reset it. */
     private long since = NOT_WAITING;
 
-    /** A summary of everything that the advice depends on, and when it last changed. */
+    /** A summary of the situation that the logged advice is based on, kept to detect when that situation changes. */
     private String situation = "";
 
     private long situationSince;

@@ -83,8 +83,8 @@ public record ZabConfig(
         }
 
         /**
-         * Returns the size up to which a learner gets a DIFF even if a snapshot is smaller. A snapshot replaces the
-         * learner's files, which is not worth a small saving.
+         * Returns the size up to which a learner is sent a DIFF even if a snapshot would be smaller. A snapshot
+         * replaces the learner's files, which is too disruptive for a small saving.
          */
         public long smallDiffBytes() {
             return bytesMax / 64;
@@ -256,15 +256,18 @@ public record ZabConfig(
     /**
      * Returns a copy whose configuration changes through transactions.
      *
-     * @param seen a configuration found in a file or in the log, or null. It may be committed, so this member must
-     *     still honor it after a crash. If this method is called repeatedly, the latest configuration wins
+     * @param seen a configuration found in a file or in the log, or null. It may have been committed, so this member
+     *     must still honor it after a crash. If this method is called repeatedly, the latest configuration wins
      */
     public ZabConfig changedByTransactions(@Nullable EnsembleConfig seen) {
         EnsembleConfig before = reconfiguration == null ? null : reconfiguration.lastSeen();
         return withReconfiguration(new Reconfiguration(latest(seen, before), Reconfiguration.Source.HISTORY));
     }
 
-    /** Returns a copy whose configuration changes through the members' files, unless it already has a source. */
+    /**
+     * Returns a copy whose ensemble configuration changes when the members' files are edited, unless another way of
+     * changing it is already set.
+     */
     public ZabConfig changedByFiles() {
         return reconfiguration != null
                 ? this
@@ -389,8 +392,9 @@ public record ZabConfig(
     }
 
     /**
-     * Returns how long an elected leader waits for a quorum to promise its epoch. Its voters may have joined another
-     * leader without telling it. No data is transferred in this phase, so a large {@code initLimit} is capped.
+     * Returns how long an elected leader waits for a quorum to promise its epoch. The timeout matters because the
+     * members that elected it may have joined another leader without telling it. It is {@code initLimit}, but capped,
+     * since no data is transferred in this phase.
      */
     long discoveryLimitNanos() {
         return Math.min(initLimitNanos(), DISCOVERY_NANOS_MAX);

@@ -68,7 +68,10 @@ final class ZabContext {
     /** The approximate size of a snapshot of the tree. */
     long snapshotBytes = Long.MAX_VALUE;
 
-    /** The upper end of a log segment that could not be read for a learner. */
+    /**
+     * The last zxid of a log segment that could not be read for a learner. Learners that need that segment get a
+     * snapshot instead.
+     */
     long unreadableUpTo = Zxid.NONE;
 
     /**
@@ -126,8 +129,8 @@ final class ZabContext {
         this.quorum = QuorumVerifier.of(active);
         this.guard = new EnsembleGuard(this, state.ensemble());
         this.election = new Election(config.self(), active, config.election(), this::sendVote);
-        // A snapshot with neither an epoch nor a log is a safety copy, which a leader must replace rather than build
-        // on.
+        // A snapshot with neither an epoch nor a log was copied from another member while there was no leader (see
+        // SafetyCopy). It is unverified, so the next leader must replace it.
         snapshotNeeded =
                 currentEpoch == 0 && Zxid.epoch(log.last()) > 0 && log.history().floor() == log.last();
         boolean newDisk = acceptedEpoch == 0 && log.last() == Zxid.NONE;
@@ -138,7 +141,8 @@ final class ZabContext {
         } else if (changes != null) {
             election.relayVotes();
         }
-        // A configuration that a leader proposed along with its epoch is not in any log, but may be active too.
+        // A configuration that a leader proposed along with its epoch is not in any log, so restore it from the stored
+        // ensemble record. It may already be active on other members.
         EnsembleConfig lastSeen = changes == null
                 ? null
                 : ZabConfig.latest(changes.lastSeen(), state.ensemble().pending());
@@ -268,8 +272,8 @@ final class ZabContext {
         quorum = lists.withFile(
                 newActive, next, next == null ? present : new JointQuorum(present, QuorumVerifier.of(next)));
         if (quorum.isVoter(self()) && !newActive.isVoter(self())) {
-            // This member is not a voter in the active configuration, so it cannot be elected. It must still vote,
-            // because members that also count the next configuration may be waiting for it.
+            // This member votes only in the pending configuration, so it cannot be elected. It must still vote, because
+            // members that require a quorum of that configuration may be waiting for it.
             election.relayVotes();
         }
         election.configure(newActive, quorum);
@@ -350,7 +354,10 @@ final class ZabContext {
         return new HistoryEnd(currentEpoch, log.last());
     }
 
-    /** Records this member's current history, for comparison with its mark. Others may report that it once had more. */
+    /**
+     * Records how far this member's history currently reaches. If other members report that it once reached further, it
+     * has lost data.
+     */
     void recordOwnHistory() {
         election.histories().recordHistory(self(), history());
     }
@@ -365,7 +372,10 @@ final class ZabContext {
         waits.onServing();
     }
 
-    /** Raises this member's mark to its last committed and durable transaction. Returns whether the mark changed. */
+    /**
+     * Raises this member's high-water mark, which is used to detect data loss, to its last committed and durable
+     * transaction. Returns whether the mark changed.
+     */
     boolean reportCommitted() {
         long kept = Math.min(log.persisted(), log.committed());
         recordOwnHistory();
@@ -373,8 +383,8 @@ final class ZabContext {
     }
 
     /**
-     * Returns the last zxid in the log that this member knows to be committed, and so must never discard. The log's
-     * commit point is lost on restart, but this member's own mark is on disk.
+     * Returns the last zxid in the log that this member knows to be committed, and so must never discard. The commit
+     * point is lost on restart, so this also considers the high-water mark that this member has stored on disk.
      */
     long knownCommitted() {
         HistoryEnd mark = election.histories().mark(self());
@@ -463,8 +473,8 @@ final class ZabContext {
     }
 
     /**
-     * Logs that the leader's history replaces local entries, as a warning if it may not contain them all. The count is
-     * a lower bound: below a snapshot only the last counter is known, and earlier epochs may have had more entries.
+     * Logs that the leader's history is replacing local entries. This is a warning if the leader may not have all of
+     * them. The logged count is a lower bound, because a snapshot does not show how many entries earlier epochs had.
      */
     private void reportReplaced(long transactions, String by, long zxid) {
         if (transactions > 0) {

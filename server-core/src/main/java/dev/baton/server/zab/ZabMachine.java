@@ -172,15 +172,16 @@ public final class ZabMachine {
      * Handles a message from a peer. Each role validates the message before changing any state, so no message can crash
      * this member.
      *
-     * @return whether the server must act on the message, as it must for forwarded writes, session revalidations and
-     *     their replies, sessions in a {@link PeerMessage.Pong}, samples, state changes and digests
+     * @return whether the server must act on the message. This is the case for forwarded writes, session revalidations
+     *     and their replies, sessions in a {@link PeerMessage.Pong}, metric samples, state changes and digests
      */
     public boolean received(long peer, PeerMessage message) {
         boolean forServer = false;
         if (message instanceof PeerMessage.Election election) {
             onNotification(peer, election.notification(), now());
         } else if (SafetyCopy.isRequest(message) && !(role instanceof LookingState)) {
-            // Safety copies are served only during an election, which ended while this request was in flight.
+            // A member provides copies of its data only during an election, and the election ended while this request
+            // was in flight.
             context.disconnect(peer, TransitionReason.LEFT);
             role.onPeerDown(now(), peer);
         } else if (context.connectedPeers.contains(peer)) {
@@ -289,7 +290,7 @@ public final class ZabMachine {
         }
     }
 
-    /** Sends a sample or a state change to a peer. Drops it unless {@link #takesTrends} is true. */
+    /** Sends a metrics sample or a state change to a peer. Drops it unless {@link #takesTrends} is true. */
     public void sendTrend(long peer, PeerMessage entry) {
         if (takesTrends(peer)) {
             context.send(peer, entry);
@@ -499,7 +500,9 @@ public final class ZabMachine {
         return context.treeToken;
     }
 
-    /** Returns whether the server should drop its tree, even though no rebuild has been requested yet. */
+    /**
+     * Returns whether the server should drop its tree to free heap for a snapshot that the storage is about to load.
+     */
     public boolean isTreeDropped() {
         return context.treeDropped;
     }
@@ -690,8 +693,8 @@ public final class ZabMachine {
     private void onNotification(long from, Notification notification, long now) {
         if (context.guard.isForeign(notification.ensemble())) {
             boolean leads = notification.state() == PeerState.LEADING;
-            // A notification that only reports marks carries no vote, so it doesn't mean that the sender stopped
-            // leading.
+            // A notification that only reports the voters' histories carries no vote, so it doesn't mean that the
+            // sender has stopped leading.
             if (notification.state() != PeerState.OBSERVING
                     || notification.vote().leader() != Vote.NOBODY) {
                 context.waits.onForeign(from, notification.ensemble(), leads);
@@ -711,7 +714,8 @@ public final class ZabMachine {
         context.recordOwnHistory();
         context.election.onNotification(now, from, notification);
         HistoryReport report = notification.report();
-        // A delayed notification can understate what its sender has now, so log only a loss that the sender admits.
+        // Log a data loss only if the sender itself reports it. A delayed notification can show less data than its
+        // sender has now.
         if (report != null && report.isIncomplete(from)) {
             context.waits.warnIfDataLost(from);
         }

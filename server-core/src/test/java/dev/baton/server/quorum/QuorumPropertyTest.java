@@ -82,7 +82,7 @@ class QuorumPropertyTest {
             }
         }
         long found = verifier.highestOnQuorum(values::get);
-        // Both results must agree on whether there is such a value.
+        // The implementation and the reference must agree on whether a quorum has reached any value.
         assertThat(found == QuorumVerifier.NOTHING).isEqualTo(expected == QuorumVerifier.NOTHING);
         if (found != QuorumVerifier.NOTHING) {
             assertThat(found).isEqualTo(expected);

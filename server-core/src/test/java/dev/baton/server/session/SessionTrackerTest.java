@@ -6,8 +6,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks which sessions are known, expired and touched, on a leader and on a learner. Times are in milliseconds, with
- * ticks of 100.
+ * Tests which sessions the tracker knows, expires and reports as active, on a leader and on a learner. Times are in
+ * milliseconds, and a tick is 100 ms.
  */
 class SessionTrackerTest {
     private static final long MILLI = 1_000_000;

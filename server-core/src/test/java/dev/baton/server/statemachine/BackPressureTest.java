@@ -22,7 +22,10 @@ class BackPressureTest {
     private static final int SOFT = 10_000;
     private static final int HARD = 40_000;
 
-    /** A server limited to 8 requests in flight, 10 kB (soft) and 40 kB (hard) of outbound data, and 4 proposals. */
+    /**
+     * The limits of a small server: 8 requests in flight, 10 kB (soft) and 40 kB (hard) of outbound data, and 4
+     * proposals.
+     */
     private final TestServer server =
             new TestServer(TestServer.config().withLimits(new ServerLimits(8, SOFT, HARD, 4, 1 << 20, 8, 100)));
 
@@ -180,7 +183,10 @@ class BackPressureTest {
         assertThat(a.closed()).isFalse();
     }
 
-    /** The bytes that the server keeps for each client are bounded, and other clients do not wait. */
+    /**
+     * A client that does not read its replies can make the server buffer only a bounded amount, and does not delay
+     * other clients.
+     */
     @Test
     void manySlowClientsTakeNoMoreThanTheirShares() {
         int reply = 4_000;

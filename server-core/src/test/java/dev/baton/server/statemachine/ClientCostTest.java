@@ -143,7 +143,7 @@ class ClientCostTest {
         TestClient other = server.connect();
         client.create("/a");
         client.ok(multi(10_000, i -> create("/a/" + i, Acl.OPEN, 0)));
-        // All reads become ready in one event, when the write before them is applied.
+        // Queue the reads behind a write, so that they all become ready at the same moment, when that write is applied.
         server.autoPersist = false;
         client.send(new SetData.Request("/a", null, -1));
         for (int i = 0; i < 200; i++) {

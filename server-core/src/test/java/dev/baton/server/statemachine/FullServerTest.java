@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks that a server refuses to grow before its heap runs out, and that clients can still work and clean up. */
+/**
+ * Checks that a server rejects requests for more znodes or sessions before its heap runs out, and that clients can
+ * still work and clean up.
+ */
 class FullServerTest {
     private static final int TREE_BYTES_MAX = 100_000;
     private static final int SESSIONS_MAX = 5;

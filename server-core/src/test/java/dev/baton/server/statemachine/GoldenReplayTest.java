@@ -46,11 +46,14 @@ class GoldenReplayTest {
             "deleteContainer by a client", "refused with an answer, where Apache closes without a word",
             "createSession (-10) by a client", "refused, where Apache opens another session");
 
-    /** The deliberately different exchanges that consumed a zxid on the captured server. */
+    /**
+     * The captured exchanges that Baton deliberately answers differently, and that consumed a zxid on the captured
+     * server.
+     */
     private static final Set<String> BURNS =
             Set.of("create null path", "multi with read op", "multi mixed", "createSession (-10) by a client");
 
-    /** The captured exchanges that continued on a new connection. */
+    /** The captured exchanges that needed a new connection. */
     private static final Set<String> NEW_CONNECTION = Set.of(
             "check at top level",
             "unknown opcode",

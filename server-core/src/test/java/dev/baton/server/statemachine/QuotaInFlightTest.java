@@ -32,7 +32,10 @@ class QuotaInFlightTest {
     private TestClient swiftClient = swift.connect();
     private TestClient lateClient = late.connect();
     private final List<OpRequest> unanswered = new ArrayList<>();
-    /** Replies of the fast server that the slow one has not sent yet. */
+    /**
+     * Replies from the server that applies each write immediately, kept until the other server has sent its own for
+     * comparison.
+     */
     private final List<TestClient.Frame> ahead = new ArrayList<>();
 
     private Random random;

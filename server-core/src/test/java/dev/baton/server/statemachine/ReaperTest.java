@@ -73,7 +73,8 @@ class ReaperTest {
         assertThat(exists("/t")).isTrue();
         client.set("/t", "renewed");
 
-        // The server trusts its clock again once four times the length of the jump has passed.
+        // The reaper's clock catches up gradually after the wall clock jumps forward, which takes four times the length
+        // of the jump.
         run(20 * hourMillis);
         assertThat(exists("/t")).isFalse();
         client.ok(new CreateTtl.Request("/later", null, Acl.OPEN, 5, hourMillis));
@@ -131,7 +132,7 @@ class ReaperTest {
         }
         run(60_000);
         long before = server.server.view().serverStats().counters().reapedCount();
-        // Turns begin a little later than the batches are due, as on a real server.
+        // Run the server's timer slightly later than each batch of deletions is due, as happens on a real server.
         for (long millis = 0; millis < 120_000; millis += 70) {
             server.advanceMillis(70);
             server.step(Server::deadline);

@@ -141,8 +141,8 @@ class ReplyMemoryTest {
     }
 
     /**
-     * The reads' replies looked small when the following write was proposed, and they must be sent before that write is
-     * applied.
+     * The reads are queued before the large value is written, so their replies are underestimated. They must still be
+     * sent before the next write is applied.
      */
     @Test
     void aClientCanPipelineReadsOfWhatItHasJustWritten() {

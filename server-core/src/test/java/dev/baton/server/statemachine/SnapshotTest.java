@@ -116,7 +116,7 @@ class SnapshotTest {
         assertThat(server.snapshotOps).hasSize(4);
     }
 
-    /** While the disk is busy, the server writes no slices, but it must keep the old state of all changed znodes. */
+    /** While the disk is busy, the snapshot makes no progress, but it must keep a copy of every znode that changes. */
     @Test
     void aMultiThatChangesMoreThanTheServerCanKeepEndsTheSnapshotAndNotTheServer() {
         TestServer server = new TestServer(

@@ -74,7 +74,9 @@ class TreeSenderTest {
         return end;
     }
 
-    /** Both connections are congested, so the old state of every changed znode stays in memory. */
+    /**
+     * Both learners' connections are congested, so their snapshots must keep a copy of every changed znode in memory.
+     */
     @Test
     void theFirstLearnerGetsTheTreeAlthoughTheOldStateIsTooMuchForBoth() {
         sender.congestion(1, true);

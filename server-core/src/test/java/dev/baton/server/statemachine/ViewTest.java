@@ -50,7 +50,7 @@ class ViewTest {
 
     @Test
     void latencyIsFromArrivalToAnswer() {
-        // Creating a session counts too, as in Apache ZooKeeper.
+        // Creating a session counts as an update too, as in Apache ZooKeeper.
         assertThat(view.summaries().update().count()).isEqualTo(2);
         view.resetServerStats();
         server.autoPersist = false;

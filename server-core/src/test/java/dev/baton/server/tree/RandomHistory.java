@@ -24,8 +24,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Generates a sequence of transactions, and applies each to its own {@link NaiveTree}. With {@code wild}, any operation
- * may use any path. Otherwise it generates only transactions that a leader could have prepared.
+ * Generates a sequence of transactions, and applies each to its own {@link NaiveTree}. If {@code wild} is set, any
+ * operation may use any path. Otherwise it generates only transactions that a leader could have prepared.
  */
 final class RandomHistory {
     private static final String[] NAMES = {

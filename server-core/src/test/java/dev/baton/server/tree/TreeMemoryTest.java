@@ -64,7 +64,7 @@ class TreeMemoryTest {
                 default -> applied.ephemeral("/n" + i);
             }
         }
-        // One znode stays, because freeing an index only when it is empty would not help a real server.
+        // Leave one znode, so that the test fails if an index frees its memory only when it is completely empty.
         IntStream.range(1, ZNODES).forEach(i -> applied.delete("/n" + i));
 
         assertThat(LiveHeap.bytes() - before).isLessThan(NOISE_BYTES);

@@ -76,7 +76,7 @@ class TreeSnapshotterTest {
         assertThat(withoutStatistics(audited.nodes())).isEqualTo(withReserved(expected));
     }
 
-    /** Adds the reserved znodes that a wild history has deleted, as the loader does. */
+    /** Adds any reserved znodes that the random transactions have deleted, as the loader does. */
     private static Map<String, NodeImage> withReserved(TreeImage expected) {
         Map<String, NodeImage> nodes =
                 new TreeMap<>(TreeImage.audit(new DataTree()).nodes());
@@ -152,7 +152,7 @@ class TreeSnapshotterTest {
         }
     }
 
-    /** One transaction replaces more data than the snapshots may keep. */
+    /** One transaction replaces more data than running snapshots may keep copies of. */
     @Test
     void aMultiOfAllOperationsKeepsNoMoreOldStateThanTheLimit() {
         int count = 65_536;
@@ -179,7 +179,10 @@ class TreeSnapshotterTest {
         assertThat(Bodies.read(Bodies.write(tree), tree.lastZxid()).digest()).isEqualTo(tree.digest());
     }
 
-    /** In each turn, clients replace more data than one slice contains, in total much more than the limit. */
+    /**
+     * Between two snapshot slices, clients replace more data than one slice holds. In total they replace far more than
+     * the snapshot may keep in memory.
+     */
     @Test
     void aReceiverThatIsFasterThanTheChangesGetsTheWholeTree() {
         int count = 2_000;

@@ -92,7 +92,10 @@ class ConnectToLeaderTest {
         assertThat(probe.take()).contains("LOOKING ELECTION LEADER_LOST");
     }
 
-    /** In a larger ensemble, the votes of the others can elect a member whose own vote was lost. */
+    /**
+     * In a larger ensemble, a member can be elected by the others' votes before this follower has received any vote
+     * from it.
+     */
     @Test
     void looksForAnotherLeaderImmediatelyIfTheFirstVoteOfTheMemberIsForAnotherElection() {
         ZabProbe ofFive = new ZabProbe(1, 5, state(1, 1, LAST));
@@ -103,7 +106,10 @@ class ConnectToLeaderTest {
         assertThat(ofFive.take()).contains("LOOKING ELECTION LEADER_LOST");
     }
 
-    /** A member that joins an established leader says so only in reply to a vote, and refuses all learners. */
+    /**
+     * The elected member has joined an established leader instead. It refuses all learners, but reveals why only in
+     * reply to a vote.
+     */
     @Test
     void looksForAnotherLeaderIfTheMemberHasJoinedOne() {
         elect();

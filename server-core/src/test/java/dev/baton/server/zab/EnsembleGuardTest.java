@@ -78,7 +78,10 @@ class EnsembleGuardTest {
         assertThat(probe.take()).contains("LEADING DISCOVERY ELECTED");
     }
 
-    /** The returning voter starts again from its first round, and no other member has data. */
+    /**
+     * The only voter with data comes back and starts again from its first election round. The waiting member must still
+     * vote for it.
+     */
     @Test
     void aMemberThatHasWaitedVotesForTheVoterWithTransactions() {
         ZabProbe probe = afterTheLossOfAMemberWithTransactions().forget();
@@ -88,7 +91,10 @@ class EnsembleGuardTest {
         assertThat(probe.take()).contains("FOLLOWING DISCOVERY ELECTED");
     }
 
-    /** The third member may know that the other two have returned with old disk images. */
+    /**
+     * Two members form a quorum, but wait briefly for the third, which may know that they were restored from old disk
+     * images.
+     */
     @Test
     void aMemberWithDataWaitsOneTickForAnUnheardVoter() {
         ZabProbe probe = new ZabProbe(3, 3, state(0, 0, 1, 2));
@@ -129,8 +135,8 @@ class EnsembleGuardTest {
     }
 
     /**
-     * A member that was offline for a long time receives a snapshot. Only an earlier epoch can have had different
-     * entries.
+     * A member that was offline for a long time receives a snapshot. That is worth a warning only if the member's last
+     * entries are from an earlier epoch, because only then can the snapshot lack them.
      */
     @Test
     void anOperatorIsWarnedOnlyIfASnapshotCanLackTransactions() {
@@ -165,8 +171,8 @@ class EnsembleGuardTest {
     }
 
     /**
-     * A grown server's ensemble identity stays provisional while no other member knows it. Otherwise it could not
-     * rejoin the others, which choose a different identity while it is offline.
+     * When a standalone server grows into an ensemble, its ensemble identity stays provisional until other members know
+     * it. Otherwise it could not rejoin them if they chose a different identity while it was offline.
      */
     @Test
     void theIdentityOfAGrownServerIsNotFinalWhileOnlyThisMemberKnowsIt() {
@@ -192,8 +198,8 @@ class EnsembleGuardTest {
     }
 
     /**
-     * Copies of a standalone server's data taken at different times have different identities, although one leader has
-     * the transactions of all of them.
+     * Copies of a standalone server's data that were taken at different times get different ensemble identities, even
+     * though they share one history. Followers must therefore be able to give theirs up.
      */
     @Test
     void aFollowerOfALeaderWithoutIdentityGivesUpTheIdentityOfItsStandaloneData() {
@@ -205,8 +211,8 @@ class EnsembleGuardTest {
     }
 
     /**
-     * This happens, for example, if Apache ZooKeeper has used the directory, since it does not update the ensemble
-     * record.
+     * An ensemble can adopt standalone data without the directory recording that, for example if Apache ZooKeeper ran
+     * on it. The later epoch is then the only evidence.
      */
     @Test
     void aLaterEpochShowsThatStandaloneDataBelongToAnEnsembleAgain() {

@@ -81,8 +81,8 @@ class IncompleteVoterTest {
     }
 
     /**
-     * An Apache ZooKeeper member can replace its first vote before anyone sees it. Then only its promise reveals its
-     * new disk.
+     * An Apache ZooKeeper member can change its first vote before anyone sees it. The leader then learns only from its
+     * ACKEPOCH that it has an empty disk.
      */
     @Test
     void anElectedLeaderNamesTheMemberWhosePromiseItNeeds() {
@@ -128,7 +128,9 @@ class IncompleteVoterTest {
                 .take();
     }
 
-    /** An Apache ZooKeeper leader would count this member's promise like any other. */
+    /**
+     * An Apache ZooKeeper leader does not know about data loss, and would count this member's promise like any other.
+     */
     @Test
     void aMemberThatHasLostDataPromisesToALeaderOfApacheOnlyIfAllVotersAgree() {
         assertThat(replyToALeaderOfApache(false)).anyMatch(order -> order.startsWith("to 1: ACKEPOCH -1 "));
@@ -136,8 +138,8 @@ class IncompleteVoterTest {
     }
 
     /**
-     * The others cannot tell whether a member with a new disk once had data, so it does not vote if they had a leader
-     * before.
+     * Members that keep no record of the voters' histories cannot tell whether a member with an empty disk once had
+     * data. That member therefore does not vote if they have had a leader before.
      */
     @Test
     void aNewDiskDoesNotVoteAmongMembersThatReportNothing() {
@@ -173,7 +175,10 @@ class IncompleteVoterTest {
         assertThat(probe.warnings()).anyMatch(text -> text.contains("may lack acknowledged transactions"));
     }
 
-    /** An Apache ZooKeeper member replaces its first vote, so other members may never receive it. */
+    /**
+     * An Apache ZooKeeper member may switch from voting for itself to a better candidate so quickly that the others
+     * never see its first vote.
+     */
     @Test
     void aVoterThatVotesForAnotherOneHasReturned() {
         HistoryEnd former = new HistoryEnd(1, E1 + 4);
@@ -187,7 +192,7 @@ class IncompleteVoterTest {
         assertThat(probe.take()).contains("LEADING DISCOVERY ELECTED");
     }
 
-    /** Storing them more often would cost an additional sync per write. */
+    /** Storing the voters' histories whenever they advance would cost an additional fsync per write. */
     @Test
     void aLeaderStoresTheHistoriesOfTheOthersAtMostEveryFiveSeconds() {
         ZabProbe probe = new ZabProbe(3, 3, state(1, 1, E1 + 1)).serving(1, 2);
@@ -226,7 +231,7 @@ class IncompleteVoterTest {
         }
     }
 
-    /** Member 2 has adopted the vote that this member cast before it lost its disk. */
+    /** Member 2 still supports the vote that this member cast for itself before it lost its disk. */
     @Test
     void aVoteForDataThatTheCandidateHasLostEndsWithANewRound() {
         ZabProbe probe = new ZabProbe(1, 3, state(1, 1, E1 + 1));
@@ -236,7 +241,7 @@ class IncompleteVoterTest {
                 .noneMatch(order -> order.contains("0x100000004"));
     }
 
-    /** The disks may all be empty only because they are not mounted. */
+    /** All members may appear empty only because their disks are not mounted, so they must not start a new ensemble. */
     @Test
     void membersThatMustNotBeginEmptyWaitAlthoughAllVotersAgree() {
         ZabProbe probe = new ZabProbe(

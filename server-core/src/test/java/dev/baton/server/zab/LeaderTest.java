@@ -79,7 +79,8 @@ class LeaderTest {
     }
 
     /**
-     * Another member leads in the meantime. This member could not store an epoch, so electing it would only waste time.
+     * While its disk hangs, this member stays out of elections and another one leads. It could not store an epoch, so
+     * electing it would only waste time.
      */
     @Test
     void aLeaderWhoseDiskHangsForSyncLimitStepsDownAndVotesWhenTheDiskAnswers() {
@@ -360,8 +361,8 @@ class LeaderTest {
     }
 
     /**
-     * A voter with a later epoch may join without a vote. If the leader stepped down for it, a single member could
-     * interrupt the whole ensemble.
+     * A voter that has promised a later epoch can follow as a non-voting member. If the leader stepped down instead, a
+     * single member could interrupt the whole ensemble.
      */
     @Test
     void aVoterWithALaterEpochEndsNothing() {
@@ -396,8 +397,8 @@ class LeaderTest {
     }
 
     /**
-     * Learners match replies by counting, so they would mistake a reply from the previous connection for that of
-     * another request.
+     * Learners match sync replies to requests by order, so a reply meant for the previous connection would be taken for
+     * the reply to another request.
      */
     @Test
     void aSyncOfAFormerConnectionIsNotAnsweredOnTheNext() {
@@ -504,8 +505,8 @@ class LeaderTest {
     }
 
     /**
-     * The leader learns only later whether the connection accepts the bytes. Until then they stay in memory, once per
-     * learner.
+     * The leader sends entries in portions, because they stay in memory, once per learner, until the connection has
+     * accepted them.
      */
     @Test
     void aLearnerGetsEntriesInPortions() {
@@ -595,8 +596,8 @@ class LeaderTest {
     }
 
     /**
-     * A new leader must step down if the snapshot for its only learner fails. Two such leaders would otherwise wait for
-     * the same learner in turn, and neither would follow the other.
+     * A new leader must step down if sending a snapshot to its only learner fails. Otherwise two would-be leaders could
+     * keep waiting for the same learner, and neither would follow the other.
      */
     @Test
     void aNewLeaderLeavesWhenTheSnapshotForItsOnlyLearnerFails() {

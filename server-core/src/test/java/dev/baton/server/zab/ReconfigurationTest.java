@@ -163,8 +163,8 @@ class ReconfigurationTest {
     }
 
     /**
-     * If the leader crashed and only member 4 had the new epoch, no election could succeed again: member 4 cannot be
-     * elected yet, and every leader would need its promise but reject it as being ahead.
+     * If the leader crashed and only member 4 had stored the new epoch, no election could succeed again. Member 4
+     * cannot be elected yet, and every other leader would need its support but reject it for being ahead.
      */
     @Test
     void aNewVoterGetsTheEpochOnlyOnceTheLeaderHasItOnDisk() {
@@ -494,8 +494,8 @@ class ReconfigurationTest {
     }
 
     /**
-     * A joining member's file lists only some of the members. They tell it who the voters are, and it follows without a
-     * vote.
+     * A joining member's file lists only some of the members. They tell it who the voters are, and it then follows the
+     * leader as a non-voting member.
      */
     @Test
     void aMemberToBeLearnsTheConfigurationWhileItLooks() {
@@ -515,9 +515,9 @@ class ReconfigurationTest {
     }
 
     /**
-     * This member is unaware of a later configuration in which it votes. Members that know it wait for its vote, and
-     * join its round. If it switched rounds for each voter, two voters that cannot reach each other would cause an
-     * endless stream of messages.
+     * This member does not know yet that a later configuration makes it a voter, but the members that do know are
+     * waiting for its vote. It must stay in one election round: if it switched to the round of each voter, two voters
+     * that cannot reach each other would cause an endless stream of messages.
      */
     @Test
     void aMemberWithoutAVotePassesOnTheBestVoteInOneRound() {
@@ -529,7 +529,10 @@ class ReconfigurationTest {
         assertThat(probe.take()).isEmpty();
     }
 
-    /** A learner with a later configuration than the leader also has a later history. */
+    /**
+     * A learner with a later configuration than the leader's also has a later history, so the leader must not accept
+     * it.
+     */
     @Test
     void aLearnerWithALaterConfigurationIsSentAway() {
         ZabProbe probe = leader().linkDown(1).linkUp(1).forget();

@@ -28,7 +28,8 @@ public final class EpochAgreement {
         /** The reply does not count, because it is not from a voter or contains no promise. */
         NOT_COUNTED,
         /**
-         * The learner's history is ahead of the leader's. It must not follow until a quorum has committed without it.
+         * The learner's history is ahead of the leader's. It must not follow this leader until a quorum that excludes
+         * it has established the new epoch.
          */
         AHEAD
     }

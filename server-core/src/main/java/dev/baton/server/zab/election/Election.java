@@ -62,14 +62,18 @@ public final class Election {
     /** Voters whose last vote is not counted yet because its candidate {@linkplain #lacksSupport lacks support}. */
     private final SortedSet<Long> deferred = new TreeSet<>();
 
-    /** Voters that are not expected to send a better vote, because they are silent or have no candidate. */
+    /**
+     * Voters from which no better vote is expected, because they are silent or have sent a notification without a
+     * candidate.
+     */
     private final SortedSet<Long> abstaining = new TreeSet<>();
 
     /** The time of the last notification of each voter since this member started. */
     private final SortedMap<Long, Long> heardAt = new TreeMap<>();
 
     /**
-     * How long to wait for voters not yet heard from before electing a candidate with or without data, respectively.
+     * The deadlines until which this member waits for voters that it has not heard from: one if the candidate has data,
+     * and one if it has none.
      */
     private long awaitedWithDataUntil = Long.MIN_VALUE;
 
@@ -83,10 +87,13 @@ public final class Election {
     /** Whether the last election was decided unanimously. */
     private boolean unanimous;
 
-    /** Whether the last decision has not led to an established leader. */
+    /** Whether the last election chose a leader that has not established its epoch. */
     private boolean lastDecisionUnconfirmed;
 
-    /** Whether this member is withholding its proposal until it hears from a voter. */
+    /**
+     * Whether this member refrains from voting until it hears from a voter, because it may be unable to receive
+     * messages.
+     */
     private boolean withholdsVote;
 
     /** Whether this member ignores votes and sends none, until the next {@link #start}. */
@@ -124,8 +131,9 @@ public final class Election {
     }
 
     /**
-     * Sends the voters' marks to all members that understand them. These notifications carry no vote, because a member
-     * that has just lost its leader could otherwise take a delayed one as proof that the leader is still leading.
+     * Sends the voters' high-water marks, which are used to detect data loss, to all members that understand them.
+     * These notifications carry no vote, because a member that has just lost its leader could otherwise take a delayed
+     * one as proof that the leader is still leading.
      */
     public void sendReports() {
         Notification report = new Notification(PeerState.OBSERVING, Vote.ofNonVoter(round), "");
@@ -226,7 +234,8 @@ public final class Election {
 
     /**
      * Returns whether a voter has been heard from recently. The connection state is not a reliable indicator: a
-     * connection can outlive a machine, and a running leader closes it when it drops a silent follower.
+     * connection can stay open after its host has failed, and a running leader closes it when it drops a silent
+     * follower.
      */
     public boolean isAnswering(long voter, long nowNanos) {
         Long last = heardAt.get(voter);
@@ -234,10 +243,10 @@ public final class Election {
     }
 
     /**
-     * Returns whether this member may give its promise to the leader that it has chosen.
+     * Returns whether this member may promise an epoch to the leader that it has chosen.
      *
-     * @param leaderExchangesMarks whether that leader exchanges marks. If not, it counts every promise, even
-     *     from a member that has lost data
+     * @param leaderExchangesMarks whether that leader tracks which voters have lost data. If not, it counts every
+     *     promise, even one from such a voter
      */
     public boolean mayPromise(boolean leaderExchangesMarks) {
         return isIntact() || !histories.isDiverged() && (leaderExchangesMarks || unanimous || histories.isForced());
@@ -331,8 +340,8 @@ public final class Election {
     }
 
     /**
-     * Records that the leader has established {@code epoch}. This member then reports the epoch to new members, so that
-     * all reports agree.
+     * Records that the leader has established {@code epoch}. From then on, this member includes that epoch in the vote
+     * that it sends to joining members, so that the votes of all followers match.
      */
     public void established(long epoch) {
         current = current.withPeerEpoch(epoch);
@@ -348,8 +357,8 @@ public final class Election {
     }
 
     /**
-     * Sends the vote that elected a member to that member again, which makes it reply with its current vote. A member
-     * that has joined another leader or has left the election says so only in reply to such a notification.
+     * Resends this member's vote to the member that it elected, to make that member reply with its current vote. This
+     * is the only way to find out that the elected member has joined another leader or left the election.
      */
     public void resendVoteTo(long elected) {
         out.send(elected, new Notification(PeerState.LOOKING, proposal, config.text()).of(ensemble));
@@ -378,8 +387,8 @@ public final class Election {
             send(peer);
             reconsider(nowNanos);
         } else if (state != PeerState.LOOKING) {
-            // Send the settled vote unasked. A peer that allows SASL sends nothing until it has seen from the first
-            // bytes whether this member authenticates.
+            // Send this member's vote for its current leader without being asked. A peer with optional SASL sends
+            // nothing until the first bytes show whether this member authenticates.
             send(peer);
         }
     }
@@ -432,7 +441,8 @@ public final class Election {
         countVote(nowNanos, from, notification);
         retryDeferredVotes(nowNanos);
         if (wasHidden && !hidesVote()) {
-            // Resend the vote now that it is no longer hidden: Apache ZooKeeper members have seen only an empty one.
+            // Resend the vote now that this member no longer withholds it from Apache ZooKeeper members, which have
+            // seen only an empty one.
             sendToAll();
         } else if (newLoss && isUndecided()) {
             // Tell the other voters about the data loss, since they may have counted a vote without knowing of it.
@@ -446,13 +456,13 @@ public final class Election {
 
     private void countVote(long nowNanos, long from, Notification notification) {
         long leader = notification.vote().leader();
-        // Ignore a notification that only reports marks (see sendReports) and carries no vote.
+        // Ignore a notification that only reports the voters' histories (see sendReports) and carries no vote.
         if (notification.state() != PeerState.LOOKING && leader == Vote.NOBODY) {
             return;
         }
         replyIfLooking(from, notification);
         if (!isUndecided() || !quorum.isVoter(from)) {
-            // The vote doesn't count, but agrees() needs the latest one even after the decision.
+            // The election is over, so the vote doesn't count, but agrees() still needs each voter's latest vote.
             looking.replace(from, notification);
             return;
         }
@@ -495,9 +505,9 @@ public final class Election {
     }
 
     /**
-     * Replies to a member that is looking for a leader, whether or not its vote counts. Other members get no reply. A
-     * non-voter does not correct a voter's round, because the voter would reply in turn and the exchange would never
-     * end.
+     * Replies to a member that is looking for a leader, whether or not its vote counts. Members that have a leader get
+     * no reply. A non-voter also doesn't reply to a voter just because their rounds differ, since the voter would reply
+     * in turn and the exchange would never end.
      */
     private void replyIfLooking(long from, Notification notification) {
         if (notification.state() != PeerState.LOOKING) {
@@ -518,8 +528,8 @@ public final class Election {
             return;
         }
         Vote vote = notification.vote();
-        // Nobody adopts the round of a non-voter, so a relaying non-voter must adopt a voter's round, even an earlier
-        // one. If partitioned voters are in different rounds, it stays in the first one that it joined.
+        // A non-voter that relays votes must adopt a voter's round, even an earlier one, because no voter ever adopts a
+        // non-voter's round. If partitioned voters are in different rounds, it stays in the first one that it joined.
         boolean joins = relaysVotes && !config.isVoter(self) && vote.round() != round && looking.isEmpty();
         if (vote.zxid() == UNUSABLE_ZXID || vote.round() < round && !joins) {
             return;
@@ -529,7 +539,8 @@ public final class Election {
             return;
         }
         if (vote.leader() == self && initial.leader() == self && vote.beats(initial)) {
-            // The others are still relaying a vote from before this member lost data. Only a later round clears it.
+            // The other members are still relaying a vote for this member from before it lost data. Only a later round
+            // makes them drop that vote.
             round = vote.round();
             beginRound(nowNanos);
             return;
@@ -552,13 +563,14 @@ public final class Election {
     }
 
     /**
-     * Returns whether a vote names a new Apache ZooKeeper member that too few active voters know.
+     * Returns whether a vote must be deferred because it names a newly added Apache ZooKeeper member that too few of
+     * the active voters have in their files.
      *
      * <p>Such a member stands as a candidate as soon as its own file lists it, but members that still have the old file
-     * ignore votes for it. Adopting the vote would stall the election, because this member needs a quorum of the active
-     * list and a proposal cannot be withdrawn within a round. Always ignoring it would stall others: once the files list
-     * the candidate, Apache ZooKeeper members vote for nobody else. Deferring a vote is safe, since votes can be delayed
-     * anyway.
+     * ignore votes for it. Adopting the vote too early would stall the election, because this member needs a quorum of
+     * the active list and cannot withdraw its proposal within a round. Ignoring the vote for good would stall it too:
+     * once their files list the candidate, Apache ZooKeeper members vote for nobody else. Deferring a vote is safe,
+     * since the network can delay votes anyway.
      */
     private boolean lacksSupport(Vote vote) {
         long candidate = vote.leader();
@@ -609,8 +621,9 @@ public final class Election {
 
     private boolean hasSettledQuorum(ReceivedVotes votes, Notification settledVote) {
         Vote vote = settledVote.vote();
-        // Accept votes for this member only if they match its own vote or it has lost no data. Others may still name it
-        // as their leader after it has restarted with less data than it had.
+        // Other members may still name this one as their leader after it has restarted and lost data. So accept votes
+        // for this member only if they are from the current round, and it has either lost nothing or cast the same
+        // vote.
         boolean confirmed = vote.leader() == self
                 ? vote.round() == round && (proposal.equals(vote) || isIntact())
                 : votes.leaderConfirms(vote.leader());
@@ -656,8 +669,8 @@ public final class Election {
                 && !histories.includeAllVoters(supporters)) {
             return Hold.Cause.NEW_ENSEMBLE;
         }
-        // Marks alone don't reveal this case: members that have never had data have none, for example when one server
-        // grows to three. So check whether any voter has named a candidate with data.
+        // Don't elect an empty candidate if any voter has named a candidate with data. The check for lost data misses
+        // this case when the empty members never had any, for example when one server grows to three.
         return isWithoutData(vote) && dataHeard && !histories.includeAllVoters(supporters)
                 ? Hold.Cause.DATA_ELSEWHERE
                 : null;
@@ -673,7 +686,8 @@ public final class Election {
         }
         if (proposal.leader() == Vote.NOBODY || !quorum.isQuorum(supporters)) {
             finalizeAt = NEVER;
-            // With a quorum in only one of two configurations, record the reason so that the operator can see it.
+            // Only one of the old and new configurations has a quorum. Record that as the reason for waiting, so that
+            // the operator can see it.
             if (quorum instanceof JointQuorum both
                     && (both.present().isQuorum(supporters) || both.next().isQuorum(supporters))
                     && proposal.leader() != Vote.NOBODY) {
@@ -713,8 +727,9 @@ public final class Election {
 
     /** Returns whether all voters that could still send a better vote have cast the wanted one. */
     private boolean allPeersReplied(Notification wanted) {
-        // In a partial partition, another member can still relay the better vote of an unreachable voter. Deciding too
-        // early then forces everyone into a new round, so don't risk it twice in a row.
+        // Don't skip the wait for a better vote if the last election failed to establish a leader. In a partial
+        // partition, another member may still relay the better vote of an unreachable voter, and deciding too early
+        // forces everyone into a new round.
         boolean skipsSilent = settings.decideWhenReachableAgree() && !lastDecisionUnconfirmed;
         for (long voter : quorum.voters()) {
             boolean agrees = voter == self || looking.hasGiven(voter, wanted);
@@ -768,9 +783,9 @@ public final class Election {
     }
 
     /**
-     * Returns whether this member hides its vote from Apache ZooKeeper members, because it needs more voters than they
-     * do, and some of those are missing. Such a member would count the vote, wait for this member until
-     * {@code initLimit}, and meanwhile ignore the missing voter when it arrives.
+     * Returns whether this member withholds its vote from Apache ZooKeeper members. It does so while it is waiting for
+     * missing voters that they would not wait for. Otherwise such a member would count the vote, finish its election,
+     * wait for this member until {@code initLimit} expires, and meanwhile ignore the missing voter when it arrives.
      */
     private boolean hidesVote() {
         return isUndecided() && (awaitsAllVoters() || awaitsBothLists());

@@ -9,7 +9,8 @@ import java.util.TreeMap;
  * What a member reports about the voters' histories in each notification. Apache ZooKeeper members report nothing.
  *
  * @param present the end of the sender's current history
- * @param reported the mark of each voter, including the recipient; see {@link ReportedHistories}
+ * @param reported the latest history that each voter, including the recipient, is known to have had; see
+ *     {@link ReportedHistories}
  */
 public record HistoryReport(HistoryEnd present, SortedMap<Long, HistoryEnd> reported) {
     public HistoryReport {

@@ -10,7 +10,10 @@ import java.util.SortedSet;
 public record Hold(Cause cause, SortedSet<Long> awaited) {
     /** Why the agreement of a quorum is not enough. */
     public enum Cause {
-        /** The member has just started and has not heard from every voter. This is the only cause with a timeout. */
+        /**
+         * The member has just started and has not heard from every voter. This is the only reason for waiting that
+         * times out.
+         */
         UNHEARD,
         /** Too many members of the quorum have lost data. */
         LOST_DATA,

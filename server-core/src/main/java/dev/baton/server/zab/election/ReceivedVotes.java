@@ -24,7 +24,7 @@ final class ReceivedVotes {
         latest.remove(voter);
     }
 
-    /** Stores a notification only if there already is one from the same voter. */
+    /** Replaces the stored notification of a voter. Does nothing if there is none yet. */
     void replace(long voter, Notification notification) {
         latest.replace(voter, notification);
     }
@@ -41,8 +41,8 @@ final class ReceivedVotes {
     }
 
     /**
-     * Returns whether the leader named in a settled vote itself reports that it is leading. Its followers may not have
-     * noticed yet that it has stopped.
+     * Returns whether the member that others report as their leader confirms that it is leading. Its followers may not
+     * have noticed yet that it has stopped.
      */
     boolean leaderConfirms(long leader) {
         Notification given = latest.get(leader);
@@ -51,8 +51,8 @@ final class ReceivedVotes {
 
     /**
      * Returns whether two members cast the same vote. If either is still looking for a leader, all fields must match.
-     * Settled members may have joined at different times and so have different rounds and zxids; for them, only the
-     * leader and the established epoch are compared. Version 0 did not send that epoch.
+     * Members that already have a leader may have joined at different times, and so have different rounds and zxids;
+     * for them, only the leader and its epoch are compared. Notifications of format version 0 lack that epoch.
      */
     static boolean same(Notification a, Notification b) {
         Vote x = a.vote();

@@ -34,7 +34,7 @@ public final class ReportedHistories {
     /** The histories that voters have reported since this member last stopped leading or following. */
     private final SortedMap<Long, HistoryEnd> currentHistories = new TreeMap<>();
 
-    /** The members that exchange history marks. Apache ZooKeeper members do not. */
+    /** The members that report the voters' high-water marks in their notifications. Apache ZooKeeper members do not. */
     private final SortedSet<Long> reporters = new TreeSet<>();
 
     private QuorumVerifier quorum;
@@ -57,7 +57,8 @@ public final class ReportedHistories {
     }
 
     /**
-     * Loads the marks that this member has stored.
+     * Loads the voters' high-water marks that this member has stored: the latest history that each voter is known to
+     * have had.
      *
      * @param newDisk whether this member has never promised an epoch and has no transactions
      * @param forcedByOperator whether an operator has decided to continue without the data of missing voters
@@ -74,7 +75,7 @@ public final class ReportedHistories {
 
     // ---- detecting lost data ----
 
-    /** Returns whether the history that a voter has reported is behind its mark. */
+    /** Returns whether a voter has lost data, that is, it reports an earlier history than it is known to have had. */
     public boolean hasLostData(long voter) {
         HistoryEnd now = currentHistories.get(voter);
         return now != null && now.compareTo(mark(voter)) < 0;
@@ -100,8 +101,8 @@ public final class ReportedHistories {
     }
 
     /**
-     * Returns the voters that are not among the supporters. A voter without weight is never needed: no commit depends
-     * on it, and it could not be elected if it had the latest history.
+     * Returns the voters that are not among the given supporters of a candidate. Voters with zero weight are left out:
+     * no commit depends on them, and they could not be elected even with the latest history.
      */
     public SortedSet<Long> missingFrom(LongPredicate supporters) {
         return voters(voter -> quorum.weight(voter) != 0 && !supporters.test(voter));
@@ -113,7 +114,7 @@ public final class ReportedHistories {
         return !isIntactQuorum(supporters) && quorum.isQuorum(voter -> !supporters.test(voter) || hasLostData(voter));
     }
 
-    /** Returns the voters whose reported histories are behind their marks. */
+    /** Returns the voters that report an earlier history than they are known to have had. */
     public SortedSet<Long> votersWithLostData() {
         return voters(this::hasLostData);
     }
@@ -141,29 +142,34 @@ public final class ReportedHistories {
         return diverged;
     }
 
-    // ---- marks ----
+    // ---- high-water marks ----
 
-    /** Returns the mark of each voter that has one. */
+    /** Returns each voter's high-water mark: the latest history that it is known to have had. */
     public SortedMap<Long, HistoryEnd> marks() {
         return Collections.unmodifiableSortedMap(marks);
     }
 
-    /** Returns a voter's mark, or the empty history if nothing is known about that voter. */
+    /**
+     * Returns the latest history that a voter is known to have had, or the empty history if nothing is known about that
+     * voter.
+     */
     public HistoryEnd mark(long voter) {
         return marks.getOrDefault(voter, HistoryEnd.NONE);
     }
 
-    /** Returns a counter that is incremented whenever a mark changes. */
+    /** Returns a counter that is incremented whenever a voter's high-water mark changes. */
     public long changeCount() {
         return changeCount;
     }
 
-    /** Returns the highest epoch in any mark. A new leader must not reuse it. */
+    /** Returns the highest epoch that any voter is known to have reached. A new leader must choose a higher one. */
     public long highestEpoch() {
         return marks.values().stream().mapToLong(HistoryEnd::epoch).max().orElse(0);
     }
 
-    /** Records a history that a voter cannot lose in a crash. Returns whether this has raised its mark. */
+    /**
+     * Records that a voter has this history durably on disk. Returns whether that raised the voter's high-water mark.
+     */
     public boolean raise(long voter, HistoryEnd end) {
         boolean higher =
                 quorum.isVoter(voter) && end.epoch() <= EpochAgreement.EPOCH_MAX && end.compareTo(mark(voter)) > 0;
@@ -175,11 +181,12 @@ public final class ReportedHistories {
     }
 
     /**
-     * Records that this member is serving, and lowers all marks to the history that it got from its leader.
+     * Records that this member is serving, and lowers the voters' high-water marks to the history that it got from its
+     * leader.
      *
      * <p>A higher mark may come from a history that the ensemble has abandoned, for example in a restore. No voter
-     * could ever reach it, so it would block later elections. If it is merely more recent than this history, the leader
-     * will send it again.
+     * could ever reach it, so all would appear to have lost data and later elections would be blocked. If a higher mark
+     * is valid, the leader will send it again.
      */
     public void onServing(long servingLeader, HistoryEnd history) {
         leader = servingLeader;
@@ -189,7 +196,7 @@ public final class ReportedHistories {
         changeCount++;
         recordHistory(self, history);
         raise(self, history);
-        // Raise the leader's mark locally, because an Apache ZooKeeper leader sends no marks.
+        // Record the leader's high-water mark here, because an Apache ZooKeeper leader does not report it.
         raise(leader, new HistoryEnd(epoch, 0));
     }
 
@@ -202,7 +209,10 @@ public final class ReportedHistories {
         currentHistories.clear();
     }
 
-    /** Merges a mark reported by another member. While serving, ignores marks from epochs later than the leader's. */
+    /**
+     * Merges a voter's high-water mark, as reported by another member. While this member is serving, it ignores marks
+     * from epochs later than the leader's.
+     */
     private void merge(long from, long voter, HistoryEnd mark) {
         if (leader == Vote.NOBODY) {
             raise(voter, mark);
@@ -247,7 +257,9 @@ public final class ReportedHistories {
         }
     }
 
-    /** Infers a voter's history from its vote, for members that send no marks. */
+    /**
+     * Infers a voter's history from its vote, for members that do not report their history, such as Apache ZooKeeper's.
+     */
     private void infer(long from, PeerState state, Vote vote) {
         if (vote.leader() == Vote.NOBODY) {
             return;
@@ -259,7 +271,8 @@ public final class ReportedHistories {
                 currentHistories.remove(from);
             }
         } else if (vote.leader() == from) {
-            // The voter's last transactions may be uncommitted, so raise its mark only to the epoch.
+            // The voter's last transactions may be uncommitted, so raise its high-water mark only to the start of the
+            // epoch.
             merge(from, from, new HistoryEnd(vote.peerEpoch(), 0));
             recordHistory(from, candidate);
         } else {
@@ -274,7 +287,7 @@ public final class ReportedHistories {
         }
     }
 
-    /** Returns the members that exchange history marks. */
+    /** Returns the members that report the voters' high-water marks in their notifications. */
     SortedSet<Long> reporters() {
         return reporters;
     }

@@ -33,14 +33,16 @@ public record EnsembleRecord(
     /** The {@link #standaloneSince()} value of a directory whose history is shared with an ensemble. */
     public static final long NOT_ALONE = -1;
 
-    /** The record for a directory that stores none, because it is new or was written by another version. */
+    /**
+     * The default for a data directory that has no stored record, because it is new or was written by another version.
+     */
     public static final EnsembleRecord NONE = new EnsembleRecord(EnsembleId.NONE, NOT_ALONE, null, null, "", 0);
 
     public EnsembleRecord {
         reported = Collections.unmodifiableSortedMap(new TreeMap<>(reported));
     }
 
-    /** Creates a record without any voters' history marks. */
+    /** Creates a record that contains nothing about the voters' histories. */
     public EnsembleRecord(
             EnsembleId id,
             long standaloneSince,
@@ -52,8 +54,8 @@ public record EnsembleRecord(
     }
 
     /**
-     * Infers the record of a directory that stores none. Ensemble epochs start at 1, so entries with epoch 0 come from
-     * a standalone Baton or Apache ZooKeeper server.
+     * Infers the record for a data directory that has no stored one. Ensemble epochs start at 1, so entries with epoch
+     * 0 come from a standalone Baton or Apache ZooKeeper server.
      *
      * @param lastZxid the last transaction in the directory
      * @param acceptedEpoch the highest epoch promised to a leader
@@ -69,8 +71,8 @@ public record EnsembleRecord(
     }
 
     /**
-     * Returns a copy for a server that runs standalone after {@code lastZxid}. There are no other voters then, so the
-     * marks are dropped.
+     * Returns a copy for a server that runs standalone after {@code lastZxid}. There are no other voters then, so what
+     * was recorded about their histories is dropped.
      */
     public EnsembleRecord asStandalone(long lastZxid) {
         return new EnsembleRecord(
@@ -87,7 +89,10 @@ public record EnsembleRecord(
         return new EnsembleRecord(id, standaloneSince, inForce, next, name, copiedUpTo, reported);
     }
 
-    /** Returns a copy with different history marks for the voters. */
+    /**
+     * Returns a copy with different high-water marks, which give the latest history that each voter is known to have
+     * had.
+     */
     public EnsembleRecord withReported(SortedMap<Long, HistoryEnd> ends) {
         return new EnsembleRecord(id, standaloneSince, active, pending, name, copiedUpTo, ends);
     }
@@ -109,9 +114,11 @@ public record EnsembleRecord(
     }
 
     /**
-     * Returns the record that a server starts with as an ensemble member. Transactions written in standalone mode form
-     * a separate history that no other member knows. They continue the epoch of the transactions before them, so a
-     * later epoch shows that an ensemble, possibly of Apache ZooKeeper servers, has since adopted the history.
+     * Returns this record adjusted for a server that is starting as an ensemble member.
+     *
+     * <p>Transactions written in standalone mode are a separate history that no other member knows. A standalone server
+     * does not start a new epoch, so a later epoch in the log shows that an ensemble, possibly of Apache ZooKeeper
+     * servers, has since adopted those transactions.
      *
      * @param lastZxid the last transaction in the directory
      * @param digest the digest of the tree at that transaction

@@ -11,14 +11,14 @@ final class LogSizes {
     private static final int MARKS_MAX = 4096;
 
     /**
-     * The precision of the totals: two adjacent marks are either one entry apart, or at most {@code 1/PRECISION} of the
-     * bytes that follow.
+     * Bounds the error of the size estimates. Two adjacent sample points are either one entry apart, or the bytes
+     * between them are at most {@code 1/PRECISION} of the bytes that follow in the log.
      */
     private static final int PRECISION = 32;
 
     private long[] zxids = new long[MARKS_MIN];
 
-    /** The running total at each mark: the size of all entries up to and including the mark's zxid. */
+    /** The running total at each sample point: the size of all entries up to and including that point's zxid. */
     private long[] totals = new long[MARKS_MIN];
 
     private int count;
@@ -58,7 +58,8 @@ final class LogSizes {
         int found = Arrays.binarySearch(zxids, 0, count, zxid);
         int next = found >= 0 ? found : -found - 1;
         if (next < count) {
-            // Move the next mark back to this zxid. Its total may overestimate the size, but never underestimates it.
+            // Move the next sample point back to this zxid. Its total may then overestimate the size, but never
+            // underestimates it.
             zxids[next] = zxid;
             count = next + 1;
         }

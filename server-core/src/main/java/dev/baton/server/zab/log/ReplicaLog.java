@@ -35,7 +35,10 @@ public final class ReplicaLog {
     /** The memory overhead of an entry that is waiting for the disk. */
     private static final int ENTRY_OVERHEAD_BYTES = 128;
 
-    /** The number of entries by which a member must lag to count as far behind: half of the default window. */
+    /**
+     * The number of entries by which a member must lag to count as far behind: half of the entries that are kept in
+     * memory by default.
+     */
     private static final int LAG_ENTRIES_MAX = 50_000;
 
     /** A pending storage operation, and the bytes that it holds in memory. */
@@ -75,7 +78,7 @@ public final class ReplicaLog {
         windowFloor = recovered.last();
         persisted = recovered.last();
         applied = recovered.last();
-        // Even the floor may be uncommitted: its snapshot may have come from a leader that no quorum followed.
+        // Treat nothing as committed, not even the snapshot: it may have come from a leader that no quorum followed.
         committed = Zxid.NONE;
     }
 
@@ -149,8 +152,8 @@ public final class ReplicaLog {
     }
 
     /**
-     * Returns the next committed or released entry and marks it as applied, or returns null if there is none. While the
-     * storage is truncating the log or installing a snapshot, the entry must also be durable.
+     * Returns the next entry that may be applied to the tree and marks it as applied, or returns null if there is none.
+     * While the storage is truncating the log or installing a snapshot, only durable entries are returned.
      */
     public @Nullable LogEntry takeApplicable() {
         // Normally a committed entry need not wait for the local disk. During a rebuild it must, or it would be applied
@@ -255,11 +258,12 @@ public final class ReplicaLog {
     }
 
     /**
-     * Returns whether a member that has stored everything up to {@code zxid} is halfway to a limit that would cost it
-     * its role: the maximum disk backlog, or the size of this window.
+     * Returns whether a member that has stored everything up to {@code zxid} is lagging dangerously: it is halfway to
+     * either the maximum disk backlog or the size of the in-memory log, beyond which it would be dropped.
      */
     public boolean isFarBehind(long zxid) {
-        // Enforce a minimum, or a very small window would throttle writes whenever a member is slightly behind.
+        // Enforce a minimum lag. Otherwise a very small in-memory log would throttle writes whenever a member is
+        // slightly behind.
         long bytesMax = Math.min(BACKLOG_BYTES_MAX, Math.max(windowBytesMax, BACKLOG_BYTES_MAX / 4)) / 2;
         return window.countAfter(zxid) >= LAG_ENTRIES_MAX || window.bytesAfter(zxid) >= bytesMax;
     }

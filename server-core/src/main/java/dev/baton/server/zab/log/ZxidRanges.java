@@ -33,7 +33,7 @@ public final class ZxidRanges {
         this.ranges = ranges;
     }
 
-    /** Returns a history of which only the last zxid is known: that of a snapshot, or {@link Zxid#NONE}. */
+    /** Returns an empty log that follows {@code zxid}, which is the zxid of a snapshot or {@link Zxid#NONE}. */
     public static ZxidRanges startingAt(long zxid) {
         return new ZxidRanges(zxid, new ArrayList<>());
     }
@@ -51,7 +51,7 @@ public final class ZxidRanges {
         return floor;
     }
 
-    /** Returns the last transaction, or the floor if there is none above it. */
+    /** Returns the zxid of the last transaction in the log, or the {@linkplain #floor() floor} if the log is empty. */
     public long last() {
         return ranges.isEmpty() ? floor : ranges.get(ranges.size() - 1).last;
     }
@@ -78,7 +78,10 @@ public final class ZxidRanges {
         }
     }
 
-    /** Returns whether {@code zxid} is the floor or a transaction above it. */
+    /**
+     * Returns whether {@code zxid} is a transaction in the log, or the {@linkplain #floor() floor} that precedes the
+     * first one.
+     */
     public boolean contains(long zxid) {
         return zxid >= floor && floorOf(zxid) == zxid;
     }
@@ -139,7 +142,8 @@ public final class ZxidRanges {
     }
 
     /**
-     * Raises the floor after old log files have been deleted. Does nothing if the floor is already at least that high.
+     * Removes the zxids up to the given one, after old log files have been deleted. Does nothing if they were already
+     * removed.
      */
     public void forgetUpTo(long zxid) {
         if (zxid <= floor) {

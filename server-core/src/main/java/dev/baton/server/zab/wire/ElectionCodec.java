@@ -78,7 +78,8 @@ public final class ElectionCodec {
         long round = in.readLong();
         boolean hasEpoch = length >= WITHOUT_VERSION_BYTES;
         long peerEpoch = hasEpoch ? in.readLong() : Zxid.epoch(zxid);
-        // Members with the 40-byte format used its last field differently, so they count as version 0.
+        // Servers that send the old 40-byte format use its last field differently, so treat their notifications as
+        // version 0.
         int version = length > WITHOUT_CONFIG_BYTES ? in.readInt() : 0;
         String config = version >= VERSION_WITH_CONFIG ? config(in) : "";
         Vote vote = new Vote(leader, zxid, round, peerEpoch);

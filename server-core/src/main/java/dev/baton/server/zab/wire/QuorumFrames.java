@@ -69,7 +69,10 @@ public final class QuorumFrames {
         return length == SIGNATURE.length ? length : INCOMPLETE;
     }
 
-    /** A cursor that may reach the end of the available bytes without an error. */
+    /**
+     * A read cursor over a possibly incomplete packet. Running out of bytes is not an error; it means that more must
+     * arrive.
+     */
     private static final class Walk {
         private final byte[] bytes;
         private final int start;

@@ -82,7 +82,10 @@ class ElectionBugsTest {
                 """);
     }
 
-    /** A restarted leader learns that others follow it. It may lead again only in the round of their votes. */
+    /**
+     * A restarted leader learns that others still name it as their leader. It may resume leading only if it is in the
+     * same election round as their votes.
+     */
     @Test
     void aRestartedLeaderDoesNotResumeOnHearsay() {
         ElectionTranscript.play(3, 3, """
@@ -95,8 +98,8 @@ class ElectionBugsTest {
     }
 
     /**
-     * A voter learns of a better vote just before its election finishes. It joins the settled members if they confirm
-     * the leader.
+     * A voter switches to a better candidate just as the others finish the election. It must still join them once their
+     * leader confirms that it is leading.
      */
     @Test
     void zk3109_aVoterThatChangedItsMindFindsBackToTheLeader() {

@@ -20,8 +20,8 @@ class ElectionTest {
     }
 
     /**
-     * Member 1 was still following the dead leader when the first vote arrived. The vote would be resent only after 200
-     * ms.
+     * Member 1 was still following the dead leader when the better vote arrived, and so missed it. It must get the vote
+     * again immediately, not with the regular resend after 200 ms.
      */
     @Test
     void aVoterThatHasMissedTheBetterVoteGetsItAtOnce() {
@@ -85,8 +85,8 @@ class ElectionTest {
     }
 
     /**
-     * Member 1 learns of member 3 only through member 2. If it kept using the shortcut to decide early, it would
-     * restart every election.
+     * Member 1 hears of member 3 only through member 2. If it kept deciding as soon as all reachable voters agreed, it
+     * would decide too early and restart the election every time.
      */
     @Test
     void afterAFailedElectionTheShortcutIsNotUsedUntilALeaderIsEstablished() {

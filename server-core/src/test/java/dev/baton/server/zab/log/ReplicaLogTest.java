@@ -24,7 +24,8 @@ class ReplicaLogTest {
     }
 
     /**
-     * The storage delivers a new tree once it is ready. The old tree is discarded, along with anything applied to it.
+     * Entries must not be applied while the storage rebuilds the tree, because the old tree is then discarded along
+     * with anything applied to it.
      */
     @Test
     void nothingIsAppliedWhileTheTreeIsMadeAnew() {

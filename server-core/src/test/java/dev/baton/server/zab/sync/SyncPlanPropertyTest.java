@@ -52,7 +52,7 @@ class SyncPlanPropertyTest {
         assertThat(seen).as("the plans used every action").containsOnlyKeys(SyncPlan.Action.values());
     }
 
-    /** Simulates one leader, from its election to its end, which may come at any time. */
+    /** Simulates one leader's term, which may be cut short at any point. */
     private void reign(long seed, long epoch) {
         List<Member> present = new ArrayList<>(members);
         java.util.Collections.shuffle(present, random);
@@ -130,7 +130,10 @@ class SyncPlanPropertyTest {
         assertThat(result).as(what).isEqualTo(leader.log);
     }
 
-    /** Returns zero or the zxid of a committed entry. Only committed entries are purged or leave a window. */
+    /**
+     * Returns the zxid of a random committed entry, or zero. Only committed entries can be purged from disk or evicted
+     * from memory.
+     */
     private long somewhere(Member leader, long decided) {
         List<Long> points =
                 leader.log.stream().map(Entry::zxid).filter(z -> z <= decided).toList();
