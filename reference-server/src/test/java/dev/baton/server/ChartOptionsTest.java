@@ -96,7 +96,8 @@ class ChartOptionsTest {
         start(size, id);
         assertThat(ensemble.server(id).terminated().get(60, TimeUnit.SECONDS))
                 .isEqualTo("unsafe change of the number of members");
-        // This returns when the server has released its directory, whichever thread closes it.
+        // Stopping the member waits until it has released its data directory, even if it is already shutting down on
+        // its own.
         ensemble.stop(id);
     }
 

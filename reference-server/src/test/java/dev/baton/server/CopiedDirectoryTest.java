@@ -88,7 +88,7 @@ class CopiedDirectoryTest {
             ensemble.stop(1);
             ensemble.start(1, ensemble.list(1, 2, 3), RECONFIGURABLE);
             ensemble.awaitServing(1, 2, 3, 4);
-            // Other tests start servers at the same time.
+            // Filter by this member's address, since other tests start servers at the same time.
             String address = ":" + ensemble.member(4).clientPort();
             assertThat(log.messages())
                     .filteredOn(line -> line.contains(address))

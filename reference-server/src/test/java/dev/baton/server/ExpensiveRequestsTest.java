@@ -155,7 +155,10 @@ class ExpensiveRequestsTest {
         }
     }
 
-    /** Returns a clock that stands still while the server's event loop waits for a processor on a busy machine. */
+    /**
+     * Returns a clock that excludes the time that the server's event loop spends waiting for a CPU, so that a busy
+     * build machine does not fail the test.
+     */
     private long serverNanos() throws IOException {
         long queued = schedulerStats.isEmpty()
                 ? 0
@@ -187,7 +190,10 @@ class ExpensiveRequestsTest {
         return Arrays.stream(OpCode.values()).filter(op -> op.spec().topLevel());
     }
 
-    /** Has no default branch, so that a new operation does not compile until it has an attack. */
+    /**
+     * Returns the most expensive use of an operation. The switch has no default branch, so that a new operation does
+     * not compile until it is covered here.
+     */
     private static Attack attackWith(OpCode op) {
         int sequential = CreateMode.PERSISTENT_SEQUENTIAL.flag();
         return switch (op) {
@@ -383,7 +389,10 @@ class ExpensiveRequestsTest {
         return new CompletableFuture<>().completeOnTimeout(time, time.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Waits briefly for the attack to finish, so that the witness does not become a load of its own. */
+    /**
+     * Waits briefly for the attack to finish. The pause keeps the client that measures latency from adding load of its
+     * own.
+     */
     private static boolean completesSoon(CompletableFuture<?> over) {
         return over.handle((result, failure) -> true)
                 .completeOnTimeout(false, 5, TimeUnit.MILLISECONDS)

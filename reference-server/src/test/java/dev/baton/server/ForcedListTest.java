@@ -123,7 +123,10 @@ class ForcedListTest {
         awaitAgreement(FORCED);
     }
 
-    /** The member ids are the same, so only the addresses tell the lists apart. */
+    /**
+     * The replacement members have the same IDs as the lost ones, so the old and new member lists differ only in their
+     * addresses.
+     */
     @Test
     void newMachinesCanHaveTheNumbersOfLostOnes() {
         start(reconfigurable(true), 1, 2, 3);

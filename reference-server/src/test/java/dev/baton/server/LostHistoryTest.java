@@ -77,7 +77,10 @@ class LostHistoryTest {
         assertTheWriteReturnsWithMember1();
     }
 
-    /** Members 2 and 3 cannot know whether another member has more data. */
+    /**
+     * Members 2 and 3 cannot know whether the absent member has more data, so only the operator can decide to continue
+     * without it.
+     */
     @Test
     void theOperatorCanContinueWithoutTheWrites() {
         writeWithoutMember2();
@@ -93,7 +96,7 @@ class LostHistoryTest {
         ensemble.awaitServing(2, 3);
     }
 
-    /** All members are present, so there is no other member that could have more data. */
+    /** Once all members are present, nobody else can have more data, so they continue with what remains. */
     @Test
     void allMembersContinueWithTheOnlyDataThatRemain() {
         writeWithoutMember2();
@@ -117,7 +120,7 @@ class LostHistoryTest {
         assertThat(ensemble.children(2)).containsExactly("alone");
     }
 
-    /** A member that has never had any data cannot have lost any. */
+    /** A member that starts for the first time cannot have lost data, so its vote counts. */
     @Test
     void aMemberHelpsToElectALeaderAtItsFirstStart() {
         ensemble.stop(1, 2, 3);

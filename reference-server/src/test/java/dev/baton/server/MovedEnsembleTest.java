@@ -55,7 +55,10 @@ class MovedEnsembleTest {
         }
     }
 
-    /** A member refuses to start if it is certain that its entries were edited. Otherwise it warns. */
+    /**
+     * Starts the first member and returns its complaints about its server entries. It refuses to start if it is certain
+     * that they were edited, and otherwise logs a warning.
+     */
     private static String complaintsOfFirstMember(ChangingEnsemble ensemble) {
         try (CapturedLog log = CapturedLog.of(DirectoryOwner.class)) {
             ensemble.start(1, ensemble.list(1, 2, 3), RECONFIGURABLE);

@@ -82,7 +82,7 @@ class NewDiskTest {
         assertThat(ensemble.children(3)).containsExactly("kept");
     }
 
-    /** The disks may be empty only because they are not mounted. */
+    /** All members may appear empty only because their disks are not mounted, so they must not start a new ensemble. */
     @Test
     void membersThatAreAllEmptyBeginNoEnsembleAndSayWhy() throws IOException {
         ensemble.stop(1, 2);

@@ -235,7 +235,10 @@ class RollingListChangeTest {
         writers.stop();
     }
 
-    /** Only the file of the moved member changes. The others also find it when it leads. */
+    /**
+     * Only the moved member's own file has its new address. The others must still reach it, even if it becomes the
+     * leader.
+     */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void aMemberThatHasMovedRejoins(long moved) throws Exception {
@@ -257,7 +260,8 @@ class RollingListChangeTest {
     }
 
     /**
-     * Only members 4 and 5 of the new list and one old member run. They cannot know what the other old members commit.
+     * Only the new members 4 and 5 and one old member are running. They must not elect a leader, because the other old
+     * members could be committing writes without them.
      */
     @Test
     void aMajorityOfOnlyTheNewListElectsNoLeader() throws Exception {

@@ -61,7 +61,8 @@ class SeparatedMemberTest {
     }
 
     /**
-     * Such a member can rejoin the others if it has written no transactions. It must then keep their ensemble identity.
+     * A member that ran standalone without writing anything can rejoin the others, so it must keep their ensemble
+     * identity.
      */
     @Test
     void membersThatWereAloneKeepTheIdentityOfTheirEnsemble() {

@@ -207,8 +207,8 @@ public record Backup(Path file, Manifest manifest) {
 
     /**
      * Returns the snapshots that a new backup can start from, beginning with the newest one before {@code covered}, the
-     * last zxid of the earlier backups. The backups must overlap by at least that transaction; otherwise none of them
-     * would cover the time between it and the next transaction.
+     * last zxid of the earlier backups. The new backup must include that transaction too; otherwise no backup could
+     * restore the time between it and the next transaction.
      */
     private static List<StoredHistory.Snapshot> startingBefore(long covered, List<StoredHistory.Snapshot> snapshots) {
         int first = 0;

@@ -211,7 +211,7 @@ public final class History implements AutoCloseable {
             if (zxid > upTo) {
                 return false;
             }
-            // The log can begin before the snapshot, in which case the snapshot's zxid does not precede this entry.
+            // The log can begin before the snapshot, so don't assume that the snapshot's zxid precedes this entry.
             long previous = Math.min(last[0], zxid - 1);
             if (zxid >= from) {
                 reader.reset(entry, 0, entry.length);

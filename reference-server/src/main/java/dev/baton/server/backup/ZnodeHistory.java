@@ -73,7 +73,10 @@ public record ZnodeHistory(
         return new ZnodeState(path, found.data(), found.acl(), shown, owner);
     }
 
-    /** Accumulates the newest changes while the log is read. Older ones are folded into the initial state. */
+    /**
+     * Collects a znode's newest changes while the log is read. Older changes are applied to the znode's starting state
+     * instead of being listed.
+     */
     private static final class Reading {
         private final Deque<Change> changes = new ArrayDeque<>();
         private long beforeZxid;

@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes completions from the storage threads to the event loop. Only the newest durable token matters, so a busy event
- * loop handles several completions in one task, and an open turn picks them up without any task.
+ * Passes completion notices from the storage threads to the event loop. Only the most recently completed operation
+ * matters, so a busy event loop handles several notices in one task, or picks them up during its current turn without
+ * any task.
  */
 public final class StorageCompletions implements StorageListener {
     private static final Logger LOG = LoggerFactory.getLogger(StorageCompletions.class);
@@ -52,7 +53,10 @@ public final class StorageCompletions implements StorageListener {
         driver = owner;
     }
 
-    /** Passes new completions to the state machine within a turn. Returns the last token delivered to it. */
+    /**
+     * Passes newly completed storage operations to the state machine. Returns the token of the last operation that it
+     * has been told about.
+     */
     long passTo(Server server) {
         long token = persistedToken;
         if (token == passedToken) {
@@ -79,7 +83,7 @@ public final class StorageCompletions implements StorageListener {
     private void take() {
         queued.set(false);
         if (driver != null && persistedToken != passedToken) {
-            // Waking the driver is enough, since every turn begins with passTo.
+            // Waking the driver is enough, since it picks up new completions at the start of every turn.
             driver.wake();
         }
     }

@@ -12,11 +12,12 @@ import java.util.List;
  */
 final class SyncWait {
     /**
-     * The maximum time to poll. Beyond it, the saved wake-up is too small a part of the wait to justify a busy core.
+     * The maximum time to busy-poll for a write. For longer waits, avoiding one wake-up saves too little to justify a
+     * busy core.
      */
     static final long NANOS_MAX = 500_000;
 
-    /** Caps the penalty, so that a single disk stall does not disable polling for long. */
+    /** Caps the penalty that slow writes accumulate, so that a single disk stall does not disable polling for long. */
     private static final long DELAY_NANOS_MAX = 20_000_000;
 
     private long submittedToken;
@@ -28,8 +29,8 @@ final class SyncWait {
     private long sinceNanos;
 
     /**
-     * A penalty for slow writes, which disables polling until it is back at 0. A slow write adds twice the time by
-     * which it exceeded the polling limit, and a fast write subtracts its duration.
+     * A penalty that slow writes accumulate. The event loop does not poll until it is back at 0. A slow write adds
+     * twice the time by which it exceeded the polling limit, and a fast write subtracts its duration.
      */
     private long delayNanos;
 

@@ -56,8 +56,8 @@ record BatchEnd(long unsyncedBytes, int blankSectors) {
     }
 
     /**
-     * Durably truncates the file at a position, then marks the remaining bytes as durable. The mark is written last,
-     * because after a crash a mark in front of the old records would look like damage.
+     * Durably truncates the file at a position, and then appends an end-of-batch mark that declares everything before
+     * it durable. The order matters: after a crash, a mark followed by old records would look like damage.
      */
     static void seal(FileChannel channel, long position) throws IOException {
         channel.truncate(position);

@@ -5,11 +5,12 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
 /**
- * Counts the disk sectors of a batch that contain only zeros. After a power cut, a sector that the disk did not write
- * contains zeros too, so a batch with more of these sectors than its writer counted is incomplete.
+ * Counts the disk sectors of a log batch that contain only zeros. The writer stores this count with the batch. After a
+ * power cut, a sector that was never written also reads as zeros, so a higher count during recovery shows that the
+ * batch is incomplete.
  *
- * <p>The counter ignores the bytes of the {@link BatchEnd} that the batch overwrites, because a lost sector can still
- * contain them.
+ * <p>The first bytes of a batch are treated as zeros. They overwrite the previous batch's {@link BatchEnd} mark, so a
+ * sector that was never written would still hold that mark instead of zeros.
  */
 final class BlankSectors {
     /** The smallest unit that disks write atomically. */
@@ -30,7 +31,7 @@ final class BlankSectors {
         this.count = 0;
     }
 
-    /** Counts the blank sectors in the buffer's remaining bytes, which continue the batch. */
+    /** Counts the all-zero sectors in the next part of the batch, which is given by the buffer's remaining bytes. */
     void add(ByteBuffer bytes) {
         int at = bytes.position();
         while (at < bytes.limit()) {

@@ -159,7 +159,10 @@ final class DataDir {
         return root.resolve("baton-awaits-data");
     }
 
-    /** Returns the path of a file that exists while a snapshot replaces data that differs from that of a quorum. */
+    /**
+     * Returns the path of the marker file that exists while a snapshot is replacing data that has diverged from a
+     * quorum's.
+     */
     Path divergedMarker() {
         return snapshots().resolve("baton-replacing-diverged");
     }

@@ -58,7 +58,8 @@ final class DiskSpace {
         }
         sample(now, free);
         int percent = (int) (free * (double) PERCENT / total);
-        // Report again each time the free percentage halves. The first condition keeps 0% from being repeated.
+        // Report low space again each time the free percentage halves. The strict comparison keeps 0% from being
+        // reported repeatedly.
         boolean low = percent < Math.min(LOW_PERCENT, reportedPercent) && percent <= reportedPercent / 2;
         boolean sufficient = percent >= SUFFICIENT_PERCENT && reportedPercent < LOW_PERCENT;
         if (low || sufficient) {

@@ -124,8 +124,8 @@ public final class FileStorage implements Storage {
             }
             NewHistory restored = received.restored();
             if (restored != null) {
-                // Store the epochs first: after a crash, old data with a higher epoch is safe, but new data with a
-                // lower one is not.
+                // Store the epochs before the new data. After a crash, old data with a higher epoch is safe, but new
+                // data with a lower epoch is not.
                 epochs.set(Math.max(restored.epoch(), epochs.accepted(0)), restored.epoch());
                 ensemble.save(restored.ensemble().asStandalone(zxid));
             }
@@ -197,16 +197,16 @@ public final class FileStorage implements Storage {
     }
 
     /**
-     * Records that a standalone server uses this directory from now on. No ensemble has its transactions, so an
-     * ensemble must not replace them later. Call this blocking method after {@link #recover()} and before the first
-     * {@link #submit}.
+     * Records that a standalone server uses this directory from now on, so that its transactions, which exist nowhere
+     * else, are not overwritten if the server later joins an ensemble. Call this blocking method after
+     * {@link #recover()} and before the first {@link #submit}.
      *
      * @throws IOException if the file cannot be written
      * @throws StorageException if the log belongs to a different history from the snapshot
      */
     public void serveAlone(RecoveredState recovered) throws IOException {
-        // Only a standalone server fails here. In an ensemble, the digest comparison detects and repairs such a
-        // mismatch.
+        // A log from a different history is fatal only for a standalone server. In an ensemble, the digest comparison
+        // detects and repairs it.
         if (foreignZxid != Zxid.NONE) {
             throw new StorageException("From " + Zxid.format(foreignZxid) + " on, the transaction log in " + dir.logs()
                     + " does not match the snapshot in " + dir.snapshots()
@@ -368,8 +368,8 @@ public final class FileStorage implements Storage {
             if (!exists) {
                 SnapshotWriter.write(dir, tree, zxid, options.compress());
             }
-            // Keep the log marker if the log has entries after the snapshot. They are proposals that this member may
-            // have acknowledged but has not applied.
+            // Keep the marker that says that the log is needed if the log has entries after the snapshot. They are
+            // proposals that this member may have acknowledged but has not applied.
             if (!hasLogEntryAfter(zxid)) {
                 new LogMarker(dir).clear();
             }

@@ -73,7 +73,8 @@ final class HistoryRewriter {
         if (moved) {
             files.sync(dir.snapshots());
         }
-        // The log marker must never name a file that is moved aside, or recovery would report it as lost.
+        // Update the marker that names the newest log file first. If it named a file that has been moved aside,
+        // recovery would report that file as lost.
         new LogMarker(dir).update(zxid);
         moveLogsAfter(zxid, replaced);
         if (cut != null) {
@@ -154,7 +155,8 @@ final class HistoryRewriter {
 
     private void finishInstall(long zxid) throws IOException {
         // Make the rename durable before touching the old files. Recovery needs this sync too, since the previous
-        // process may have died right after the rename. Then clear the log marker, which must not outlive the logs.
+        // process may have died right after the rename. Then clear the marker that names the newest log file, since the
+        // logs are about to be moved away.
         files.sync(dir.snapshots());
         new LogMarker(dir).clear();
         List<DataDir.Numbered> logs = new ArrayList<>(dir.logFiles());
@@ -176,7 +178,7 @@ final class HistoryRewriter {
         files.sync(dir.snapshots());
         replaced.sync();
         files.delete(dir.divergedMarker());
-        // Rename last. Until then, the installation name tells recovery to repeat these steps.
+        // Give the snapshot its final name last. Until then, its temporary name tells recovery to repeat these steps.
         files.rename(dir.installFile(zxid), dir.snapshotFile(zxid, false));
         files.sync(dir.snapshots());
     }

@@ -25,12 +25,12 @@ final class LogFileAllocator implements AutoCloseable {
     /** The load counts as light if the average sync covers at most this many bytes. */
     private static final int LIGHT_BYTES_PER_SYNC_MAX = 8 << 10;
 
-    /** How many times the load is sampled while a file of the minimum size fills. */
+    /** How many times the write load is sampled in the time that it takes to fill a log file of the minimum size. */
     private static final int SAMPLES_PER_FILE = 4;
 
     /**
-     * The size of each write of zeros. Linux caches a larger write as one large folio, and would then count the whole
-     * folio as written for each sync that changes part of it.
+     * The size of each write that fills a file with zeros. It is kept small because Linux would cache a larger write as
+     * one large folio, and then treat the whole folio as dirty whenever a log record changes part of it.
      */
     private static final int PAGE_BYTES = 4096;
 
@@ -53,7 +53,10 @@ final class LogFileAllocator implements AutoCloseable {
 
     private volatile long failedNanos;
 
-    /** The bytes logged under light load since the last heavy load or snapshot; 0 under heavy load. */
+    /**
+     * The number of bytes logged since the last period of heavy load or the last snapshot. It determines how much to
+     * preallocate, and is 0 under heavy load.
+     */
     private long lightBytes;
 
     /** The bytes and syncs in the current load sample. */

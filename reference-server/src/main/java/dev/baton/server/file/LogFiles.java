@@ -103,8 +103,9 @@ final class LogFiles implements AutoCloseable {
                     ? missing(zxid, recordZxid, file)
                     : damaged(torn, "the log continues in " + file + " at " + Zxid.format(recordZxid));
         }
-        // A new epoch may follow any zxid, so the check above cannot see that the end of the old epoch is missing. The
-        // file header can. The start of an epoch is exempt: it can be the zxid of a snapshot, but is never logged.
+        // The check above cannot detect that the end of the old epoch is missing, because a new epoch may follow any
+        // zxid. So also compare with the preceding zxid in the file header. Skip this at the start of an epoch, which
+        // can be a snapshot's zxid but is never logged.
         if (recordBegin == LogFormat.HEADER_BYTES && previousZxid > zxid && !Zxid.isStart(previousZxid)) {
             throw new StorageException("Transactions are missing: " + file + " continues after "
                     + Zxid.format(previousZxid) + ", but the files before it end at " + Zxid.format(zxid)
@@ -178,7 +179,8 @@ final class LogFiles implements AutoCloseable {
         previousZxid = buffer.getLong();
         recordEnd = LogFormat.HEADER_BYTES;
         if (magic == 0 && version == 0) {
-            // The sector with the header never reached the disk. Whatever follows decides whether that is damage.
+            // The header's sector never reached the disk. The rest of the file shows whether this is a torn write or
+            // damage.
             endFile(LogTail.inspect(in, recordEnd, recordZxid, writtenByMember));
         } else if (magic != LogFormat.MAGIC || version != LogFormat.VERSION) {
             throw damaged(new Position(file, 0), "the file does not begin with a log header");
@@ -280,7 +282,8 @@ final class LogFiles implements AutoCloseable {
 
     /**
      * Opens the log for a learner, as {@link dev.baton.server.storage.Storage#read} describes. A new epoch can follow
-     * any zxid, so the cursor needs the entry or the snapshot at {@code after} to prove that a purge has left no gap.
+     * any zxid, so the zxids alone cannot show that a purge has left a gap. The cursor therefore looks for a log entry
+     * or snapshot at exactly {@code after}.
      */
     static LogCursor cursor(DataDir dir, long after, long upTo) throws IOException {
         boolean snapshot = dir.snapshotFiles().stream().anyMatch(file -> file.zxid() == after);

@@ -46,7 +46,7 @@ final class LogMarker {
         return dir.files().exists(file) ? List.of(dir.readText(file).strip().split("\n", -1)) : List.of();
     }
 
-    /** Updates the marker to match the log files that start at or before this zxid. */
+    /** Updates the marker file to name the newest log file that starts at or before this zxid. */
     void update(long upTo) throws IOException {
         OptionalLong newest = dir.logFiles().stream()
                 .mapToLong(DataDir.Numbered::zxid)

@@ -31,7 +31,10 @@ final class LogTail {
 
     private static final int SECTOR_BYTES = BlankSectors.SECTOR_BYTES;
 
-    /** The minimum run of zeros that proves a lost sector. A valid checksum field already begins with four zeros. */
+    /**
+     * The minimum number of consecutive zeros that is taken as evidence of a lost sector. Shorter runs are normal: a
+     * valid checksum field already begins with four zeros.
+     */
     private static final int ZERO_RUN_MIN = 5;
 
     /**
@@ -64,16 +67,16 @@ final class LogTail {
         if (batchEndsHere && end == position + BatchEnd.BYTES) {
             return State.CLEAN;
         }
-        // If the last batch's mark survived, it is the last non-zero data in the file, and gives the most reliable
-        // answer.
+        // If the end-of-batch mark of the last write survived, it is the last non-zero data in the file. Prefer it,
+        // since it shows reliably which bytes had been synced.
         long lastBatchEnd = end - BatchEnd.BYTES;
         BatchEnd last = BatchEnd.read(channel, lastBatchEnd);
         boolean damaged;
         if (last != null) {
             damaged = isDamaged(channel, position, lastBatchEnd, last);
         } else {
-            // If the previous mark is still intact, the next batch lost its first sector and was never synced, so the
-            // rest is torn. With no mark at all, fall back to heuristics.
+            // If the previous end-of-batch mark is still intact, the next batch lost its first sector and was never
+            // synced, so the rest is a torn write. If there is no mark at all, fall back to heuristics.
             damaged = !batchEndsHere
                     && new Inspection(bytes(channel, position, end), (int) (position % SECTOR_BYTES), lastZxid)
                             .isDamaged(writtenByMember);
@@ -81,7 +84,10 @@ final class LogTail {
         return damaged ? State.DAMAGED : State.TORN;
     }
 
-    /** Returns whether the bad record had been synced, or the last batch shows no sign of a lost sector. */
+    /**
+     * Returns whether the bad record is real damage rather than a torn write. It is if the record had already been
+     * synced, or if the last batch shows no sign of a lost sector.
+     */
     private static boolean isDamaged(FileChannel channel, long position, long lastBatchEnd, BatchEnd last)
             throws IOException {
         long begin = lastBatchEnd - last.unsyncedBytes();
@@ -104,8 +110,9 @@ final class LogTail {
     }
 
     /**
-     * Returns whether the last sector of the batch was never written. The mark can still look complete if only its
-     * leading zeros are in that sector, but a record never ends with a zero.
+     * Returns whether the last sector of the batch was never written. The end-of-batch mark can survive that if only
+     * its leading zeros fall into the lost sector. The sign is then that the last record ends in zeros, which a
+     * complete record never does.
      */
     private static boolean lacksLastSector(FileChannel channel, long begin, long end) throws IOException {
         long sector = (end - 1) / SECTOR_BYTES * SECTOR_BYTES;
@@ -162,9 +169,10 @@ final class LogTail {
         boolean isDamaged(boolean writtenByMember) {
             int nextValid = findValidRecord(0);
             if (nextValid >= 0) {
-                // A valid record follows the bad one. A crash explains that only if the bad one lost a sector and all
-                // later records could belong to the same unsynced batch.
-                // Baton ends every batch with a mark, so in a member's log the missing mark itself indicates a crash.
+                // A valid record follows the bad one. A crash explains that only if the bad record lost a sector and
+                // all later records could belong to the same unsynced batch. In a log that Baton wrote as an ensemble
+                // member, the missing end-of-batch mark is itself evidence of a crash, since Baton writes one after
+                // every batch.
                 boolean interrupted = writtenByMember || !isIntactFrom(nextValid);
                 boolean lost = hasHalfOfMark() || hasLostSector(nextValid) && !isZeroData(nextValid, interrupted);
                 return !lost || !isOneBatch(nextValid, writtenByMember);
@@ -174,8 +182,8 @@ final class LogTail {
         }
 
         /**
-         * Returns whether the previous {@link BatchEnd} spanned two sectors, only one of which was overwritten. The
-         * lost sector then still holds part of the mark, so it is not all zeros.
+         * Returns whether the previous {@link BatchEnd} mark spanned two sectors, only one of which the next batch
+         * overwrote. The sector that was lost then still holds part of the mark, so it is not all zeros.
          */
         private boolean hasHalfOfMark() {
             int boundary = SECTOR_BYTES - sectorOffset;
@@ -251,10 +259,12 @@ final class LogTail {
         }
 
         /**
-         * Returns whether the zeros in the first record are probably its data rather than a lost sector: the record's
-         * framing is intact, and no long run of zeros begins or ends at a sector boundary. The zero bytes of an
-         * adjacent number can extend a lost sector's run, so a run that is merely near a boundary also counts if both
-         * of its ends are, or if something else indicates that a write was {@code interrupted}.
+         * Returns whether the zeros in the first record are probably part of its data rather than a lost sector. That
+         * requires the record's framing to be intact, and no long run of zeros to begin or end at a sector boundary.
+         *
+         * <p>Zero bytes in the adjacent data can make a lost sector's run slightly longer. A run therefore also counts
+         * as a lost sector if both of its ends are near a boundary, or if one is and other evidence shows that a write
+         * was {@code interrupted}.
          */
         private boolean isZeroData(int nextValid, boolean interrupted) {
             int length = view.getInt(Long.BYTES);

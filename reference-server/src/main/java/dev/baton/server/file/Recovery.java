@@ -120,8 +120,8 @@ final class Recovery {
         }
         long replayed = System.nanoTime();
         syncUsedFiles();
-        // Don't set the marker for a log from another history: the operator must be able to move it away without it
-        // being reported as lost.
+        // Don't record the log as required if it belongs to another history. The operator must be able to move it away
+        // without the server then reporting it as lost.
         if (foreignZxid == Zxid.NONE) {
             new LogMarker(dir).update(Long.MAX_VALUE);
         }
@@ -130,7 +130,8 @@ final class Recovery {
                 (loaded - begun) / NANOS_PER_MILLI,
                 (replayed - loaded) / NANOS_PER_MILLI,
                 logTxns);
-        // The operator's "initialize" file applies to one start only, and declares that there is no data to wait for.
+        // With an "initialize" file, the operator declares that the directory is meant to be empty, so stop waiting for
+        // data. The file applies to one start only.
         if (opener.delete(dir.initializeMarker())) {
             opener.delete(dir.awaitsDataMarker());
         }
@@ -234,8 +235,8 @@ final class Recovery {
                 rejected.add(file.path().getFileName() + ": incomplete");
                 continue;
             }
-            // An older snapshot is better only if the log reaches from it to the one with the wrong digest. Otherwise
-            // falling back would lose transactions.
+            // Fall back to an older snapshot only if the log covers everything from it up to the snapshot with the
+            // wrong digest. Otherwise transactions would be lost.
             if (wrongDigest != null && !logCovers(file.zxid(), wrongDigest.zxid())) {
                 break;
             }

@@ -12,8 +12,8 @@ public final class FrameBuffer {
     private static final byte[] NONE = new byte[0];
 
     /**
-     * The slack for retained arrays: a connection may keep an array of up to four times the needed length plus this
-     * many bytes.
+     * Limits the size of the array that a connection keeps between reads: at most four times the needed length plus
+     * this many bytes.
      */
     private static final int KEPT_BYTES_SLACK_MAX = 4096;
 

@@ -27,7 +27,10 @@ final class GuardedEventLoop extends SingleThreadIoEventLoop implements ServerEv
     private boolean polling;
     private LongPredicate expectsTask = nowNanos -> false;
 
-    /** The wrapper that reports a task's errors. It can be reused, because the loop runs one task at a time. */
+    /**
+     * A wrapper that reports the errors of the current task. One instance is enough, because the loop runs one task at
+     * a time.
+     */
     private final GuardedTask guarded = new GuardedTask();
 
     GuardedEventLoop(
@@ -69,8 +72,8 @@ final class GuardedEventLoop extends SingleThreadIoEventLoop implements ServerEv
     }
 
     /**
-     * Makes the loop also busy-poll while a condition, which is given the current time, holds. Must be called on the
-     * loop.
+     * Sets an additional condition under which the loop busy-polls instead of sleeping. The condition receives the
+     * current time. Must be called on the loop.
      */
     void pollWhile(LongPredicate condition) {
         expectsTask = condition;
@@ -93,7 +96,10 @@ final class GuardedEventLoop extends SingleThreadIoEventLoop implements ServerEv
         return handled;
     }
 
-    /** Also returns true while the loop is polling, which keeps Netty's transport from blocking on its sockets. */
+    /**
+     * Reports pending tasks while the loop is busy-polling, even if there are none. This keeps Netty's transport from
+     * blocking on its sockets.
+     */
     @Override
     protected boolean hasTasks() {
         return polling || super.hasTasks();

@@ -9,8 +9,8 @@ final class SpinPolicy {
     private static final int SCORE_MAX = 16;
 
     /**
-     * The score penalty for polling without finding work. It outweighs several successes, because the pings of many
-     * idle sessions often arrive close together by chance.
+     * How much a failed attempt at busy-polling lowers the score that decides whether to keep polling. One failure
+     * outweighs several successes, because the pings of many idle sessions often arrive close together by chance.
      */
     private static final int MISS = 4;
 
@@ -47,8 +47,8 @@ final class SpinPolicy {
     }
 
     /**
-     * Records that the loop has found work. Work found by the first poll does not raise the score, because the loop
-     * would have found it without spinning.
+     * Records that the loop has found work. This counts in favor of busy-polling only if it took more than one poll,
+     * because the first poll happens anyway.
      */
     void foundWork() {
         if (pollCount > 1) {

@@ -202,9 +202,9 @@ public final class DirectoryOwner {
         if (known == null || !isElsewhere(known, listed)) {
             return;
         }
-        // The server entries may just be stale: a reconfiguration cannot update a read-only zoo.cfg, and only the
-        // dynamic file then has the current list. But a version whose counter is 0 did not come from a reconfiguration,
-        // so in that case someone has edited the entries.
+        // The server entries may just be stale: a reconfiguration cannot update a read-only zoo.cfg, so only the
+        // dynamic file has the current list. That explanation holds only if the stored list came from a
+        // reconfiguration, in which case the counter in its version is not 0. Otherwise someone has edited the entries.
         boolean entriesAreStale = kept != null && !isElsewhere(known, kept) && Zxid.counter(known.version()) != 0;
         if (!entriesAreStale) {
             throw new StorageException("The data in " + options.dataDir() + " belongs to an ensemble with the members "

@@ -46,19 +46,22 @@ import org.jspecify.annotations.Nullable;
 public final class OptionMapper {
     private static final long KIB = 1024;
 
-    /** The proposal window may use 1/16 of the heap. Large entries can occupy twice their size. */
+    /**
+     * The recent proposals that a member keeps in memory may use 1/16 of the heap. Large entries can occupy twice their
+     * size.
+     */
     private static final int HEAP_PER_WINDOW = 16;
 
     /**
-     * The preferred minimum size of the proposal window. A small heap may give up to twice its usual share to reach it,
-     * so that writers slow down before a voter drops out.
+     * The preferred minimum memory for recent proposals. With a small heap, they may use up to twice their usual share
+     * to reach it, so that writers are throttled before a lagging voter has to be dropped.
      */
     private static final long SMALL_WINDOW_BYTES = 16 << 20;
 
     // Room for transactions that are larger than any request, such as closing a session with many ephemeral znodes.
     private static final int PACKET_BYTES = 64 << 20;
 
-    /** The old state retained by running snapshots may use at most one eighth of the heap. */
+    /** The copies of changed znodes that running snapshots keep may use at most one eighth of the heap. */
     private static final int HEAP_PER_OLD_STATE = 8;
 
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -181,8 +184,8 @@ public final class OptionMapper {
     }
 
     /**
-     * Returns the ZAB settings. A session secret implies that every member is a Baton server, which allows a faster
-     * election.
+     * Returns the ZAB settings. If a session secret is configured, all members must be Baton servers, so a faster
+     * election is enabled.
      */
     static ZabConfig member(ServerOptions options, EnsembleConfig ensemble) {
         ZabConfig config = ZabConfig.of(

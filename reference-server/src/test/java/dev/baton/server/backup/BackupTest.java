@@ -176,7 +176,7 @@ class BackupTest {
         assertThat(backups).isDirectoryNotContaining("glob:**.tmp");
     }
 
-    /** Such a backup would silently lack all transactions after the last snapshot. */
+    /** A backup without the log directory would silently lack all transactions after the last snapshot. */
     @Test
     void aBackupWithoutTheDirectoryOfTheLogsIsRefused() throws IOException {
         write(0, 9);
@@ -281,7 +281,10 @@ class BackupTest {
         }
     }
 
-    /** The result would be an empty tree, and an operator can easily get the time zone wrong. */
+    /**
+     * Restoring to a time before the first transaction would yield an empty tree, and an operator can easily get the
+     * time zone wrong.
+     */
     @Test
     void aTimeBeforeTheFirstStateIsRefused() throws IOException {
         write(1, 10);

@@ -69,7 +69,10 @@ class MembersConfigTest {
         assertThat(loaded.warnings()).isEmpty();
     }
 
-    /** Three machines with such a file would each run as a standalone server. */
+    /**
+     * If repeated server entries were collapsed into one, each of three hosts with that file would run as a standalone
+     * server.
+     */
     @Test
     void refusesRepeatedEntriesOfMembersAndNamesTheirLines() {
         assertRefused(

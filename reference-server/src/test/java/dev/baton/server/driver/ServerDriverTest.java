@@ -202,7 +202,10 @@ class ServerDriverTest {
         assertThat(lane.flushes).endsWith(20, 20);
     }
 
-    /** The storage reports twice in one turn. The first report starts a snapshot, and the second one cancels it. */
+    /**
+     * The storage reports two completions in one turn of the event loop. The first makes the server start a snapshot,
+     * and the second makes it cancel that snapshot.
+     */
     @Test
     void afterASnapshotThatBeginsAndEndsInOneTurnTheNextOneIsComplete() throws Exception {
         TestLane lane = open(1);

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class DirLockTest {
-    /** Like a file of another user in the same group, this one is writable but refuses chmod, even by root. */
+    /**
+     * A file that is writable but refuses chmod, even for root. It stands in for a file owned by another user in the
+     * same group.
+     */
     private static final Path NO_CHMOD = Path.of("/proc/self/comm");
 
     @Test

@@ -231,7 +231,8 @@ class RecoveryTest {
     }
 
     /**
-     * With such files, a member could vote for a leader without data, which would then truncate the others' histories.
+     * An epoch file without a snapshot means that data was lost. If such a member started, it could help elect a leader
+     * without data, which would then truncate the others' histories.
      */
     @Test
     void anEpochWithoutASnapshotIsRefused() throws IOException {

@@ -64,7 +64,7 @@ class BatonServerMainTest {
         assertThat(run(dir.resolve("none.cfg").toString())).isEqualTo(2);
     }
 
-    /** The JVM exits with 3 when it runs out of memory, and must be restarted. */
+    /** The JVM exits with 3 when it runs out of memory, and systemd must restart the server in that case. */
     @Test
     void systemdStartsTheServerAgainExceptForWrongConfigurationOrData() throws IOException {
         assertThat(Path.of("../tools/distribution/src/files/systemd/baton.service"))

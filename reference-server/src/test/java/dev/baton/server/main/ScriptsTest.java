@@ -246,7 +246,10 @@ class ScriptsTest {
         return pid;
     }
 
-    /** An orphan can remain as a zombie in a container, but a zombie has no command line. */
+    /**
+     * Returns whether a process is running. In a container, an exited process can remain as a zombie, which is
+     * recognized by its empty command line.
+     */
     private static boolean isRunning(long pid) {
         try {
             return Files.readAllBytes(Path.of("/proc/" + pid + "/cmdline")).length > 0;
@@ -357,7 +360,7 @@ class ScriptsTest {
     @ParameterizedTest
     @MethodSource("spellings")
     void theShellDoesNotFallBackToPlaintext(String spelling) throws IOException, InterruptedException {
-        // In upper case, because a backslash before "t" would mean a tab.
+        // Use upper case, because a backslash before a lowercase "t" would mean a tab in a properties file.
         Files.writeString(
                 dir.resolve("client.cfg"),
                 spelling.replace("KEY", "zookeeper.client.secure").replace("VALUE", "TRUE"));

@@ -86,7 +86,7 @@ class NameLookupTest {
         assertThat(find("member").get(30, TimeUnit.SECONDS)).isEqualTo(new InetSocketAddress("127.0.0.1", 7));
     }
 
-    /** Otherwise the members could not elect a leader during a DNS outage. */
+    /** The last known address must be used during a DNS outage, or the members could not elect a leader. */
     @Test
     void aKnownHostIsReachedWhileNoNameServerWorks() {
         InetSocketAddress last = new InetSocketAddress("127.0.0.1", 7);
@@ -103,7 +103,10 @@ class NameLookupTest {
         awaitAddress("member", null);
     }
 
-    /** A lookup returns the previous address if the resolver takes too long, which can happen on a busy machine. */
+    /**
+     * Each lookup must ask the resolver again. The test allows for getting the previous address first, which happens if
+     * the resolver is slow on a busy machine.
+     */
     @Test
     void eachLookupAsksAnew() {
         addresses.put("member", "127.0.0.1");

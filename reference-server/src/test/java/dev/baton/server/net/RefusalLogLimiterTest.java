@@ -30,7 +30,10 @@ class RefusalLogLimiterTest {
         assertThat(tryPass(Reason.BAD_LENGTH, "10.0.0.1", 1, 600)).isTrue();
     }
 
-    /** Otherwise, if two hosts always connected at the same time, the log would only ever name one of them. */
+    /**
+     * A host whose log line was suppressed must be logged later. Otherwise, if two hosts always connected at the same
+     * time, the log would only ever name one of them.
+     */
     @Test
     void aHostWithoutALineGetsItInALaterSecond() {
         assertThat(tryPass(Reason.BAD_LENGTH, "10.0.0.1", 1, 0)).isTrue();

@@ -11,7 +11,10 @@ class SpinPolicyTest {
     private final SpinPolicy spin = new SpinPolicy(SPIN_NANOS);
     private long nowNanos;
 
-    /** Waits for work that the given poll would find. Each poll takes 1 ns. Returns the number of polls. */
+    /**
+     * Simulates waiting for work that arrives at the given poll, with each poll taking 1 ns. Returns the number of
+     * polls made.
+     */
     private int await(int findingPoll) {
         int polls = 0;
         while (polls < findingPoll && spin.polls(nowNanos++)) {

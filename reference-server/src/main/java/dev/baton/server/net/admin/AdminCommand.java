@@ -31,8 +31,9 @@ public record AdminCommand<R>(
         /** Anyone who can connect may use the command. */
         OPEN(0),
         /**
-         * Anyone on the server's machine, and others with the ADMIN permission on the root znode. The response contains
-         * session IDs, from which Apache ZooKeeper's formula derives the session passwords.
+         * Allowed for anyone on the server's host, and for remote users with the ADMIN permission on the root znode.
+         * The response contains session IDs, from which session passwords can be computed if the server derives them as
+         * Apache ZooKeeper does.
          */
         SESSIONS(Perms.ADMIN),
         /** Anyone who can connect may use the command, but the znodes' ACLs determine what the response contains. */

@@ -71,7 +71,7 @@ record AdminContext(ServerView view, ServerInfo info, FileFacts files, AdminRequ
     }
 
     /**
-     * Refuses a list that would take too much memory. Clients choose the paths, so even a short list can be huge.
+     * Rejects a listing that would take too much memory. Clients choose the paths, so even a few entries can be huge.
      *
      * @throws AdminException if the entries are too long
      */

@@ -129,7 +129,10 @@ public final class CommandTable {
         return BY_NAME.get(name);
     }
 
-    /** Returns whether any member can execute a command for the whole ensemble, so it ignores {@code member}. */
+    /**
+     * Returns whether a command applies to the whole ensemble and can run on any member, in which case the
+     * {@code member} parameter is ignored.
+     */
     static boolean isEnsembleWide(AdminCommand<?> command) {
         return actsAsOperator(command) || command.name().equals("move_leader");
     }

@@ -185,7 +185,10 @@ final class HistoryCommands {
         return done.whenComplete((all, failure) -> session.close()).thenApply(all -> answer);
     }
 
-    /** Advances the parent's counter past a restored child. Otherwise sequential creates would get stuck at its name. */
+    /**
+     * Advances the parent's sequence counter past the number of a restored child. Otherwise sequential creates would
+     * eventually reach that name and keep failing.
+     */
     private static CompletableFuture<Void> advanceSequence(AdminContext context, OperatorSession session, String path) {
         String parent = ZnodePath.parent(path);
         int needed = SequenceCounter.impliedBy(path);

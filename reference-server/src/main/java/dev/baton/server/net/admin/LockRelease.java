@@ -18,7 +18,7 @@ final class LockRelease {
     /**
      * Deletes the znodes of the given lock holders under the {@code path} parameter. The {@code holders} parameter
      * identifies them by fencing token, so the command never takes the lock from a later holder. Only sequential znodes
-     * are deleted, since any other name could already belong to a later holder without this member knowing it yet.
+     * are deleted, because a fixed name may have been reused by a later holder that this member does not know of yet.
      */
     static CompletableFuture<JsonObject> run(AdminContext context) {
         context.requireServing();

@@ -54,8 +54,8 @@ public final class MemberRelay implements ServerEvents {
     private static final int CALLS_MAX = 32;
 
     /**
-     * The lower limit for read-only commands. Anyone can send most of them, so they must not crowd out the commands
-     * that make changes.
+     * The limit on concurrent read-only commands, which is lower than the overall limit. Anyone can send most of these
+     * commands, so they must not crowd out those that make changes.
      */
     private static final int READS_MAX = 16;
 
@@ -83,8 +83,8 @@ public final class MemberRelay implements ServerEvents {
     private int executingCount;
 
     /**
-     * The last call ID. It starts at an arbitrary value, so that a late reply to this member's previous process matches
-     * no call.
+     * The ID of the last relayed call. It starts at an arbitrary value, so that a late reply to a call from before a
+     * restart matches no current call.
      */
     private long lastId = System.nanoTime();
 

@@ -228,7 +228,8 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
         if (path.startsWith(HEALTH)) {
             return health(path.substring(HEALTH.length()), service);
         }
-        // A relayed ruok is not a probe: it would let anyone use up the relay capacity that operators need.
+        // Don't treat ruok as a health probe if it is addressed to another member. Anyone could otherwise use up the
+        // relay capacity that operators need.
         boolean probe = path.equals(server.commandPath() + "/ruok") && !parameters.containsKey("member");
         if (!metricsOnly && server.acceptsOnlyProbes(ctx.channel()) && !probe) {
             return done(failure(
@@ -413,8 +414,8 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
      */
     private static Operator operator(ChannelHandlerContext ctx, FullHttpRequest request) {
         List<AclId> proved = AdminTlsPort.identities(ctx.channel());
-        // With a client certificate, the header is optional and defaults to the x509 scheme. Restore the space after
-        // that scheme, because Netty's decoder strips trailing whitespace.
+        // With a client certificate, the Authorization header is optional and defaults to the x509 scheme. Append the
+        // space that follows the scheme name, because Netty's decoder strips trailing whitespace.
         String sent = request.headers().get(HttpHeaderNames.AUTHORIZATION, proved.isEmpty() ? "" : X509);
         String header = sent.equals(X509) ? X509 + " " : sent;
         int space = Math.max(0, header.indexOf(' '));
@@ -430,8 +431,8 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
         String command = asked.name();
         int perms = asked.access().perms();
         boolean anonymous = operator.scheme().isEmpty();
-        // Even where the ACL lets anyone transfer snapshots, insist on a header. A link on a web page, or a URL that
-        // a local program is tricked into fetching, must not be enough.
+        // Require an Authorization header for snapshot transfers even if the ACL allows them for anyone. Otherwise a
+        // link on a web page, or a URL that a local program is tricked into fetching, could start one.
         if (anonymous && (asked.access() == Access.EXPORT || asked.access() == Access.IMPORT)) {
             return CompletableFuture.completedFuture(failure(HttpResponseStatus.UNAUTHORIZED, command, NO_CREDENTIALS));
         }

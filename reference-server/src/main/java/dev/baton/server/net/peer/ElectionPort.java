@@ -78,7 +78,7 @@ final class ElectionPort extends PeerPort {
 
     private final SortedMap<Long, Peer> peers = new TreeMap<>();
 
-    /** The hello messages of the anonymous connections that are waiting for a login. */
+    /** The hello messages received on connections whose peer has yet to complete its SASL login. */
     private final Map<PeerConnection, ElectionHello> hellos = new HashMap<>();
 
     ElectionPort(PeerNetwork network) {
@@ -173,8 +173,8 @@ final class ElectionPort extends PeerPort {
     }
 
     /**
-     * Returns the peer that is using a connection, or null if the connection is anonymous, has been replaced, or only
-     * requests a call back.
+     * Returns the peer that is using a connection. Returns null if the peer has not identified itself, if the
+     * connection has been replaced, or if it only asks the other side to connect back.
      */
     private @Nullable Peer userOf(PeerConnection connection) {
         Peer peer = peers.get(connection.peer());
@@ -209,8 +209,8 @@ final class ElectionPort extends PeerPort {
     }
 
     /**
-     * Closes a connection that only asked the peer to connect. With TLS 1.3, the peer verifies this member's
-     * certificate last, so this member waits for the result.
+     * Closes a connection whose only purpose was to ask the peer to connect back. With TLS, the close is delayed: in
+     * TLS 1.3 the peer verifies this member's certificate last, and a rejection would otherwise go unnoticed.
      */
     private void hangUp(PeerConnection connection) {
         if (PeerTls.isUsedBy(connection.channel())) {
@@ -413,8 +413,8 @@ final class ElectionPort extends PeerPort {
         private boolean otherIsNext;
 
         /**
-         * The source address of the peer's last request for a connection. Only the next attempt uses it, because the
-         * address can later belong to another member.
+         * The IP address from which the peer last asked this member to connect back. Only the next attempt dials it,
+         * because the address may later belong to another member.
          */
         @Nullable
         InetAddress requestedFrom;
@@ -434,8 +434,8 @@ final class ElectionPort extends PeerPort {
         boolean hasVoted;
 
         /**
-         * Whether the current connection has existed for {@link #SETTLED_MILLIS}. Members that are starting often
-         * replace younger connections, so that is no sign of a duplicate server ID.
+         * Whether the current connection has been open for {@link #SETTLED_MILLIS}. Replacing a younger connection is
+         * common while members start, and so is no sign of a duplicate server ID.
          */
         private boolean isSettled;
 
@@ -603,15 +603,16 @@ final class ElectionPort extends PeerPort {
             if (serverId > network.settings().self()) {
                 return replacement.openedNanos < requestedUntilNanos;
             }
-            // A peer with a lower ID keeps sending requests until it sees the connection, which only its first vote
-            // confirms. Requests up to shortly after that vote are therefore harmless.
+            // A peer with a lower ID keeps asking this member to connect until it sees the connection, and its first
+            // vote is the only sign that it has. Requests that arrive until shortly after that vote are therefore
+            // expected.
             return !hasVoted
                     || replacement.openedNanos - firstVoteNanos < TimeUnit.MILLISECONDS.toNanos(SETTLED_MILLIS);
         }
 
         /**
-         * Closes a replaced connection, and counts it if it is still open. A network failure leaves one such connection
-         * behind, whereas two servers with the same ID do so repeatedly.
+         * Closes a replaced connection. If the peer had left it open, this counts as evidence of a duplicate server ID:
+         * a network failure leaves one such connection behind, whereas two servers with the same ID do so repeatedly.
          */
         private void closeReplaced(PeerConnection old, InetSocketAddress replacement, boolean unexplained) {
             if (unexplained && old.channel().isActive()) {
@@ -648,9 +649,9 @@ final class ElectionPort extends PeerPort {
         }
 
         /**
-         * Counts a sent vote, and returns whether the peer's reply is overdue. A peer that has a leader replies to a
-         * vote immediately, and one that is looking for a leader repeats its own vote as often as this member does. On
-         * a new connection the first reply can take longer, because the peer may wait for a login.
+         * Counts a sent vote, and returns whether the peer's reply is overdue. A live peer always responds: if it has a
+         * leader, it replies immediately, and otherwise it resends its own vote as often as this member does. On a new
+         * connection the first reply can take longer, because the peer may be waiting for a SASL login.
          */
         private boolean countUnanswered(long round) {
             long nowNanos = network.nanoTime();

@@ -69,7 +69,10 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     private boolean progressWatched;
     private boolean closed;
 
-    /** The two reasons to pause reading: the state machine has too many entries, or the disk lags behind a snapshot. */
+    /**
+     * The two reasons to pause reading: the state machine has buffered too many log entries, or the disk cannot keep up
+     * with an incoming snapshot.
+     */
     private boolean paused;
 
     private boolean waitsForDisk;
@@ -82,10 +85,16 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
     private boolean receivesFrames;
 
-    /** After a {@link StreamPacket}, the connection that must decode the remaining received bytes as frames. */
+    /**
+     * The connection that takes over the remaining received bytes once a {@link StreamPacket} has switched the input to
+     * resumable frames.
+     */
     private @Nullable PeerConnection restReceiver;
 
-    /** The previous socket during a move. It stays open until the peer's first bytes arrive on the new one. */
+    /**
+     * The previous socket, while this connection is switching to a new one. It stays open until the peer's first bytes
+     * arrive on the new socket.
+     */
     private @Nullable SocketChannel previousChannel;
 
     /** @param peer the member that this member has connected to, or {@link #ANONYMOUS} for an accepted connection */
@@ -378,7 +387,8 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
             if (isWritable()) {
                 write(framed.acknowledge());
             }
-            // Do not count silence during a move, or while this member has paused reading to wait for its disk.
+            // Don't treat the peer as silent while switching sockets, or while this member has paused reading to wait
+            // for its disk.
             if (channel.config().isAutoRead() && previousChannel == null && framed.countSilence()) {
                 onSilence.run();
             }

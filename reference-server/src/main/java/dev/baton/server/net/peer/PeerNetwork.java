@@ -71,7 +71,10 @@ public final class PeerNetwork implements PeerConnections {
     final SharedArray sharedArray = new SharedArray();
     final @Nullable PeerTls tls;
 
-    /** Authenticates to other members. Separate from {@link #loginChecks}, which must work even if Kerberos hangs. */
+    /**
+     * The executor for authenticating to other members. It is separate from {@link #loginChecks}, so that incoming
+     * logins are still checked if Kerberos hangs.
+     */
     final ProofWorkers logins;
 
     /** Checks the logins of other members. */
@@ -307,7 +310,7 @@ public final class PeerNetwork implements PeerConnections {
         return election.connectedAddress(peer);
     }
 
-    /** Makes the election port replace its connections on a network that a quorum connection had to abandon. */
+    /** Makes the election port reconnect wherever it uses a local address that has failed for a quorum connection. */
     void networkFailed(InetAddress ownAddress) {
         election.closeConnectionsAt(ownAddress);
     }

@@ -266,7 +266,8 @@ abstract class PeerPort {
                 byte @Nullable [] hello) {
             this.peer = peer;
             addresses.forEach(address -> waiting.add(new Target(address, null)));
-            // With several addresses, it is unknown which entry, and so which port, the source address belongs to.
+            // Use the address that the member was seen at only if it has a single configured address. With several, it
+            // is unknown which of their ports to dial.
             this.seenAt = addresses.size() == 1 ? seenAt : null;
             this.timeoutMillis = timeoutMillis;
             this.hello = hello;

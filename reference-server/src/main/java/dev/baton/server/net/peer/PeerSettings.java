@@ -93,8 +93,8 @@ public record PeerSettings(
     }
 
     /**
-     * Returns a copy in which the voters of another list count as voters. Members that the file turns into observers
-     * must still exchange votes until that change is active.
+     * Returns a copy in which every member that votes in the given list is a voter. A member that the configuration
+     * file turns into an observer must keep exchanging votes until that change takes effect.
      */
     PeerSettings withVotersOf(SortedMap<Long, EnsembleMember> others) {
         SortedMap<Long, EnsembleMember> all = new TreeMap<>(members);

@@ -70,10 +70,13 @@ final class QuorumPort extends PeerPort {
     private @Nullable PeerConnection toLeader;
     private @Nullable IncomingSnapshot snapshot;
 
-    /** The connection to the leader, if it has already carried a SNAP. */
+    /**
+     * The connection to the leader on which a SNAP has already been received, or null. It is used to ignore a second
+     * SNAP.
+     */
     private @Nullable PeerConnection sentSnapshot;
 
-    /** The connection on which a leader has begun to send its history, until UPTODATE. */
+    /** The connection on which this member is being synchronized by its leader. It is cleared on UPTODATE. */
     private @Nullable PeerConnection synchronizing;
 
     /** The member list in each peer's most recent vote. */
@@ -283,8 +286,8 @@ final class QuorumPort extends PeerPort {
     }
 
     /**
-     * Returns whether this member follows a leader, and the learner is an observer that does not claim the ID of that
-     * leader or of any voter.
+     * Returns whether this member may serve a learner as its observer master. This member must be following a leader,
+     * and the learner must be an observer whose ID is neither the leader's nor a voter's.
      */
     private boolean acceptsObserver(PeerMessage.LearnerInfo info) {
         PeerSettings settings = network.settings();
@@ -413,8 +416,9 @@ final class QuorumPort extends PeerPort {
         }
         // Hand the message to the state machine, by way of ServerDriver.input.
         network.report(server -> server.received(connection.peer(), message));
-        // The state machine rejects a second SNAP, but may close the connection only at the end of the turn. Receiving
-        // it would discard the first snapshot, which the log thread may be about to install.
+        // Receive only the first snapshot on a connection. The state machine rejects a second SNAP, but may not close
+        // the connection until the end of the turn. Receiving a second snapshot would discard the first, which the log
+        // thread may be about to install.
         if (message instanceof PeerMessage.Snap snap && connection == toLeader && connection != sentSnapshot) {
             sentSnapshot = connection;
             snapshot = new IncomingSnapshot(connection, storage.receiveSnapshot(snap.zxid()));
@@ -428,7 +432,7 @@ final class QuorumPort extends PeerPort {
         LOG.info("synchronising leader={} by={} zxid=0x{}", connection.peer(), by, Long.toHexString(zxid));
     }
 
-    /** A snapshot from the leader, from its first byte until the storage has checked it. */
+    /** Tracks a snapshot that is being received from the leader or checked by the storage. */
     private final class IncomingSnapshot {
         final PeerConnection connection;
         final SnapshotReceiver receiver;

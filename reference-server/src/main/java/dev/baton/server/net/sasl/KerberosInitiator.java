@@ -30,7 +30,10 @@ public final class KerberosInitiator implements SaslLogin {
     /** This placeholder in the service principal stands for each member's host. */
     private static final String ANY_HOST = "_HOST";
 
-    /** This member logs in again when a ticket's remaining time falls to its lifetime divided by this value. */
+    /**
+     * Determines when to renew the login: once the ticket's remaining time is at most its lifetime divided by this
+     * value.
+     */
     private static final int REST_DIVISOR = 5;
 
     private static final long REPORT_INTERVAL_MILLIS = 60_000;

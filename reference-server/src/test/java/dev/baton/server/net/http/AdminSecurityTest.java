@@ -95,7 +95,9 @@ class AdminSecurityTest {
         }
     }
 
-    /** By default, the ACL of the root allows everything to everyone. */
+    /**
+     * By default, the root znode's ACL allows everything to everyone, which must not be enough for a remote request.
+     */
     @Test
     void fromAnotherMachineTheRootMustNameTheOperator() throws IOException {
         for (AdminCommand<?> command : CommandTable.all()) {

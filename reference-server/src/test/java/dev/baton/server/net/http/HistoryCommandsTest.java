@@ -127,7 +127,7 @@ class HistoryCommandsTest {
         assertThat(HttpCalls.get(port, "/commands/history").status()).isEqualTo(400);
     }
 
-    /** Otherwise anyone who can connect could keep the disk busy. */
+    /** Searching large logs requires credentials; otherwise anyone who can connect could keep the disk busy. */
     @Test
     void aSearchOfLongFilesNeedsCredentials() throws IOException {
         create("/a", "1");
@@ -169,7 +169,7 @@ class HistoryCommandsTest {
         assertThat(data("/a")).isEqualTo("150");
     }
 
-    /** After a purge, the oldest snapshot has the state before the changes in the log. */
+    /** After a purge, the state that precedes the remaining log must be read from the oldest snapshot. */
     @Test
     void theStateBeforeTheLogComesFromASnapshot() throws IOException {
         List<Acl> acl = List.of(new Acl(31, USER), new Acl(31, AclId.ANYONE));
@@ -268,7 +268,10 @@ class HistoryCommandsTest {
         assertThat(data("/a")).isEqualTo("1");
     }
 
-    /** A session's id can reveal its password. */
+    /**
+     * Session IDs are hidden from an operator without full permissions, because an ID can reveal the session's
+     * password.
+     */
     @Test
     void anOperatorWithoutAllRightsSeesNoSessions() throws IOException {
         create("/a", "1");

@@ -82,7 +82,10 @@ class ZnodeCommandsTest {
         assertThat(HttpCalls.get(port, "/commands/znode").status()).isEqualTo(400);
     }
 
-    /** Building a longer list would block the server for too long. */
+    /**
+     * A long list of children is returned in pages, because building it all at once would block the server for too
+     * long.
+     */
     @Test
     void aLongListOfChildrenComesInParts() throws IOException {
         create("/a", "", Acl.OPEN, 0);

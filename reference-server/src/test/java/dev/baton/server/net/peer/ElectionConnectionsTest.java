@@ -58,7 +58,10 @@ class ElectionConnectionsTest extends PeerSuite {
         }
     }
 
-    /** Each connection stays open only briefly. An earlier version then retried without backing off. */
+    /**
+     * Members that do not list this one close each of its connections right away. An earlier version then retried
+     * without backing off.
+     */
     @Test
     void aMemberThatOthersDoNotListCallsThemLessAndLessOften() throws IOException {
         SortedMap<Long, EnsembleMember> without3 = new TreeMap<>(members);
@@ -94,7 +97,10 @@ class ElectionConnectionsTest extends PeerSuite {
         two.awaitTold(down(1, PeerConnectionType.ELECTION));
     }
 
-    /** The member dials both addresses until the peer announces its listed address again. */
+    /**
+     * If a peer announces an address other than its listed one, the member dials both until the peer announces the
+     * listed one again.
+     */
     @Test
     void whoSaysThatItIsElsewhereIsCalledThereToo() throws IOException {
         PeerSettings settings = new PeerSettings(
@@ -125,7 +131,7 @@ class ElectionConnectionsTest extends PeerSuite {
         }
     }
 
-    /** Otherwise anyone who can connect to the port could stop the member. */
+    /** An invalid port in a hello message must be ignored, or anyone who can connect could crash the member. */
     @Test
     void anImpossiblePortInAHelloIsIgnored() throws IOException {
         PeerSettings settings = new PeerSettings(
@@ -209,7 +215,10 @@ class ElectionConnectionsTest extends PeerSuite {
         one.awaitTold(told -> told.stream().anyMatch(event -> event.is("duplicated")));
     }
 
-    /** A slow member responds to each request that has piled up, and takes its time to close the old connections. */
+    /**
+     * A slow member opens a connection for each request that has piled up, and is late to close the old ones. That must
+     * not be mistaken for two servers with the same ID.
+     */
     @Test
     void connectionsThatThisMemberHasAskedForAreNoSecondServer() throws IOException {
         played(members.get(3L).electionPort());

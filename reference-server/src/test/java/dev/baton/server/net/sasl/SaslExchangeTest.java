@@ -118,7 +118,7 @@ class SaslExchangeTest {
         assertThat(users).hasToString("SaslUsers[bob, super]");
     }
 
-    /** The server refuses to start with such a JAAS section. */
+    /** The server must refuse to start if its keytab has no key for the principal in the JAAS section. */
     @Test
     void aMemberWithoutAKeyOfItsPrincipalIsReported() throws IOException {
         Path file = Files.writeString(
