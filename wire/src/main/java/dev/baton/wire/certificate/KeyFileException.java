@@ -4,9 +4,9 @@ import java.io.Serial;
 import java.security.GeneralSecurityException;
 
 /**
- * Thrown when a key or certificate file is unusable. A parser's message is meant to follow the file name, as in
- * "contains no private key in PEM format", and {@link KeyFiles} puts the name in front. If an external tool can convert
- * the file, the message includes the command.
+ * Thrown when a key or certificate file is unusable. Parsers word their messages so that {@link KeyFiles} can prefix
+ * the file name, for example "contains no private key in PEM format". If an external tool can convert the file, the
+ * message includes the command.
  */
 public final class KeyFileException extends GeneralSecurityException {
     @Serial

@@ -6,7 +6,7 @@ public enum OpKind {
     READ,
     /** The ensemble commits a transaction. */
     WRITE,
-    /** The leader replies in order with the writes, without a transaction. */
+    /** The request goes to the leader and is answered in order with the writes, but creates no transaction. */
     SYNC,
     /**
      * The request concerns the session or its watches. The connected server replies, in order with the other requests
