@@ -211,7 +211,7 @@ public final class BatonCommand implements AutoCloseable {
         return new Printer(commandLine().getOut(), format, settings.terminal(), settings.allowsColours());
     }
 
-    /** Returns the progress line for long-running work. Printing anything else ends the step that it is showing. */
+    /** Returns the progress line for long-running work. It is erased as soon as the command prints anything else. */
     public ProgressLine progress() {
         ProgressLine line = progress;
         if (line == null) {
@@ -281,7 +281,8 @@ public final class BatonCommand implements AutoCloseable {
     }
 
     private void printEvent(WatchedEvent event) {
-        // Several watches can report the same change. Servers before 3.9 send no zxid, so their events are all printed.
+        // Print an event only once if several watches report the same change. Servers before 3.9 send no zxid to detect
+        // that by, so all their events are printed.
         boolean isRepeated = event.zxid() > 0 && event.equals(lastEvent);
         lastEvent = event;
         if (printsEvents && !isRepeated) {

@@ -201,7 +201,7 @@ class KubernetesIT {
         awaitOutput(
                 inPod(0, "baton status"),
                 count == 1 ? "leader" : count == 3 ? "One member may fail" : "2 members may fail");
-        // The member list on disk determines the quorum, whereas the status shows the one in zoo.cfg.
+        // Check the member list on disk too. It determines the quorum, whereas the status shows the list in zoo.cfg.
         awaitOutput(inPod(0, "grep -c ^server /var/lib/baton/version-2/baton-ensemble"), count + "\n");
     }
 

@@ -39,8 +39,8 @@ final class Machines implements AutoCloseable {
 
     /** Starts machines on which the archive is in /opt/baton. */
     static Machines start(Path directory, Path archive, List<String> names) throws IOException {
-        // Only the script can thaw its disks, which it does when this JVM exits. It must therefore survive a SIGKILL
-        // of the build's process group, and .ci/remove-leftovers.
+        // Detach the script, so that neither a SIGKILL of the build's process group nor .ci/remove-leftovers kills it.
+        // Only the script can unfreeze the simulated disks, which it does when this JVM exits.
         List<String> command = new ArrayList<>(List.of(
                 "setsid",
                 "env",

@@ -37,14 +37,17 @@ class RunbookIT {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final String EXAMPLE_TIME = "2026-12-20T12:30Z";
     private static final List<String> MEMBERS = List.of("zk1", "zk2", "zk3");
-    /** The healthy verdict without the word "Fine", which is missing if the build machine's disk is slow. */
+    /**
+     * The text that shows a healthy ensemble. It omits the leading "Fine", which the status leaves out if the build
+     * machine's disk is slow.
+     */
     private static final String FINE = "One member may fail.";
 
     private static final String KEYS = "/etc/baton/server.p12";
 
     /**
-     * Only the pages about members and certificates use the settings after the server entries. All others need the
-     * defaults.
+     * The members' zoo.cfg. The settings after the server entries are needed only by the runbook pages about members
+     * and certificates; all other pages must work with the defaults.
      */
     private static final String SETTINGS = """
             server.1=zk1:2888:3888;2181
@@ -288,8 +291,8 @@ class RunbookIT {
         run("zk3", "systemctl stop baton");
         run("zk1", "systemctl start baton");
         page.prints("zk1", "DATA DIFFERS", "no quorum of equal digests");
-        // The page's own comparison runs later, when the data is equal again, so check here that it can show a
-        // difference.
+        // Check here that the runbook's comparison command can show a difference. The page itself runs it only later,
+        // when the data is equal again.
         awaitOutput("zk1", page.exports() + "baton export / --connect zk1:2181", "evil");
         page.succeeds("zk3", 1);
         awaitOutput("zk1", "journalctl -u baton", "differs from that of the quorum [2, 3]");
@@ -298,7 +301,8 @@ class RunbookIT {
 
         // The manual repair works on any member.
         page.prints("zk1", "Exported");
-        // Member 2 must not lead yet. The command fails if member 3 already does.
+        // Make member 3 the leader, because member 2 must not lead yet. Ignore the result: the command fails if member
+        // 3 already leads.
         machines.run("zk1", page.exports() + "baton leader move 3");
         page.prints("zk1", "Member 2 is now the leader");
         page.succeeds("zk1", 3);
@@ -433,7 +437,8 @@ class RunbookIT {
     }
 
     private static void slowWrites(RunbookPage page) {
-        // After a hundred fast syncs, the 99th percentile would not show one slow sync.
+        // Reset the statistics first. After a hundred fast syncs, a single slow one would not show in the 99th
+        // percentile.
         resetStatistics();
         run("zk1", """
                 disks() { for host in zk2 zk3; do ssh $host fsfreeze $1 /var/lib/baton; done; }

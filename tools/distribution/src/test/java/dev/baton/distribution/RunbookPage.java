@@ -26,7 +26,10 @@ final class RunbookPage implements AutoCloseable {
     /** The delay before a command is repeated. Each CLI run takes half a second of CPU time. */
     static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    /** The timeout, which is longer than {@code baton status} keeps reporting a disk that was slow. */
+    /**
+     * The timeout for expected output. It is longer than the time for which {@code baton status} keeps reporting a disk
+     * as slow.
+     */
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
     /** Matches a code block with its language, or an inline command. */

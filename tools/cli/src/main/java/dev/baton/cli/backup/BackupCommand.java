@@ -171,7 +171,8 @@ public final class BackupCommand {
                 } else {
                     baton.printNote("The observer is not connected to a leader, so the backups may be missing recent"
                             + " transactions, and none are deleted. " + BackupObserver.AFTER_RESTORE);
-                    // Without pruning, further copies of the same state would fill the disk.
+                    // Save the last state only once. Old backups are not deleted while the observer is disconnected, so
+                    // repeated copies would fill the disk.
                     if (!savedLastState) {
                         savedLastState = saveOrNote(dataDir, dataDir, target, null);
                     }

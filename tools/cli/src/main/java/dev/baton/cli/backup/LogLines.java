@@ -22,8 +22,8 @@ final class LogLines {
     private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
 
     /**
-     * The longest pause allowed within a burst that spans a leader election. The client carries on after the election,
-     * and the operator needs the state from before the whole burst.
+     * The longest pause across a leader election after which a client's changes still count as the same burst. The
+     * client carries on after the election, and the operator needs the state from before the whole burst.
      */
     private static final Duration ELECTION_PAUSE_MAX = Duration.ofSeconds(60);
 
@@ -49,9 +49,12 @@ final class LogLines {
 
     private record Key(long session, String operation, String topLevelPath) {}
 
-    /** A run of changes that is a burst, or may become one. */
+    /** A series of similar changes, which is collapsed into one line if it grows long enough. */
     private static final class Run {
-        /** One line per change, keyed by its position in the log. Used while the run is too short to be a burst. */
+        /**
+         * One line per change, keyed by its position in the log. Used while the series is too short to be collapsed
+         * into one line.
+         */
         final Map<Long, Line> singles = new TreeMap<>();
 
         Line whole;
@@ -84,7 +87,10 @@ final class LogLines {
     private long position;
     private long omitted;
 
-    /** @param isWanted selects lines by their last change, so that a burst is never cut in two */
+    /**
+     * @param isWanted selects which lines to show. It is applied to a line's last change, so that a collapsed series is
+     *     never split
+     */
     LogLines(int linesMax, boolean findsBursts, Predicate<Change> isWanted) {
         this.linesMax = linesMax;
         this.findsBursts = findsBursts;

@@ -200,9 +200,9 @@ public final class UndoCommand implements Callable<Integer> {
     }
 
     /**
-     * Names the znodes that have become containers or TTL nodes, and returns whether there are any. Servers show them
-     * as persistent, so only the log has their types. Changing a type would mean deleting the whole subtree, including
-     * any held locks, so that is left to the operator.
+     * Reports the znodes that were recreated as containers or TTL nodes since the earlier state, and returns whether
+     * there are any. Servers show such znodes as persistent, so only the log reveals their type. Changing the type back
+     * would mean deleting the whole subtree, including any held locks, so that is left to the operator.
      */
     private boolean noteWrongTypes(
             Map<String, ZnodeState> present, Map<String, ZnodeState> past, Map<String, Creation> recreated) {
@@ -288,7 +288,10 @@ public final class UndoCommand implements Callable<Integer> {
         }
     }
 
-    /** Groups the steps by child of the path. A child without changed descendants is grouped under the path itself. */
+    /**
+     * Groups the changes by subtree, with one group for each direct child of the path being restored. A child without
+     * changed descendants is grouped under that path itself.
+     */
     private SortedMap<String, List<Difference>> bySubtree(List<Difference> steps) {
         Set<String> subtrees = new HashSet<>();
         steps.stream()
@@ -303,7 +306,10 @@ public final class UndoCommand implements Callable<Integer> {
         return groups;
     }
 
-    /** Returns the child of the undo path that is an ancestor of the znode, or the znode itself if there is none. */
+    /**
+     * Returns the direct child of the path being restored that contains the znode. That is the znode itself if it is no
+     * deeper than a direct child.
+     */
     private String childAbove(String znode) {
         int slash = znode.indexOf('/', path.length() + 1);
         return slash < 0 ? znode : znode.substring(0, slash);

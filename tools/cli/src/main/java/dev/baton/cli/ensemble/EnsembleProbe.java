@@ -60,8 +60,8 @@ public final class EnsembleProbe {
 
     /**
      * How long {@link #runBriefly} waits for a response to {@code srvr} before it assumes that the server is a hung
-     * leader. Without a responding leader, every kind of run also waits this long for the admin HTTP endpoints, because
-     * they reveal a common cause: a full disk.
+     * leader. If no leader responds, every probe also waits this long for the admin HTTP endpoints, because they can
+     * reveal a common cause: a full disk.
      */
     private static final Duration WAIT_WITHOUT_LEADER = Duration.ofMillis(500);
 
@@ -77,7 +77,7 @@ public final class EnsembleProbe {
     private final BatonCommand baton;
     private final boolean isBrief;
 
-    /** Maps a step's default timeout to the one to use. */
+    /** Returns the timeout to use for a step of the probe, given that step's default timeout. */
     private final UnaryOperator<Duration> timeout;
 
     private final ServerQueries queries;
@@ -92,7 +92,7 @@ public final class EnsembleProbe {
 
     private final Map<String, @Nullable Admin> admins = new LinkedHashMap<>();
 
-    /** The machine of each host name, resolved by the query threads. */
+    /** Maps each host name to an ID of the machine that it resolves to. Filled in by the query threads. */
     private final Map<String, String> machines = new ConcurrentHashMap<>();
 
     /** The client addresses that were only guessed from a member's host. */
@@ -108,7 +108,8 @@ public final class EnsembleProbe {
     private final Map<ServerAddress, Config> sessions = new HashMap<>();
 
     /**
-     * The members according to an earlier run, an admin HTTP endpoint or a session. Only a session lists the observers.
+     * The member list, taken from an earlier probe, from an admin HTTP endpoint or through a client session. Only the
+     * last of these includes the observers.
      */
     private List<Member> list = List.of();
 
@@ -234,7 +235,8 @@ public final class EnsembleProbe {
             wait = WAIT;
         }
         if (phase == Phase.SESSION && isBrief && !isLeaderAnswering && !unanswered.isEmpty()) {
-            // A server that has not responded may be the leader, so give the last one queried a short time to respond.
+            // A server that has not responded may be the leader, so wait briefly, counting from the most recent
+            // unanswered query.
             waitStart = Math.max(phaseStart, Collections.max(unanswered.values()));
             wait = WAIT_WITHOUT_LEADER;
         }
@@ -244,8 +246,8 @@ public final class EnsembleProbe {
     }
 
     /**
-     * Returns whether an admin query is pending and no member has responded at its listed address. The members can then
-     * be reached only if that admin port relays the queries.
+     * Returns whether the probe must wait for a pending admin HTTP query because no member has responded at its listed
+     * address. In that case the members can be reached only if that admin port relays the queries.
      */
     private boolean dependsOnRelay() {
         RelayedMembers relayed = relayedMembers();
@@ -313,9 +315,9 @@ public final class EnsembleProbe {
     }
 
     /**
-     * Replaces the listed voters with those that the server's admin port reports, if they differ. While the files of a
-     * static ensemble disagree, a session shows the server's own file, but it is the leader's voters that form the
-     * quorum.
+     * Replaces the voters read through a session with those that the server's admin port reports, if they differ. While
+     * the members' static configuration files disagree, a session shows only that server's own file, whereas the admin
+     * port shows the voters that actually form the quorum.
      */
     private void preferActiveVoters(ServerAddress source) {
         Admin admin = adminOf(source);
@@ -494,8 +496,8 @@ public final class EnsembleProbe {
         if (gateway != null) {
             int port = servers.keySet().iterator().next().port();
             Duration wait = timeout.apply(isBrief ? WAIT_FOR_RELAY : WAIT).plusNanos(slowestAnswerNanos.get());
-            // Relayed queries pass through the leader. If no session could be created, the leader is missing or hangs,
-            // so a brief run queries only the gateway's own member.
+            // Relayed queries pass through the leader. If no session could be created, the leader is missing or hung,
+            // so a quick probe relays nothing and queries only the member that owns the admin port.
             boolean hasSession = sessions.values().stream().anyMatch(session -> session.problem() == null);
             states = relayed.complete(states, gateway, port, isBrief, hasSession || !isBrief, wait);
         }
@@ -543,7 +545,8 @@ public final class EnsembleProbe {
         if (admin.metrics() == null || !admin.clientPorts().contains((long) server.port())) {
             return false;
         }
-        // A URL without {host} is the same for all servers, so the server ID in the response identifies the machine.
+        // An admin URL without {host} is the same for all servers, so use the server ID in the response to tell which
+        // server answered.
         boolean isShared = servers.keySet().stream()
                 .anyMatch(other -> !other.host().equals(server.host())
                         && baton.adminUrls(other.host()).contains(admin.url()));
@@ -563,8 +566,9 @@ public final class EnsembleProbe {
     }
 
     /**
-     * Returns the ID of the member that a server stands for. That is the ID that it reports, unless the list has another
-     * member at its address. A server with the wrong {@code myid} would otherwise vanish as an alias of the real owner.
+     * Returns the ID of the member that a server should be shown as. That is the ID that the server reports, unless the
+     * member list has a different member at its address. Otherwise a server with the wrong {@code myid} would be hidden
+     * as a duplicate of the member that really has that ID.
      */
     private long memberIdOf(ServerAddress server, Admin admin) {
         List<Long> listedHere = list.stream()

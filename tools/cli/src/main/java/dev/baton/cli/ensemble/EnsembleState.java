@@ -32,7 +32,8 @@ public record EnsembleState(
 
     /** Returns how many voters are serving clients. */
     public long servingVoters() {
-        // Count unidentified servers as voters only while some voters have not been matched to a server.
+        // Count servers whose ID is unknown as voters, but no more of them than there are voters without a matching
+        // server.
         return count(state -> isVoter(state) && state.isServing())
                 + Math.min(votersWithoutServer(), count(state -> isUnnamed(state) && state.isServing()));
     }

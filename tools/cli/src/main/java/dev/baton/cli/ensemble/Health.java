@@ -122,20 +122,20 @@ public record Health(Verdict verdict, int exitCode) {
             return separate.get().address() + " " + MemberState.SEPARATE;
         }
         List<MemberState> blocked = select(serving, state -> state.isBlocked() || state.isOutOfContact());
-        // Report a fault if any server is blocked or all are out of contact. A single follower that is out of contact
-        // only counts as missing, which is also what its leader reports.
+        // Report a fault if any server fails to create sessions, or if all are out of contact. A single follower that
+        // has lost contact merely counts as missing, which is also how its leader reports it.
         if (blocked.size() == serving.size() || blocked.stream().anyMatch(MemberState::isBlocked)) {
             return "Clients" + (blocked.size() == serving.size() ? "" : " of " + addresses(blocked))
                     + " cannot write, or their writes are very slow." + (isPartial ? ADD_MISSING : "");
         }
-        // Unrelated ensembles also have two leaders, but then usually only the connect string is wrong, and nothing
-        // should be stopped.
+        // Check for servers of an unrelated ensemble before reporting two leaders. In that case usually only the
+        // connect string is wrong, and the operator should not be told to stop anything.
         List<ServerAddress> foreign = ensemble.foreignServers();
         if (!foreign.isEmpty()) {
             return foreign.get(0) + " " + MemberState.FOREIGN;
         }
-        // Two leaders mean two separate ensembles. A deposed leader that has not noticed yet does not count: it is
-        // either blocked, which is handled above, or out of contact.
+        // Two leaders mean that the ensemble has split. A deposed leader that has not noticed yet does not count: it
+        // either fails to create sessions, which is handled above, or is out of contact.
         List<MemberState> leaders = select(serving, state -> state.isLeader() && !state.isOutOfContact());
         if (leaders.size() > 1) {
             return addresses(leaders) + " each lead a separate ensemble, so their data is diverging."
@@ -145,8 +145,9 @@ public record Health(Verdict verdict, int exitCode) {
     }
 
     /**
-     * Returns the health of each listed member. A member that was not matched to a server is represented by an
-     * unidentified server if one is left, under that server's address. Otherwise its state is unknown.
+     * Returns the health of each listed member. If no server was matched to a member, a remaining server with an
+     * unknown ID stands in for it, and is shown under its address. If there is no such server, the member's state is
+     * unknown.
      */
     private static List<MemberHealth> membersOf(EnsembleState ensemble) {
         List<MemberHealth> members = new ArrayList<>();

@@ -34,7 +34,7 @@ final class RelayedMembers {
     private final ServerQueries queries;
     private final UnaryOperator<String> machineOf;
 
-    /** The responses that a gateway has relayed from one member. */
+    /** The responses of one member, as relayed by another member's admin port. */
     private record Relayed(String srvr, Map<String, @Nullable Object> metrics) {}
 
     /**
@@ -45,7 +45,10 @@ final class RelayedMembers {
      * @param metrics the metrics of that member
      */
     record Gateway(AdminClient client, long id, boolean local, Map<String, @Nullable Object> metrics) {
-        /** Returns whether the gateway or its leader is in contact with a member, so that a relayed query is fast. */
+        /**
+         * Returns whether the relaying member or its leader is in contact with the given member, so that a relayed
+         * query will be fast.
+         */
         boolean hearsFrom(Member member) {
             return member.id() == id
                     || metrics.get("baton_member_reachable{member=\"" + member.id() + "\"}") instanceof Number number
@@ -89,7 +92,8 @@ final class RelayedMembers {
     boolean isForeign(ServerAddress server, List<Member> itsList) {
         Set<String> ours = explicitVoters(list);
         Set<String> theirs = explicitVoters(itsList);
-        // In an ensemble of two, the wildcard entries can leave each member naming only the other one.
+        // Disjoint lists alone do not prove a different ensemble. In an ensemble of two, each member may list itself
+        // under a wildcard address, and so explicitly name only the other one.
         return isUnlisted(server)
                 && !ours.isEmpty()
                 && !theirs.isEmpty()
@@ -153,7 +157,8 @@ final class RelayedMembers {
     }
 
     /**
-     * Concurrently queries, through a gateway, the members whose own admin port has not responded.
+     * Concurrently queries the members whose own admin port has not responded, by relaying through the gateway, which
+     * is another member's admin port.
      *
      * @param port the client port to show for a member whose entry has none
      * @param brief whether to skip members that are probably down
@@ -162,8 +167,8 @@ final class RelayedMembers {
     List<MemberState> complete(
             List<MemberState> found, Gateway gateway, int port, boolean brief, boolean relays, Duration timeout)
             throws InterruptedException {
-        // If this machine reaches client ports on other machines, the network is not the problem, and clients cannot
-        // reach an unresponsive member either. A state relayed through the gateway must not hide that.
+        // If this machine can reach the client ports of other hosts, the network is fine, so an unresponsive client
+        // port is a real problem for clients too. A healthy state relayed by another member must not hide that.
         boolean reachesOthers = found.stream()
                 .anyMatch(state -> isDirect(state)
                         && !EnsembleProbe.HERE.equals(
@@ -192,8 +197,8 @@ final class RelayedMembers {
                                 ? withAdmin(state, relayed.metrics(), admin)
                                 : relayedState(member, state, relayed, admin, port, reachesOthers));
             } else if (state != null && state.admin() != null && gateway.local() && !state.isApache()) {
-                // The member's own admin port may require credentials from this machine that the local gateway does
-                // not, so fall back to the gateway if permission is denied.
+                // The member's own admin port may require credentials from this machine, whereas a local admin port
+                // that relays the command does not. Fall back to relaying if permission is denied.
                 AdminClient own = state.admin();
                 states.remove(state);
                 states.add(withAdmin(

@@ -153,9 +153,9 @@ public final class QueuesCommand implements Callable<Integer> {
         if (!letters.isEmpty()) {
             baton.confirm(yes, (purge ? "Delete " : "Requeue ") + letters.size() + " dead letters of " + path + "?");
         }
-        // Process the listed dead letters one by one, so that those that arrived after the confirmation prompt are not
-        // affected.
-        // IDs repeat after the queue's znode is recreated, and one call handles all dead letters with an ID.
+        // Process the listed dead letters by ID, so that those that arrived after the confirmation prompt are not
+        // affected. Count them per ID: IDs can repeat if the queue's znode was recreated, and one call handles all dead
+        // letters with the same ID.
         Map<String, Integer> countsById = new LinkedHashMap<>();
         letters.forEach(letter -> countsById.merge(letter.id(), 1, Integer::sum));
         int count = 0;

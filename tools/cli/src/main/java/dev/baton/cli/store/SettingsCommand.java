@@ -108,14 +108,16 @@ public final class SettingsCommand {
     }
 
     /**
-     * Fails if the path holds ordinary znodes instead of a store. Applications that import them as properties would
-     * lose them all if the path became a store, and those that import a document would ignore the version.
+     * Fails if the path holds ordinary znodes instead of a versioned configuration store. Publishing there would break
+     * applications: those that import the znodes as properties would lose them all, and those that import the path as
+     * one document would ignore the new version.
      */
     private void refusePlainSubtree(String path) throws InterruptedException {
         String prefix = path.equals("/") ? path : path + "/";
         List<String> versions = childrenOf(prefix + "versions");
         boolean published = versions.stream().anyMatch(name -> name.matches("\\d{10}"));
-        // Subscribers and interrupted publications create the znodes of a store, but leave them without data.
+        // Treat the path as unused if it has only the store's own znodes, without data. Subscribers and interrupted
+        // publications leave those behind.
         boolean unused = versions.isEmpty()
                 && CHILDREN_OF_A_STORE.containsAll(childrenOf(path))
                 && !hasData(path)

@@ -40,8 +40,8 @@ public final class BulkWriter {
         for (OpRequest request : requests) {
             int size = sizeOf(request);
             boolean isFull = batch.size() >= BATCH_OPS_MAX || bytes + size > BATCH_BYTES_MAX;
-            // Never start a new batch between the create and the delete of a sequence counter's marker znode, so that
-            // no client can see the marker.
+            // Keep the create and the delete of the temporary znode that advances a sequence counter in the same batch,
+            // so that no client can see that znode.
             boolean deletesMarker =
                     request instanceof Delete.Request delete && SequenceCounter.requestedBy(delete.path()) > 0;
             // A multi transaction cannot contain setAcl.

@@ -172,8 +172,8 @@ public final class ExportFile {
             if (sequence != null && (sequence < 0 || sequence > Integer.MAX_VALUE)) {
                 throw new IllegalArgumentException("the sequence counter " + sequence + " is out of range");
             }
-            // Build a stat that carries only the sequence counter: that of a znode whose children were all created and
-            // deleted again, which counts twice in cversion.
+            // Build a stat that conveys only the sequence counter. With no children left, cversion is twice the
+            // counter, because it counts both creations and deletions.
             Stat stat = new Stat(0, 0, 0, 0, 0, sequence == null ? 0 : 2 * sequence.intValue(), 0, 0, 0, 0, 0);
             return new ZnodeState(newPathOf(path), data, acl, stat, owner);
         }

@@ -90,8 +90,8 @@ public final class SequenceRestorer {
     }
 
     private boolean isBehind(String parent) {
-        // For a queue, don't rely on the creates to advance the counter, because running producers would meanwhile take
-        // the names of the items that are still missing.
+        // If the children have sequence numbers, don't rely on their creates to advance the counter: running producers
+        // could meanwhile take the names of the children that are not restored yet.
         long planned = queues.contains(parent) ? 0 : creates.getOrDefault(parent, 0L);
         return needed.getOrDefault(parent, 0) > current.getOrDefault(parent, 0) + planned;
     }
@@ -102,9 +102,9 @@ public final class SequenceRestorer {
     }
 
     /**
-     * Writes steps, and advances each counter in the transaction that creates the parent and its first child. If that
-     * happened later, running producers could take the names of the other children; without the child, the server
-     * could delete the parent as an empty container.
+     * Writes the changes. A new parent is created in the same transaction that advances its sequence counter and
+     * creates its first child. If the counter were advanced later, running producers could take the names of the other
+     * children. Without the first child, the server could delete the parent as an empty container.
      */
     public void write(BatonClient client, List<Difference> steps, ProgressListener progress) {
         Map<String, Difference> unwritten = new LinkedHashMap<>();
@@ -118,7 +118,10 @@ public final class SequenceRestorer {
         BulkWriter.send(client, Undo.requests(List.copyOf(unwritten.values())), progress, "Writing");
     }
 
-    /** Maps each znode whose counter is behind to its first new child, or to itself if it is new and gets none. */
+    /**
+     * Maps each znode whose sequence counter must be advanced to the first child that will be created under it. A new
+     * znode that gets no children maps to itself.
+     */
     private NavigableMap<String, String> firstCreates(List<Difference> steps) {
         NavigableMap<String, String> first = new TreeMap<>();
         List<Difference> created =
@@ -243,8 +246,8 @@ public final class SequenceRestorer {
 
     /** Advances a parent's sequence counter to a value, and returns how far it is still behind afterwards. */
     private int advance(BatonClient client, String parent, int value) {
-        // Start with a single step. A Baton leader then moves the counter straight to the value, whereas other servers
-        // advance it by one per step.
+        // Start by creating and deleting a single child. A Baton leader then sets the counter directly to the value,
+        // whereas other servers advance it by only one each time.
         int steps = Math.min(1, distance(client, parent, value));
         while (steps > 0) {
             List<OpRequest> requests = new ArrayList<>();

@@ -53,7 +53,7 @@ class ConfigCheckTest {
                 .anyMatch(finding -> finding.detail().startsWith("127.0.0.1:4 is unreachable"));
     }
 
-    /** The server accepts such files, so the check must too. */
+    /** The server accepts configuration files with a byte order mark or in another encoding, so the check must too. */
     @Test
     void aByteOrderMarkAndAnotherEncodingAreNoErrors() throws IOException {
         Files.writeString(dir.resolve("myid"), "\uFEFF1\r\n");

@@ -102,7 +102,10 @@ class EnsembleProbeTest {
         }
     }
 
-    /** A URL without {@code {host}} refers to a single member, even if all members use the same client port. */
+    /**
+     * An admin URL without {@code {host}} must be attributed to a single member, even if all members use the same
+     * client port.
+     */
     @Test
     void oneAdminHttpBelongsToOneMember() throws IOException, InterruptedException {
         HttpServer http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -142,7 +145,9 @@ class EnsembleProbeTest {
         assertThat(ServerQueries.securePort(Map.of())).isEqualTo(-1);
     }
 
-    /** A follower closes its connections when it has lost the leader. */
+    /**
+     * A server may close the connection instead of creating a session, as a follower does when it has lost its leader.
+     */
     @Test
     void aServerThatClosesTheConnectionCreatesNoSession() throws IOException, InterruptedException {
         assertThat(problemOf("follower", Duration.ZERO))

@@ -82,7 +82,10 @@ class HealthTest {
                 .isEqualTo(new Result("All members are available. One member may fail.", ExitCode.OK));
     }
 
-    /** A majority would survive the loss of any member, but member 1 has most of the weight. */
+    /**
+     * With a simple majority, the ensemble would survive the loss of any one member. Here it cannot lose member 1,
+     * which has most of the weight.
+     */
     @Test
     void weightsDecideHowManyMayFail() {
         String config = "server.1=h1:1:2;3\nserver.2=h2:1:2;3\nserver.3=h3:1:2;3\ngroup.1=1:2:3\nweight.1=3";
@@ -116,7 +119,7 @@ class HealthTest {
         assertThat(healthOf(state(0, "follower"), state(0, null)).exitCode()).isEqualTo(ExitCode.VOTER_MISSING);
     }
 
-    /** A firewall may hide most members from this machine. */
+    /** A serving follower proves that there is a quorum, even if a firewall hides most members from this machine. */
     @Test
     void aFollowerThatServesHasAQuorum() {
         Result health = healthOf(state(1, "follower"), state(2, null), state(3, null));
@@ -137,7 +140,7 @@ class HealthTest {
         assertThat(healthOf(state(0, null))).isEqualTo(new Result("No server is reachable.", ExitCode.NOT_CONNECTED));
     }
 
-    /** The other members may still have a quorum. */
+    /** One server without a quorum does not prove an outage, since the other members may still have one. */
     @Test
     void aServerWithoutAQuorumDoesNotKnowTheOthers() {
         MemberState alone = new MemberState(
@@ -169,7 +172,10 @@ class HealthTest {
         return new MemberState(state.address(), state.member(), lines, problem, Map.of(), null);
     }
 
-    /** The servers may require authentication before they show the configuration. */
+    /**
+     * The member list may be unavailable, for example if the servers require authentication. The number of tolerated
+     * failures is then unknown.
+     */
     @Test
     void aFollowerWithoutAListOfMembersDoesNotTellHowManyMayFail() {
         assertThat(healthOf(state(0, "follower")).sentence())
@@ -182,7 +188,7 @@ class HealthTest {
                 .isEqualTo(new Result("Fine. A standalone server has no spare member.", ExitCode.OK));
     }
 
-    /** A zoo.cfg without server entries separates a member from the others. */
+    /** A member whose zoo.cfg has no server entries runs standalone, separately from the others. */
     @Test
     void aMemberThatServesAloneIsAnError() {
         List<MemberState> members = List.of(state(1, "standalone"), state(2, "follower"), state(3, "leader"));
@@ -200,7 +206,10 @@ class HealthTest {
         assertThat(health.sentence()).contains("Check the connect string").doesNotContain("Stop");
     }
 
-    /** After a restore onto some of the members, the others can still form a quorum of their old member list. */
+    /**
+     * Two leaders can arise after a backup is restored onto only some of the members, if the others still form a quorum
+     * of their old member list.
+     */
     @Test
     void twoLeadersAreAnError() {
         Result health = healthOf(
@@ -239,7 +248,10 @@ class HealthTest {
                 null);
     }
 
-    /** Members that share a machine may have a member list without client ports. */
+    /**
+     * Servers cannot be matched to members if they share a host and the member list has no client ports. They must
+     * still count as voters.
+     */
     @Test
     void serversWithoutANumberCountAsVotersOfTheList() {
         List<Member> list = Member.ofConfig("server.1=h:1:2\nserver.2=h:3:4\nserver.3=h:5:6");

@@ -44,7 +44,10 @@ class MemberMatchTest {
                 .containsExactly("1 zk1:2181 leader", "2 zk2:2181 follower");
     }
 
-    /** A server may accept clients only on the loopback address. */
+    /**
+     * A server can be known under two names and respond at only one, for example if it listens only on the loopback
+     * address.
+     */
     @Test
     void ofTwoNamesTheOneThatAnswersCounts() {
         List<Member> list = Member.ofConfig("server.1=zk1:1:2;2181");

@@ -12,7 +12,10 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 class LockCommandTest {
-    /** Otherwise the JVM could exit before the request that releases the lock has been sent. */
+    /**
+     * On a signal, the command must wait for the lock's release. Otherwise the JVM could exit before that request has
+     * been sent.
+     */
     @Test
     void aSignalEndsTheCommandAndWaitsForTheRelease() throws IOException {
         Process process = new ProcessBuilder("sleep", "60").start();
@@ -27,7 +30,10 @@ class LockCommandTest {
         end.orTimeout(20, TimeUnit.SECONDS).join();
     }
 
-    /** Otherwise the next client would have to wait until this client's session expires. */
+    /**
+     * A signal while waiting for the lock must close the session. Otherwise the next client would have to wait until it
+     * expires.
+     */
     @Test
     void aSignalDuringTheWaitEndsTheSession() {
         CountDownLatch released = new CountDownLatch(1);

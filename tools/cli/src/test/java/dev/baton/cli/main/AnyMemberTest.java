@@ -84,7 +84,8 @@ class AnyMemberTest {
         members.clear();
         for (int id = 1; id <= 3; id++) {
             EnsembleMember member = EnsembleMember.of(id, "127.0.0.1", freePort(), freePort());
-            // A server listens on the client port of its entry, so a listed port would always be reachable.
+            // Leave the client port out of the entry when simulating a port forward. A server listens on the port in
+            // its entry, so a listed port would always be reachable.
             members.add(place == Place.PORT_FORWARD ? member : member.withClientAddress("127.0.0.1", freePort()));
         }
         EnsembleConfig config =
@@ -314,7 +315,10 @@ class AnyMemberTest {
         }
     }
 
-    /** Clients with such a connect string see different data, depending on the server that they pick. */
+    /**
+     * A connect string may mix servers of two ensembles. Its clients then see different data, depending on the server
+     * that they pick.
+     */
     @Test
     @Tag("extended")
     void aFollowerOfAnotherEnsembleIsAnError() throws IOException {

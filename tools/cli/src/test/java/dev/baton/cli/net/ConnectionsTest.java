@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 class ConnectionsTest {
     private static final int TIMEOUT_MILLIS = 60_000;
 
-    /** Otherwise a command would wait for an unresponsive server before it exits. */
+    /**
+     * An interrupt must abort a query to an unresponsive server, or the command would wait for that server before it
+     * exits.
+     */
     @Test
     void anInterruptEndsTheQuestionToASilentServer() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -40,7 +43,10 @@ class ConnectionsTest {
         }
     }
 
-    /** A server closes new connections when it has reached its connection limit. */
+    /**
+     * A closed connection must be reported with a reason. A server closes new connections when it has reached its
+     * connection limit.
+     */
     @Test
     void aClosedConnectionHasAReason() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
