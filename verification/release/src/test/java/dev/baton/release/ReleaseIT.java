@@ -288,7 +288,10 @@ class ReleaseIT {
                                 : "japicmp compares with " + versions.get(1) + ".");
     }
 
-    /** Renames a blocking method, which the client inherits from a hidden class. */
+    /**
+     * Breaks the API by renaming a blocking method that the client inherits from a non-public class. The build must
+     * fail until the changelog mentions it.
+     */
     @Test
     void aBreakFailsTheBuildUntilTheChangelogNamesIt() throws Exception {
         Path next = folder.resolve("next");

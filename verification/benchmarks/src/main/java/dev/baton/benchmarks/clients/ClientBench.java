@@ -30,7 +30,10 @@ enum ClientBench {
 
     /** Runs one measurement window with one client. */
     interface Runner {
-        /** Runs for the settling time and the window. Returns null if the client does not support this benchmark. */
+        /**
+         * Runs the benchmark for a warm-up period and then for one measurement window. Returns null if the client does
+         * not support this benchmark.
+         */
         @Nullable
         Map<ClientMetric, Double> run(ClientKind kind, int port, ClientPlan plan) throws Exception;
     }

@@ -5,7 +5,7 @@ import java.lang.management.ManagementFactory;
 
 /** Provides wall-clock time and CPU time for the benchmarks. */
 final class Clocks {
-    /** The fraction of a window's length that a benchmark runs before it counts anything. */
+    /** The warm-up period before each measurement window, as a fraction of the window's length. */
     private static final double SETTLE_SHARE = 0.25;
 
     private Clocks() {}

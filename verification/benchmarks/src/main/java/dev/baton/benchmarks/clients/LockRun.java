@@ -38,8 +38,8 @@ public final class LockRun {
     }
 
     /**
-     * Runs for the settling time and the window. The window is extended if the machine is too slow to complete anything
-     * within it.
+     * Runs for a warm-up period and then for one measurement window. The window is extended if the machine is too slow
+     * to complete anything within it.
      */
     public LockRun run(double windowSeconds) throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(locks.size());

@@ -29,7 +29,8 @@ public final class Comparison {
     private final Results results = new Results();
 
     /**
-     * Totals over the warm-up and all rounds. One window is too short to account for snapshots and preallocated files.
+     * The bytes written for each workload and server, summed over the warm-up and all rounds. A single measurement is
+     * too short to account for snapshots and preallocated files.
      */
     private final Map<Subject, Written> written = new HashMap<>();
 

@@ -43,8 +43,8 @@ final class CuratorRecipeLibrary implements RecipeLibrary {
 
     @Override
     public List<BenchClient.Lock> cohort(String path, int threads) {
-        // Sharing one object would work, but the threads would wake each other on every event and acquire the lock far
-        // less often.
+        // Give each thread its own lock object. With a shared one, the threads would wake each other on every event and
+        // acquire the lock far less often.
         return Stream.generate(() -> lock(path)).limit(threads).toList();
     }
 
@@ -96,7 +96,9 @@ final class CuratorRecipeLibrary implements RecipeLibrary {
         };
     }
 
-    /** Uses a lock path, without which Curator removes an item before it is processed. */
+    /**
+     * Starts a Curator queue consumer with a lock path. Without one, Curator removes each item before it is processed.
+     */
     @Override
     public AutoCloseable consumer(String path, Runnable handler) throws Exception {
         QueueConsumer<byte[]> consumer = new QueueConsumer<>() {
@@ -145,8 +147,8 @@ final class CuratorRecipeLibrary implements RecipeLibrary {
 
             @Override
             public void enter() throws Exception {
-                // Each round needs a new object: a late event from the previous round could make a reused one let a
-                // member enter alone.
+                // Each round needs a new barrier object. With a reused one, a late event from the previous round could
+                // let a member enter alone.
                 barrier = new DistributedDoubleBarrier(client, path, members);
                 barrier.enter();
             }

@@ -17,7 +17,7 @@ final class HandOverBaseline {
 
     private HandOverBaseline() {}
 
-    /** Runs the settling time and one window. */
+    /** Runs for a warm-up period and then for one measurement window. */
     static Measurement run(int port, double seconds, Duration rest) throws Exception {
         Histogram handOvers = new Histogram(3);
         long inAll = 0;

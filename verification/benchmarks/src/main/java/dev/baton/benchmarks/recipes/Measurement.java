@@ -1,7 +1,7 @@
 package dev.baton.benchmarks.recipes;
 
 /**
- * The result of a window.
+ * The result of one measurement window.
  *
  * @param value value in the unit of the benchmark
  * @param operations total number of operations, including those before and after the window

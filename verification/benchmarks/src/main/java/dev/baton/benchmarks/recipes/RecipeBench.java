@@ -175,7 +175,10 @@ enum RecipeBench {
         return label.replaceAll(": .* p50", "");
     }
 
-    /** Runs the settling time and one window. Returns a value in the unit of the benchmark. The path must be new. */
+    /**
+     * Runs for a warm-up period and then for one measurement window. Returns a value in the unit of the benchmark. The
+     * path must not have been used before.
+     */
     abstract Measurement run(ClientKind kind, int port, String path, double seconds) throws Exception;
 
     /** Measures the time spent in the server and its disk alone, using raw connections. Empty for most benchmarks. */

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
-/** Runs one window of each benchmark. */
+/** Runs each benchmark for one measurement window. */
 final class RecipeBenchmarks {
     private static final int BACKLOG = 1_000;
     private static final int CANDIDATES = 3;
@@ -212,7 +212,8 @@ final class RecipeBenchmarks {
                     taken,
                     List.of(
                             () -> {
-                                // Stay at most one backlog ahead, so that the slower side determines the result.
+                                // Limit how far the producer gets ahead, so that the slower of producer and consumer
+                                // determines the result.
                                 if (ahead.get() < BACKLOG) {
                                     in.put(new byte[100]);
                                     ahead.incrementAndGet();

@@ -130,7 +130,7 @@ public final class RecipesCommand implements Callable<Integer> {
         for (ClientKind kind : SIDES) {
             TrafficRecorder recorder = new TrafficRecorder();
             try (FaultProxy proxy = FaultProxy.to("127.0.0.1:" + server.port(), recorder)) {
-                // run only once, since the recorder would also count the repeated requests
+                // Don't repeat a disturbed measurement here, since the recorder would count the repeated requests too.
                 long operations = run(bench, kind, proxy.port(), "0").operations();
                 WireCount counted = WireCount.of(recorder.frames());
                 rows.append(String.format(

@@ -111,8 +111,8 @@ public final class EnsembleProcesses implements Deployment {
             int election = direct.election();
             if (links != null && id != other) {
                 quorum = links.quorumPort(id, other);
-                // Apache's servers ask the peer to connect back, which would bypass the proxies, so this request must
-                // not arrive.
+                // An Apache server with a lower ID only asks its peer to connect back, which would bypass the proxies.
+                // Point it at an unused port, so that this request never arrives.
                 boolean arrives = id > other || kind != ServerKind.APACHE;
                 election = arrives ? links.electionPort(id, other) : Ports.free();
             }

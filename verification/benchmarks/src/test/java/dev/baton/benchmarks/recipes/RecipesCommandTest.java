@@ -46,7 +46,7 @@ class RecipesCommandTest {
         }
     }
 
-    /** A lock creates and deletes one znode. The few other writes create its parents. */
+    /** Each acquisition of a lock creates and deletes one znode. The few other writes create the lock's parents. */
     @Test
     void requestsAreCountedInsteadOfTime() {
         String out = run("--count", "--seconds=0.2", "--load=0", "--benches=LOCK_1");

@@ -21,7 +21,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(ServerLogs.class)
 @Tag("extended")
 class IdleConnectionsIT {
-    /** A server whose class path has many jars opens more than a hundred files. */
+    /**
+     * The file descriptor limit for the server. It leaves room for the more than a hundred jars that the server may
+     * open from its class path.
+     */
     private static final int DESCRIPTORS = 200;
 
     private static final int CONNECTIONS = 300;

@@ -50,7 +50,7 @@ class ApiConventionsTest {
     private static final Pattern WAITING_VARIANTS =
             Pattern.compile("await\\w+|withLock|tryAcquire|poll|next|run|drain");
 
-    /** Types that users build. Results are records with public constructors. */
+    /** Matches the names of the types that users build themselves, such as options, as opposed to result records. */
     private static final Pattern OPTIONS =
             Pattern.compile("\\w+(Options|Spec|Plan|Update)|LockOwner|ServiceInstance|HealthCheck");
 
@@ -337,7 +337,10 @@ class ApiConventionsTest {
         return type.isInterface() && type.getSimpleName().matches(".*(Listener|Task|Handler|Provider|Resolver)");
     }
 
-    /** Leaves out the toolkit for recipe authors, whose methods schedule and wrap calls instead of making requests. */
+    /**
+     * Returns the methods of a package's types, excluding the toolkit for recipe authors, whose methods schedule and
+     * wrap calls instead of making requests.
+     */
     private static Stream<Method> methods(String name) {
         return types(name)
                 .filter(type -> type != RecipeContext.class)

@@ -79,8 +79,8 @@ record PackageMap(String root) {
     }
 
     /**
-     * Matches the classes without threads, clocks, I/O and random numbers: whole packages, and the machines and rules
-     * in the package of a recipe. Their nested classes count, too.
+     * Matches the classes that must not use threads, clocks, I/O or random numbers: certain whole packages, and the
+     * state machines and rules in each recipe's package, including their nested classes.
      */
     DescribedPredicate<JavaClass> pure() {
         return JavaClass.Predicates.resideInAnyPackage(purePackages())

@@ -44,7 +44,7 @@ final class Rules {
             "LockContext",
             "LeaderTaskRunner",
             "WorkQueueConsumer",
-            // These respond on the caller's thread.
+            // These can complete a call directly on the caller's thread.
             "CohortLock",
             "LoadBalancer",
             "IdAllocator",

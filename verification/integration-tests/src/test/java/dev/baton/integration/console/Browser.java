@@ -147,7 +147,8 @@ final class Browser implements AutoCloseable {
      * a user would.
      */
     void open(String page, String text) {
-        // Without the number, Chromium would keep the page and only change the part after the hash sign.
+        // Add a unique query string to force a reload. Otherwise Chromium would keep the page and only change the part
+        // after the hash sign.
         driver.get(site + "/?" + ++loads + "#/" + page);
         for (int load = 1; load < LOADS && !shows(text, LOAD_MAX); load++) {
             driver.navigate().refresh();

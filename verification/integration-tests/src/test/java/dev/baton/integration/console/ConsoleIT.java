@@ -300,7 +300,8 @@ class ConsoleIT {
         browser.press(Keys.ARROW_DOWN, Keys.ENTER);
         browser.awaitText("baton get -s /orders/order-9997");
 
-        // More parents than one round lists, and a subtree that only the signed-in operator can read.
+        // Create more parents than one step of the search lists, and a subtree that only the signed-in operator can
+        // read.
         Transaction wide = client.transaction().create("/wide", null);
         for (int i = 0; i < 210; i++) {
             wide = wide.create("/wide/" + i, null).create("/wide/" + i + "/leaf" + i, null);
@@ -406,7 +407,7 @@ class ConsoleIT {
         assertThat(browser.errors()).allMatch(message -> message.contains("TypeError"));
     }
 
-    /** Browsers offer the Clipboard API only over HTTPS and on localhost. */
+    /** Copying must also work without the Clipboard API, which browsers offer only over HTTPS and on localhost. */
     @Test
     @Order(1)
     void aCommandCanBeCopiedOverPlainHttp() {
@@ -464,7 +465,7 @@ class ConsoleIT {
         String tooLong = "/long/" + "a".repeat(5_000);
         Transaction tree = client.transaction().create("/long", null).create(tooLong, null);
         tree = tree.create(tooLong + "/child", null).create("/long/b", null);
-        // Each level takes another step of the search.
+        // Nest the target deeply, since the search needs one more step for each level.
         tree.create("/long/b/c", null).create("/long/b/c/needle", null).commit();
         browser.open("tree?path=" + tooLong, "too long");
         assertThat(count("[role=tree]")).isOne();
@@ -1021,8 +1022,8 @@ class ConsoleIT {
         ensemble.kill(leader);
         browser.awaitText("Member " + leader + " is missing. No other member may fail.");
         browser.awaitText("Lost member " + leader);
-        // The newest such event. On a busy machine the leader may have been too slow to answer earlier, without an
-        // election.
+        // Use the newest event about the lost leader. On a busy machine there may be an earlier one, from when the
+        // leader was merely slow to answer.
         browser.run(
                 "[...document.querySelectorAll('a.opens')].find(one => one.textContent.startsWith(arguments[0])).focus()",
                 "Lost member " + leader);

@@ -81,7 +81,8 @@ class CatchUpIT {
             assertValue(ensemble, 1, "last");
             assertThat(ensemble.member(ensemble.leader().orElseThrow()).log()).contains("sync=SNAP");
 
-            // After a restart into a new epoch, the header of the next log file names the end of the previous one.
+            // Restart into a new epoch, so that the header of the next log file records the last zxid of the previous
+            // epoch.
             ensemble.kill(2);
             ensemble.kill(3);
             ensemble.member(2).spawn();

@@ -23,7 +23,10 @@ import org.slf4j.LoggerFactory;
 class HostNamesIT {
     private static final Logger LOG = LoggerFactory.getLogger(HostNamesIT.class);
 
-    /** A JVM keeps addresses for 30 seconds and failed lookups for 10 seconds by default. */
+    /**
+     * The maximum time to notice a new address. It is shorter than the JVM's default DNS cache times: 30 seconds for
+     * addresses and 10 seconds for failed lookups.
+     */
     private static final Duration DELAY_MAX = Duration.ofSeconds(8);
 
     @Test

@@ -41,7 +41,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("extended")
 class KerberosEnsembleIT {
 
-    /** A member without a leader repeats its report, with the latest reasons, only once a minute. */
+    /**
+     * The timeout for an expected log line. It is long because a member without a leader logs the latest reasons only
+     * once a minute.
+     */
     private static final Duration LIMIT = Duration.ofSeconds(150);
 
     private static final Duration SHORT_LIFETIME = Duration.ofSeconds(10);

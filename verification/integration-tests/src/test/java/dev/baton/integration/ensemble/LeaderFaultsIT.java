@@ -54,12 +54,12 @@ class LeaderFaultsIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    /** In ticks of two seconds, as in Apache ZooKeeper's sample configuration. */
+    /** The syncLimit, in ticks of two seconds, as in Apache ZooKeeper's sample configuration. */
     private static final int SYNC_LIMIT = 5;
 
     /**
-     * The expected outage is two seconds plus an election. This limit is below syncLimit, after which the members would
-     * replace any leader.
+     * The longest acceptable write outage. The expected outage is two seconds plus an election. The limit is below
+     * syncLimit, so that a leader that is replaced only after that timeout fails the test.
      */
     private static final Duration GAP_MAX = Duration.ofSeconds(2L * (SYNC_LIMIT - 1));
 

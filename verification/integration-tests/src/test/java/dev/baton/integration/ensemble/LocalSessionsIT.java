@@ -252,8 +252,7 @@ class LocalSessionsIT {
                     .atMost(LIMIT)
                     .pollInterval(Duration.ofMillis(20))
                     .until(() -> localSessions(home).equals("0"));
-            // Completes the future before the client closes: closing takes a moment, since the client has no
-            // connection.
+            // Complete the future before closing the client, which takes a moment because it has no connection.
             told.complete(!resumes(home, client));
         } catch (Exception | Error e) {
             told.completeExceptionally(e);

@@ -81,7 +81,8 @@ class ObserverMasterIT {
                         .until(() -> client.getData("/mine") != null);
             }
             assertServedByFollower(ensemble);
-            // An Apache ZooKeeper follower does not notice the move.
+            // An Apache ZooKeeper follower does not notice that a session has moved between it and its observer, so
+            // check only Baton.
             if (parts.get(FOLLOWER - 1) == BATON) {
                 assertOldConnectionCannotWrite(ensemble, parts.get(LEADER - 1));
             }

@@ -231,7 +231,8 @@ class ReportedFaultsIT {
 
     private static void assertSilent(EnsembleUnderTest ensemble) {
         AtomicReference<String> previous = new AtomicReference<>("");
-        // The period may start again: a busy machine can stall a member, which the others are right to report.
+        // Restart the quiet period if something is logged: a busy machine can stall a member, which the others are
+        // right to report.
         await("an idle ensemble that logs nothing")
                 .during(IDLE)
                 .atMost(IDLE.plusSeconds(60))

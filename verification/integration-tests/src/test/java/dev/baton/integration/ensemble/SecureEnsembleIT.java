@@ -129,7 +129,10 @@ class SecureEnsembleIT {
                 .allSatisfy(member -> assertThat(member.log()).doesNotContain("disagree on the membership"));
     }
 
-    /** The certificates of this test expire in two days. */
+    /**
+     * Checks that the members report the upcoming expiry of their certificates, which are valid for two days in this
+     * test.
+     */
     private static void expiryIsReported(EnsembleUnderTest ensemble) {
         ensemble.running().stream()
                 .filter(member -> member.kind() == ServerProduct.BATON)

@@ -65,7 +65,9 @@ class ShippedConfigurationIT {
         ensemble.close();
     }
 
-    /** A client that tries the leader first also has to wait for its own timeout. This test logs that time, too. */
+    /**
+     * Also logs the outage for a client that tries the hung leader first, and so must wait for its own timeout as well.
+     */
     @Test
     void aLeaderThatHangsStopsWritesForLessThanFiveSeconds() {
         int leader = ensemble.leader().orElseThrow();

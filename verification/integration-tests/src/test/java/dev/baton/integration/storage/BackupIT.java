@@ -113,7 +113,10 @@ class BackupIT {
         assertThat(run(terminal, "ls", "/jobs")).matches("\\[job-0000000004, job-0000000005, job-000000000[67]]\n");
     }
 
-    /** The member may have stopped since the first backup. */
+    /**
+     * Checks that a second backup without new transactions prints a warning, since the member may have stopped after
+     * the first.
+     */
     private void saveTwice(Terminal terminal, String data) {
         Path backups = home.resolve("backups");
         assertThat(backups.toFile().mkdir()).isTrue();
@@ -141,7 +144,7 @@ class BackupIT {
         assertThat(terminal.run("undo", "/config", "--at", good, "--from", data))
                 .contains("add --yes");
         assertThat(terminal.exitCode()).isEqualTo(ExitCode.USAGE);
-        // The files have no /config below a chroot, so an undo there would delete it.
+        // An undo below a chroot must be refused. The files have no /config at that path, so the undo would delete it.
         assertThat(terminal.run(
                         "undo", "/a", "--at", good, "--from", data, "--yes", "--connect", connectString + "/config"))
                 .contains("Remove /config from the connect string and use the full path /config/a.");

@@ -38,7 +38,8 @@ class DiskTrafficIT {
                 RawConnection connection = RawConnection.session(server)) {
             assumeTrue(writtenBytes(server) > 0, "needs a file system with a disk");
 
-            // Linux counts the page with the file's inode again whenever another process has synced the disk.
+            // Allow some slack: Linux counts the page with the file's inode again whenever another process has synced
+            // the disk.
             assertThat(bytesPerWrite(server, connection, 500, 1))
                     .as("single writes: the record, the zeros of the next file, and two pages for the sync")
                     .isBetween(RECORD_BYTES, 5 * RECORD_BYTES + 2 * PAGE_BYTES);

@@ -106,7 +106,7 @@ class DifferentialIT {
         }
     }
 
-    /** After the same requests, both servers must report the same values. */
+    /** Checks that both servers report the same metric values after the same requests. */
     private static void assertSameMetrics() {
         Map<String, String> apache = Metrics.of(SERVERS.get(ServerProduct.APACHE));
         Map<String, String> baton = Metrics.of(SERVERS.get(ServerProduct.BATON));

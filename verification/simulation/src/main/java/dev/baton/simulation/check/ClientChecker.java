@@ -70,7 +70,10 @@ public final class ClientChecker {
         return latestAcknowledged;
     }
 
-    /** Checks G1 and G4: the write is in the history, after everything that was acknowledged before its request. */
+    /**
+     * Checks that an acknowledged write is in the history, after everything that was acknowledged before it was sent
+     * (rules G1 and G4).
+     */
     public void acknowledged(Write write, @Nullable String madePath, long zxid) {
         context.reached(CoveragePoint.WRITE_ACKNOWLEDGED);
         ViolationError.unless(
@@ -113,7 +116,10 @@ public final class ClientChecker {
         unknown.add(write);
     }
 
-    /** Checks G5 and G6 for the result of a read. */
+    /**
+     * Checks that a read returns the state at its zxid and, after a sync, everything acknowledged before that sync
+     * (rules G5 and G6).
+     */
     public void read(String path, long zxid, boolean exists, long value, long atLeastZxid) {
         ViolationError.unless(
                 zxid <= historyChecker.lastZxid(),

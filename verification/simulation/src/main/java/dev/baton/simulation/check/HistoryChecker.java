@@ -42,7 +42,7 @@ public final class HistoryChecker {
     }
 
     /**
-     * A log entry, with the last zxid and the chain number (see {@link ChainedLog}) of the history that precedes it.
+     * A log entry, together with the last zxid and the hash (see {@link ChainedLog}) of the history that precedes it.
      */
     private record Link(LogEntry entry, long zxidBefore, long chainBefore) {}
 
@@ -184,9 +184,9 @@ public final class HistoryChecker {
     }
 
     /**
-     * Checks I4: a member that has an epoch has every transaction committed before that epoch, even after a crash.
-     * Epochs whose leader never gained a quorum are exempt, because older transactions can still be committed without
-     * the members that took part in them.
+     * Checks that a member that has adopted an epoch has every transaction committed before that epoch, even after a
+     * crash (rule I4). Epochs whose leader never gained a quorum are exempt, because older transactions can still be
+     * committed without the members that adopted such an epoch.
      */
     public void onRecovered(int member, StorageChecker disk) {
         if (stopped) {
@@ -224,9 +224,9 @@ public final class HistoryChecker {
     }
 
     /**
-     * Checks I1 and the first half of I3: an epoch has one leader, and this leader has every committed transaction. A
-     * slow leader may learn late that a quorum had its history. If a later epoch has replaced it by then, its history
-     * is a prefix of the committed one.
+     * Checks that an epoch has only one leader, and that this leader has every committed transaction (rules I1 and I3).
+     * A slow leader may become established only after a later epoch has replaced it, in which case its history need
+     * only be a prefix of the committed one.
      */
     public void onEstablished(int member, long epoch, StorageChecker disk) {
         if (stopped) {
@@ -261,7 +261,10 @@ public final class HistoryChecker {
         }
     }
 
-    /** Checks I2, I6 and I7: a member's commit point agrees with the committed history and never moves backwards. */
+    /**
+     * Checks that a member's commit point agrees with the committed history and never moves backwards (rules I2, I6 and
+     * I7).
+     */
     public void onCommitted(int member, boolean leads, long committed, StorageChecker disk) {
         long before = committedOf.getOrDefault(member, 0L);
         if (stopped || committed == before || committed <= 0) {
@@ -372,7 +375,8 @@ public final class HistoryChecker {
     }
 
     /**
-     * Checks G8: a write belongs to a session in the tree or to a local session, and that session has not been closed.
+     * Checks that a write belongs to a session in the tree or to a local session, and that the session has not been
+     * closed (rule G8).
      */
     private void checkSession(TxnHeader header) {
         long id = header.clientId();
@@ -388,7 +392,8 @@ public final class HistoryChecker {
     }
 
     /**
-     * Checks I5, I8 and I13: at each zxid, a serving member shows the state that results from the history up to there.
+     * Checks that at each zxid, a serving member shows the state that results from the history up to that zxid (rules
+     * I5, I8 and I13).
      */
     public void onServing(int member, ZxidDigest shown) {
         if (stopped) {
@@ -419,12 +424,14 @@ public final class HistoryChecker {
         return Long.valueOf(digest).equals(digests.get(zxid));
     }
 
-    /** Returns whether the history up to this zxid, with this chain number, is part of the committed one. */
+    /**
+     * Returns whether the history that ends at this zxid, identified by its hash, is a prefix of the committed history.
+     */
     public boolean isDecided(long zxid, long chain) {
         return decided.chainAt(zxid) == chain;
     }
 
-    /** Checks the whole of I9 at the end of a run. */
+    /** Checks at the end of a run that every ephemeral znode belongs to an existing session (rule I9). */
     public void checkEphemerals() {
         for (long owner : tree.ephemeralOwners()) {
             ViolationError.unless(

@@ -31,7 +31,7 @@ final class ListInForce {
         return quorum;
     }
 
-    /** Checks I6: a quorum has the history up to this zxid on disk. */
+    /** Checks that a quorum has the history up to this zxid on disk (rule I6). */
     void check(int leader, long zxid, long chain) {
         ViolationError.unless(
                 quorum.isQuorum(sid -> disks.apply(sid).hasStored(zxid, chain)),
@@ -68,10 +68,12 @@ final class ListInForce {
     }
 
     /**
-     * Returns whether the ensemble is guaranteed to survive a member restarting from this older disk image. Every other
-     * voter must know that the member once had a longer history, and must not have lost data itself. A sole voter has
-     * no such witness. One of the others must also know that the current membership is active; until then they still
-     * need a quorum of the previous one, whose other members the operator may already have stopped.
+     * Returns whether the ensemble is guaranteed to survive a member restarting from this older disk image.
+     *
+     * <p>Every other voter must know that the member once had a longer history, and must not have lost data itself, so
+     * an ensemble with one voter never qualifies. One of the other voters must also know that the current membership is
+     * active. Otherwise they would still need a quorum of the previous membership, whose other members the operator may
+     * already have stopped.
      */
     boolean survives(long member, DiskCopy content) {
         return quorum.isVoter(member)
@@ -90,8 +92,9 @@ final class ListInForce {
     }
 
     /**
-     * Returns whether a member's disk has at least the history that the voters have recorded for it. This can fail
-     * without data loss: a new member whose peers report nothing assumes that it once had data, and tells them so.
+     * Returns whether a member's disk has at least the history that the voters have recorded for it. The result can be
+     * false without any data loss: a new member whose peers keep no such records assumes that it once had data, and
+     * tells them so.
      */
     boolean hasWhatOthersHeard(long member) {
         HistoryEnd end = disks.apply(member).durableEnd();

@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks G2 across the reconnections of one client: if a write with an unknown outcome takes effect, then every later
- * read of the same session has seen it.
+ * Checks session ordering across the reconnections of one client (rule G2): if a write with an unknown outcome takes
+ * effect, then every later read of the same session must see it.
  */
 public final class SessionOrderChecker {
     /** The position of a request among those of its client, and the session that the client had when it made it. */

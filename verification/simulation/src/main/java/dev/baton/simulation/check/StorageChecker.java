@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  * rely on these reports, so this class verifies that each recovery returns everything that was reported.
  */
 public final class StorageChecker {
-    /** A submitted storage operation, and the chain number (see {@link ChainedLog}) of the history after it. */
+    /** A submitted storage operation, and the hash (see {@link ChainedLog}) of the history after it. */
     private record Pending(StorageOp op, long chain) {}
 
     private final int member;
@@ -80,14 +80,14 @@ public final class StorageChecker {
         return new HistoryEnd(current, durable.lastZxid());
     }
 
-    /** Returns whether a history with this chain number at {@code zxid} survives any crash. */
+    /** Returns whether the history with this hash at {@code zxid} is durable, and so survives any crash. */
     public boolean hasDurably(long zxid, long chain) {
         return durable.chainAt(zxid) == chain || durable.baseZxid() > zxid;
     }
 
     /**
-     * Returns whether this disk, or the one that it replaces, has stored a history with this chain number. The leader can
-     * receive an acknowledgement after the operator has replaced the disk.
+     * Returns whether this disk, or the one that it replaces, has stored the history with this hash. The former disk
+     * counts because the leader can receive an acknowledgment after the operator has replaced it.
      */
     boolean hasStored(long zxid, long chain) {
         return hasDurably(zxid, chain) || lost.chainAt(zxid) == chain;
@@ -116,9 +116,10 @@ public final class StorageChecker {
     // ---- events ----
 
     /**
-     * Records an operation, and checks I7 and I13.
+     * Records a submitted storage operation, and checks that zxids increase, that a truncation ends where it should,
+     * and that no snapshot is ahead of the log (rules I7 and I13).
      *
-     * @param announced the chain number of the snapshot, if the operation installs one
+     * @param announced the hash of the history that the snapshot represents, if the operation installs one
      */
     public void onSubmitted(StorageOp op, long announced) {
         long last = ordered.lastZxid();
@@ -178,8 +179,8 @@ public final class StorageChecker {
     }
 
     /**
-     * Checks S2: recovery must return every operation that was reported as durable, and may return a prefix of the
-     * others. A truncation may be incomplete. Whatever recovery returns counts as durable from then on.
+     * Checks that recovery returns every operation that was reported as durable, and at most a prefix of the others
+     * (rule S2). A truncation may be incomplete. Whatever recovery returns counts as durable from then on.
      */
     public void onRecovered(RecoveredState state, Storage storage) {
         takeEpoch(state.acceptedEpoch(), true);
@@ -212,7 +213,10 @@ public final class StorageChecker {
         ordered.copyFrom(durable);
     }
 
-    /** Marks as complete the operations that precede the one that wrote the recovered epoch. */
+    /**
+     * Marks as durable the operations that were submitted before the write of the recovered epoch, since the storage
+     * executes operations in order.
+     */
     private void takeEpoch(long recovered, boolean isAccepted) {
         long reported = isAccepted ? accepted : current;
         int before = 0;

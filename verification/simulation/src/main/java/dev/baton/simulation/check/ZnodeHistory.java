@@ -131,7 +131,7 @@ public final class ZnodeHistory implements TreeListener {
         versions.computeIfAbsent(path, key -> new ArrayList<>()).add(version);
     }
 
-    /** Checks G11: sequence numbers increase with the zxid for as long as the parent exists. */
+    /** Checks that sequence numbers increase with the zxid for as long as the parent exists (rule G11). */
     private void checkSequence(String path, long zxid) {
         int digits = path.length() - SEQUENCE_DIGITS;
         if (digits <= 0 || !path.startsWith("/seq/") || !Character.isDigit(path.charAt(digits))) {

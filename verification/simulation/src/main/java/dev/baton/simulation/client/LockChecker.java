@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Checks G16 and G8: which client may believe that it holds the lock. Also acts as the resource that the lock guards,
- * rejecting any fencing token older than the newest one it has seen.
+ * Checks which client may believe that it holds the lock (rules G8 and G16). Also acts as the resource that the lock
+ * guards, rejecting any fencing token older than the newest one it has seen.
  */
 public final class LockChecker implements HistoryChecker.SessionListener {
     private final SimContext context;
@@ -35,7 +35,10 @@ public final class LockChecker implements HistoryChecker.SessionListener {
         clients.add(client);
     }
 
-    /** Allows for the one documented exception: an Apache leader can expire a session behind an observer master early. */
+    /**
+     * Tolerates the one documented case in which a lease can be wrong: an Apache leader may expire a session too early
+     * if its client is connected through an observer master.
+     */
     void expectApache() {
         apache = true;
     }

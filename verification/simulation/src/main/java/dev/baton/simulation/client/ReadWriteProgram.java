@@ -185,8 +185,8 @@ public final class ReadWriteProgram implements Program {
         long called = workload.context.now();
         long atLeast = workload.clientChecker.latestAcknowledged();
         boolean[] synced = {false};
-        // A plain sync is unreliable while a deposed Apache leader may answer it. Send a quorum check in that case,
-        // which must have the effect of a sync on any server.
+        // A plain sync is unreliable while a deposed Apache leader may answer it. In that case send the client's
+        // QuorumCheck request instead, which has the effect of a sync on any server.
         OpRequest sync = workload.isSyncReliable() ? new Sync.Request(register.path) : QuorumCheck.REQUEST;
         client.submit(sync, register.path, (response, zxid, error) -> synced[0] = error == null);
         submitRead(register.path, (response, zxid, error) -> {
@@ -286,7 +286,8 @@ public final class ReadWriteProgram implements Program {
     private void submitRead(String path, ReplyCallback callback) {
         SessionOrderChecker.Request position = order.begin(client.sessionId());
         client.submit(new GetData.Request(path, false), path, (response, zxid, error) -> {
-            // A member without a leader cannot know about writes in flight, so read-only mode promises no order.
+            // Don't check ordering in read-only mode, since a member without a leader cannot know about writes in
+            // flight.
             if ((error == null || isMissing(error) && zxid > 0) && client.state() != ConnectionState.READ_ONLY) {
                 order.read(position, client.sessionId(), zxid);
             }

@@ -571,7 +571,7 @@ public final class SimClient implements Host, Receiver {
         }
     }
 
-    /** Checks G3: a session never sees a state older than one it has seen, on any server. */
+    /** Checks that a session never sees a state older than one that it has already seen, on any server (rule G3). */
     private void observe(ReplyHeader header) {
         long session = sessionId();
         if (session != viewSession) {

@@ -17,8 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Checks I11 and G7 for one client. An event comes before any reply that could show its change. A one-shot watch fires
- * once. A persistent watch misses nothing while its connection exists.
+ * Checks the watch guarantees for one client (rules I11 and G7). An event comes before any reply that could show its
+ * change. A one-shot watch fires once. A persistent watch misses nothing while its connection lasts.
  */
 final class WatchChecker {
     private static final int WATCHES_MAX = 3;
@@ -136,9 +136,9 @@ final class WatchChecker {
     }
 
     /**
-     * Resolves a one-shot watch after a reconnect. A watch on a missing znode is simply registered again. If the znode
-     * was created and deleted while the client was disconnected, the client cannot detect this, because the server has
-     * nothing left to compare with the zxid of the registration.
+     * Updates what a one-shot watch is expected to report after a reconnect. A watch on a missing znode starts over: if
+     * the znode was created and deleted again while the client was disconnected, the server has no trace of that and
+     * sends no event.
      */
     private void settle(OneShot watch, long zxid) {
         if (watch.away && reconnected) {

@@ -11,10 +11,10 @@ import java.util.List;
  * it. Two histories are the same up to a zxid if and only if their chain numbers at that zxid are equal.
  */
 public final class ChainedLog {
-    /** The chain number of a zxid that is not in this log. */
+    /** The hash value returned for a zxid that is not in this log. */
     public static final long UNKNOWN = 0;
 
-    /** The chain number of the empty history. */
+    /** The hash of the empty history. */
     public static final long EMPTY = 1;
 
     private final List<LogEntry> entries = new ArrayList<>();
@@ -22,7 +22,7 @@ public final class ChainedLog {
     private long baseZxid;
     private long baseChain = EMPTY;
 
-    /** Returns the chain number of a history after one more entry. */
+    /** Returns the hash of a history after one more entry is appended. */
     public static long next(long chain, LogEntry entry) {
         long mixed = SeededRandom.mix(chain * 31 + entry.zxid()) * 31 + Arrays.hashCode(entry.bytes());
         return mixed == UNKNOWN ? EMPTY : mixed;
@@ -44,7 +44,7 @@ public final class ChainedLog {
         return entries.isEmpty() ? baseChain : chains[entries.size() - 1];
     }
 
-    /** Returns the chain number at {@code zxid}, or {@link #UNKNOWN} if no entry here has this zxid. */
+    /** Returns the hash of the history up to {@code zxid}, or {@link #UNKNOWN} if no entry here has this zxid. */
     public long chainAt(long zxid) {
         if (zxid == baseZxid) {
             return baseChain;

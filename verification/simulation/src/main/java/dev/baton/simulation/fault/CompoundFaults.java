@@ -252,8 +252,8 @@ final class CompoundFaults {
     }
 
     /**
-     * Lets a client reach only the leader, while the others elect a new leader and the old one does not know it yet.
-     * Replies of the old leader then prove nothing to the client.
+     * Lets a client reach only the old leader, while the other members elect a new one without the old leader noticing.
+     * The old leader's replies then do not prove that the client's session is alive.
      *
      * @param ticks how long the leader is paused and isolated; if the value is small, the other members leave the
      *     leader instead

@@ -4,7 +4,9 @@ package dev.baton.simulation.fault;
 public enum FaultKind {
     /** A process crashes and is restarted. */
     CRASH(10),
-    /** A process crashes after the given number of further outputs. */
+    /**
+     * A process crashes after it has produced the given number of further outputs, such as messages and disk writes.
+     */
     CRASH_AT_STEP(10),
     /** A process crashes, is restarted, and crashes again before it starts serving. */
     CRASH_TWICE(4),
@@ -27,21 +29,21 @@ public enum FaultKind {
     ISOLATE_IN(4),
     /** The others receive nothing from a member. */
     ISOLATE_OUT(4),
-    /** The network splits into two groups, given by the bits of the amount. */
+    /** The network splits into two groups. The fault's amount is a bit mask that selects the members of one group. */
     SPLIT(4),
     /** Each member reaches only its two neighbours. */
     RING(2),
     /** The network splits into two halves, and only the target reaches both. */
     BRIDGE(2),
-    /** A link breaks and heals repeatedly. The amount is the number of repetitions. */
+    /** A link breaks and heals repeatedly. The fault's amount is the number of repetitions. */
     FLAP(2),
-    /** One of the target's connections breaks. If the amount is 1, neither side is notified. */
+    /** One of the target's connections breaks. If the fault's amount is 1, neither side is notified. */
     RESET(6),
-    /** Election packets are lost. The amount is the loss rate in percent. */
+    /** Election packets are lost. The fault's amount is the loss rate in percent. */
     VOTES_LOST(3),
-    /** Packet delays are multiplied by the amount. */
+    /** Packet delays are multiplied by the fault's amount. */
     SLOW_NETWORK(3),
-    /** One link has longer delays. If the amount is odd, it also has little bandwidth. */
+    /** One link has longer delays. If the fault's amount is odd, the link also has little bandwidth. */
     SLOW_LINK(3),
     SLOW_DISK(4),
     DISK_STALL(3),
@@ -66,8 +68,8 @@ public enum FaultKind {
     /** All disks except the target's stall, and the target's connection breaks; see {@link CompoundFaults}. */
     STALLED_OTHERS(2),
     /**
-     * The leader is isolated and the others forget it. The leader that they elect crashes after the given number of
-     * outputs.
+     * The leader is isolated, and the other members restart and so forget it. The new leader that they elect crashes
+     * after the given number of outputs.
      */
     COUP(2),
     /**

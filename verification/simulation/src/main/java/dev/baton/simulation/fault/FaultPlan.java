@@ -44,8 +44,8 @@ public final class FaultPlan {
             at += 1 + (burst ? random.nanos(tickMillis) : random.exponential(gap));
         }
         if (random.oneIn(LAST_ONE_IN)) {
-            // Schedule FALSE_STARTS near the end of the run, because a later fault that forces an election would hide
-            // its effect.
+            // Schedule the FALSE_STARTS fault near the end of the run, because a later fault that forces an election
+            // would hide its effect.
             faults.add(one(millis - tickMillis * random.between(11, 16), FaultKind.FALSE_STARTS));
         }
         if (random.oneIn(MOVES_ONE_IN)) {

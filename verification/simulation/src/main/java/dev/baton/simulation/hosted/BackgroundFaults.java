@@ -95,7 +95,10 @@ final class BackgroundFaults {
         return millis;
     }
 
-    /** Stops a member and breaks all client connections, so that no later request ends up with an unknown outcome. */
+    /**
+     * Crashes a member if no request is in flight. It also breaks all client connections, so that no later request ends
+     * up with an unknown outcome.
+     */
     private long crash() {
         SimServer server = random.of(servers);
         boolean mayBeMissed = servers.stream().allMatch(SimServer::isServing)

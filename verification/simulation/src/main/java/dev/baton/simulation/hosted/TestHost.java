@@ -36,7 +36,8 @@ public final class TestHost implements SimCluster {
     private static final int SESSION_MILLIS_MAX = 60_000;
 
     /**
-     * Reaps container and TTL nodes quickly, because some tests wait for that and the others should be exposed to it.
+     * A reaper policy that deletes containers and TTL nodes quickly. Some tests wait for that, and all others should
+     * tolerate it.
      */
     private static final ReaperPolicy REAPER =
             new ReaperPolicy(300, ReaperPolicy.DEFAULTS.perMinuteMax(), ReaperPolicy.DEFAULTS.neverUsedMillis());

@@ -54,8 +54,8 @@ record CallRewriter(Map<String, String> calls, Map<String, String> made, Map<Str
 
     private final class Code extends MethodVisitor {
         /**
-         * The number of new instances whose constructor call is still to come. This distinguishes such a call from the
-         * call of a superclass constructor.
+         * The number of {@code new} instructions whose constructor call is still to come. It distinguishes such a call
+         * from the call of a superclass constructor.
          */
         private int unbegun;
 

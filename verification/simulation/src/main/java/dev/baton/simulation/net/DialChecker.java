@@ -6,8 +6,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Checks I18: a member backs off between failed attempts to reach another member. An attempt has failed if the other
- * member refuses the connection, or closes it without a message.
+ * Checks that a member backs off between failed attempts to reach another member (rule I18). An attempt has failed if
+ * the other member refuses the connection, or closes it without a message.
  */
 final class DialChecker {
     /** The maximum number of failed connection attempts per second. */

@@ -81,7 +81,8 @@ final class CheckedPeers implements PeerConnections {
     }
 
     /**
-     * Checks C1: a DIFF is small, or not much larger than a snapshot. The next command reveals where the DIFF begins.
+     * Checks that a DIFF is either small or not much larger than a snapshot (rule C1). The zxid at which the DIFF
+     * begins is known only from the command that follows it.
      */
     private void checkDiffSize(PeerCommand command) {
         PeerMessage message = command instanceof PeerCommand.Send send ? send.message() : null;
@@ -104,9 +105,9 @@ final class CheckedPeers implements PeerConnections {
                 .sum();
         long snapshotBytes = snapshotBytes();
         if (server.stats().mode() == ServerView.Mode.NOT_SERVING) {
-            // Also allow for the snapshot size at the time of LEADER_INFO. The tree may have shrunk since the leader
-            // chose this DIFF, because a new leader applies its uncommitted entries, which may delete large znodes,
-            // when another learner needs a snapshot.
+            // Also allow for the snapshot size at the time of LEADERINFO, because the tree may have shrunk since the
+            // leader chose this DIFF. That happens if a new leader applies uncommitted deletions early in order to send
+            // a snapshot to another learner.
             snapshotBytes = Math.max(snapshotBytes, snapshotBytesAtLeaderInfo);
         }
         ViolationError.unless(
@@ -152,7 +153,7 @@ final class CheckedPeers implements PeerConnections {
         }
     }
 
-    /** Checks I4 and I6 before the message goes out: it promises nothing that a crash could undo. */
+    /** Checks, before a message is sent, that it promises nothing that a crash could undo (rules I4 and I6). */
     private void checkPromises(PeerMessage message) {
         StorageChecker disk = server.stored();
         switch (message.kind()) {

@@ -74,7 +74,7 @@ public final class SimServer implements SocketOwner {
     /** The clients that have connected, by address. */
     private final Map<Integer, Host> clients = new TreeMap<>();
 
-    /** The chain numbers of the snapshots that other members have announced, by zxid. */
+    /** The history hashes of the snapshots that other members have announced, by zxid. */
     private final Map<Long, Long> announced = new TreeMap<>();
 
     private @Nullable ServerProcess process;

@@ -49,7 +49,10 @@ final class SimStorage implements Storage {
     /** The storage reports that have yet to be delivered to the event loop. */
     private final ArrayDeque<Runnable> reports = new ArrayDeque<>();
 
-    /** The log thread can end a batch after any operation. Later operations wait here until the disk has reported. */
+    /**
+     * The operations held for the next batch. The real log thread can end a batch after any operation, so these wait
+     * until the disk has reported the current one.
+     */
     private final List<StorageOp> nextBatch = new ArrayList<>();
 
     private boolean batchClosed;
@@ -316,7 +319,10 @@ final class SimStorage implements Storage {
 
     /** Checks the reports of the storage, and queues them for the event loop. */
     private final class Reports implements StorageListener {
-        /** Checks S1: when the storage reports a token, every file that recovery reads is synced. */
+        /**
+         * Checks that every file that recovery reads is synced by the time the storage reports an operation as durable
+         * (rule S1).
+         */
         @Override
         public void persisted(long token) {
             Path file = disk.unsynced(this::counts);

@@ -194,7 +194,8 @@ final class AttemptChecker implements RecipeChecker {
         } else if (attempt > 1) {
             recipeWorkloads.reached(CoveragePoint.RECIPE_WORK_RETRIED);
         }
-        // After a crash, the last attempt runs alone, so that another crash can be blamed on this item.
+        // If an earlier attempt crashed its process, the last attempt must not share the process with other items, so
+        // that another crash can be blamed on this item.
         ViolationError.unless(
                 crashes
                         <= maxAttempts

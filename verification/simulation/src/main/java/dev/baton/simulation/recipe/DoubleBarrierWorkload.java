@@ -15,9 +15,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Enters a double barrier with all others, and leaves it with them, round after round. In half of the runs it is
- * crowded: there are more participants than members, and all rounds use one znode. Then a round may begin while a
- * participant still cleans up the previous one.
+ * Enters a double barrier with all other participants, and leaves it with them, round after round. In half of the runs
+ * the barrier is crowded: there are more participants than it needs, and all rounds use one znode. A round may then
+ * begin while a participant is still cleaning up the previous one.
  */
 final class DoubleBarrierWorkload extends RecipeProgram {
     private static final String READY = "ready";
@@ -65,8 +65,8 @@ final class DoubleBarrierWorkload extends RecipeProgram {
         }
 
         /**
-         * A participant may time out while another one is missing. But with all faults healed and all participants
-         * present, all of them must enter.
+         * Returns whether the barrier has made the expected progress. A participant may time out while another one is
+         * missing, but with all faults healed and all participants present, all of them must enter.
          */
         @Override
         public boolean isCalm() {
@@ -78,8 +78,9 @@ final class DoubleBarrierWorkload extends RecipeProgram {
         }
 
         /**
-         * If the last member of a round closes its client or crashes, no other client deletes {@code ready}. Members
-         * also stop retrying two session timeouts after they should have left.
+         * Returns whether a {@code ready} znode may be left behind. No other client deletes it if the last member of a
+         * round closes its client or crashes, and members stop retrying two session timeouts after they should have
+         * left.
          */
         @Override
         public boolean canStay(String path) {

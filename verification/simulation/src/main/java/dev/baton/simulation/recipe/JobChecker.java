@@ -254,7 +254,10 @@ final class JobChecker implements RecipeChecker {
                 second.program());
     }
 
-    /** A task whose lock was released while it ran has no valid lease, so the overlap check would miss it. */
+    /**
+     * Checks that a task keeps its lock while it runs, unless it loses its session. The check for overlapping runs
+     * would miss an early release, because such a task no longer has a valid lease.
+     */
     private void checkKeepsLock(long token, Task task) {
         BatonClient client = task.program().client();
         boolean keepsSession = task.program().isAlive()

@@ -102,8 +102,9 @@ abstract class KeyedProgram extends RecipeProgram {
     }
 
     private void sendContenders() {
-        // Each contender leaves another parent to remove, so they keep each other going whatever the workload's pace.
-        // With short epochs, their writes would force elections so often that no abandoned session could ever expire.
+        // Send no more contenders once the run is winding down. Each one leaves another parent to remove, which
+        // triggers the next, whatever the workload's pace. With short epochs, their writes would force elections so
+        // often that no abandoned session could ever expire.
         if (recipeWorkloads.isCalming()) {
             return;
         }
@@ -129,7 +130,8 @@ abstract class KeyedProgram extends RecipeProgram {
     }
 
     /**
-     * Observes the client's parent removals. Only its cleaner sends a multi-read followed by a deleting transaction.
+     * Detects when the client removes unused lock parents. Only that cleanup sends a multiRead followed by a
+     * transaction with deletes.
      */
     private final class Removals implements RequestListener {
         private boolean justRead;

@@ -158,8 +158,8 @@ final class LockWorkload extends KeyedProgram {
     }
 
     /**
-     * Checks a lock that the cohort hands over within the process. This runs at the moment of the handover, before the
-     * user's callback, so the lease must still be valid.
+     * Checks a cohort lock that is handed from one thread to another within the process. This runs at the moment of the
+     * handover, before the user's callback, so the lease must still be valid.
      */
     private void checkHandOver(LockHandle handle) {
         if (recipeWorkloads.recipe != Recipe.COHORT_LOCK) {

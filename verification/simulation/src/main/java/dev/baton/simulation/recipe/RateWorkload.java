@@ -50,8 +50,8 @@ final class RateWorkload extends RecipeProgram {
         }
 
         /**
-         * Compares the leader's wall clock, as shown by the znode's modification time after each write, with virtual
-         * time.
+         * Detects jumps of the leader's wall clock, by comparing the znode's modification time after each write with
+         * virtual time.
          */
         @Override
         public void check() {

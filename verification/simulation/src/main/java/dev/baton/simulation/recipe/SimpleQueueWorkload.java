@@ -124,8 +124,9 @@ final class SimpleQueueWorkload extends RecipeProgram {
     }
 
     /**
-     * An aborted take may only lose its item if the client cannot put it back. So it counts as resolved after enough
-     * round trips on an undisturbed connection, unless a request can have timed out.
+     * Waits until an aborted take must have put its item back, and then tells the checker that the item may not be
+     * lost. That is after enough round trips on an undisturbed connection. If the connection was disturbed or a request
+     * may have timed out, losing the item is allowed.
      */
     private void resolveAborted(long begunNanos, int roundTrips) {
         if (lastStateChangeNanos >= begunNanos

@@ -51,8 +51,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class LostDiskPhase implements SimCluster {
     /**
-     * The ways to lose disks. {@link #ANY} includes the wiped and the restored quorum, but produces them too rarely to
-     * find bugs there.
+     * The ways to lose disks. {@link #ANY} can also produce a wiped or restored quorum, but too rarely to find bugs
+     * there, so those cases have their own constants.
      */
     private enum Loss {
         /** Any members get an empty disk, an old image, or an old copy of another member's disk. */
@@ -96,18 +96,21 @@ final class LostDiskPhase implements SimCluster {
     private final List<SimServer> servers = new ArrayList<>();
     private final long[] startedAt;
 
-    /** Members that stay down until the operator starts them, and whose disks are lost by then. */
+    /** The members whose disks are lost and that stay down until the operator starts them. */
     private final List<SimServer> gone = new ArrayList<>();
 
     private final List<SimServer> forced = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
 
-    /** The latest surviving history, if every leader is required to have it. */
+    /**
+     * The latest history that survives on any disk, which every new leader must have, or null if there is no such
+     * requirement.
+     */
     private @Nullable ChainedLog required;
 
     private boolean unnoticed;
 
-    /** False if some acknowledged writes are certainly on no disk. */
+    /** Whether all acknowledged writes may still be on some disk. */
     private boolean writesRemain;
 
     private int clientCount;
@@ -148,8 +151,8 @@ final class LostDiskPhase implements SimCluster {
         someQuorum().forEach(this::start);
         await("I15", "a new ensemble", EMPTY_WAIT_NANOS, this::runningMembersServe);
         servers.forEach(this::start);
-        // A restore can be detected only if the history that others have recorded for the restored members goes beyond
-        // their first epoch.
+        // A restore from old disk images can be detected only if the other members have recorded a later epoch for the
+        // restored ones than the images contain.
         boolean restores = loss == Loss.RESTORED_QUORUM;
         writeInNewEpochs(restores ? 0 : random.nextInt(2));
         List<DiskCopy> images = servers.stream().map(LostDiskPhase::imageOf).toList();
@@ -430,7 +433,7 @@ final class LostDiskPhase implements SimCluster {
 
     // ---- checks ----
 
-    /** Checks I19: the ensemble keeps serving and accepts a write with any one member down. */
+    /** Checks that the ensemble keeps serving and accepts a write with any one member down (rule I19). */
     private void surviveEachLoss() {
         write();
         for (SimServer victim : shuffled()) {

@@ -112,7 +112,8 @@ final class RestorePhase implements SimCluster {
             DataTree saved = rebuilds || !usesTool ? new DataTree() : savedTree();
             write();
             if (random.oneIn(2)) {
-                // Let the clients settle first. In the other runs, requests are still in flight during the restore.
+                // In half of the runs, let the clients finish their requests first. In the others, requests are still
+                // in flight during the restore.
                 converge();
             }
             servers.forEach(SimServer::checkLossOfLogDir);

@@ -84,7 +84,10 @@ public record SimOptions(
 
     private static final int FRAME_BYTES_MAX = 0xFFFFF;
 
-    /** The server's channels report that a client has drained its output only if more than 256 KiB were queued. */
+    /**
+     * The soft limit for a client's unsent bytes. It must exceed 256 KiB, because the server's channels report drained
+     * output only if more than that was queued.
+     */
     private static final int OUTBOUND_BYTES_SOFT = 300_000;
 
     /** One in this many runs includes membership changes. */
@@ -173,7 +176,8 @@ public record SimOptions(
                 random.between(80, 240),
                 tickNanos / random.of(List.of(20, 50, 100)),
                 tickNanos / random.of(List.of(20, 50, 100)),
-                // A deposed leader lingers for SYNC_LIMIT ticks, which matters only to sessions that expire sooner.
+                // In Apache mode, often use sessions shorter than SYNC_LIMIT ticks. A deposed leader keeps running for
+                // that long, which affects only sessions that expire sooner.
                 (int) tick * (mode == Mode.APACHE && random.oneIn(2) ? random.between(2, 3) : random.between(4, 16)),
                 random.between(1, 3),
                 random.between(0, 2),

@@ -365,8 +365,8 @@ public final class Simulation implements SimCluster {
     }
 
     /**
-     * Checks I15: a leader is elected in time, every client is served, all requests get replies, and all members
-     * converge.
+     * Checks liveness (rule I15): a leader is elected in time, every client is served, all requests get replies, and
+     * all members converge.
      */
     private void live() {
         if (operator != null) {
@@ -474,7 +474,7 @@ public final class Simulation implements SimCluster {
                 && members().stream().allMatch(server -> server.view().digest().equals(wanted));
     }
 
-    /** Checks the converse of G8: pings alone keep a session alive, through any member. */
+    /** Checks that pings alone keep a session alive, through any member (rule G8). */
     private void idle() {
         List<Long> sessions = clients.stream()
                 .filter(SimClient::isConnected)
@@ -492,8 +492,8 @@ public final class Simulation implements SimCluster {
     }
 
     /**
-     * Checks I16 and the second half of G8: after all clients have left, their sessions are closed or expire, and leave
-     * nothing behind.
+     * Checks that after all clients have left, their sessions are closed or expire, and leave nothing behind (rules I16
+     * and G8).
      */
     private void leave() {
         clients.forEach(SimClient::leave);

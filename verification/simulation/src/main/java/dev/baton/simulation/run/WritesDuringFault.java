@@ -16,8 +16,8 @@ import dev.baton.simulation.process.SimServer;
 import java.util.List;
 
 /**
- * Checks I17: writes complete while a majority is healthy and connected. One member, usually the leader, suffers a
- * single long fault, while a client that can reach the other members writes continuously.
+ * Checks that writes complete while a majority is healthy and connected (rule I17). One member, usually the leader,
+ * suffers a single long fault, while a client that can reach the other members writes continuously.
  */
 final class WritesDuringFault {
     /**
@@ -64,9 +64,9 @@ final class WritesDuringFault {
         if (options.members() == 1 || !quorum.isQuorum(sid -> sid != victim)) {
             return;
         }
-        // An election takes longer than the short stall allows, so avoid runs that could cause one: those in which an
-        // epoch runs out of zxids, and those in which a voter follows without voting rights until the next election.
-        // That voter's disk counts towards no quorum, so a stall at the leader forces an election.
+        // Use the short disk stall only if it cannot coincide with an election, which would take longer than the
+        // allowed gap. An election can happen if an epoch runs out of zxids, or if a voter is following as a non-voter:
+        // its disk then counts toward no quorum, so a stall at the leader forces one.
         boolean mayStallBriefly = options.hasLongEpochs() && allVote(quorum);
         Trouble trouble = mayStallBriefly && random.oneIn(3) ? SHORT_STALL : random.of(LONG);
         // The probe avoids the faulty member, unless the fault is a disk stall: a member with a stalled disk must still

@@ -725,7 +725,8 @@ public final class RecipeCalls {
                         assertThat(others.current().number())
                                 .as("the active version")
                                 .isEqualTo(1);
-                        // Without a connection, nothing can unstage the version, as the error of the call says.
+                        // Skip this check after a close or a timeout. Without a connection, the call cannot remove the
+                        // staged version, as its error message says.
                         if (!c.abort.is("CLOSE") && !c.abort.is("TIMEOUT")) {
                             assertThat(others.staged()).isEmpty();
                         }
@@ -913,7 +914,8 @@ public final class RecipeCalls {
                     DistributedScheduler.on(c.client, c.path, "a").schedule("job", Duration.ofSeconds(1), run -> {}));
             c.is(job::history, job::historyAsync);
         });
-        // The job is closed, so that only the call changes its state. ScheduledJob shares the code of these calls.
+        // Close the job, so that only the call under test changes its state. ScheduledJob uses the same code for these
+        // calls, so it needs no separate cases.
         Maker<JobInspector> inspector = c -> {
             var job = DistributedScheduler.on(c.other, c.path, "a").schedule("job", Duration.ofDays(9_999), run -> {});
             AbortedCall.pass(Duration.ofMillis(500));

@@ -347,7 +347,8 @@ class EnsembleTest {
         SimServer old = ensemble.leader();
         ScriptedClient before = ensemble.open(ensemble.follower());
         ensemble.isolate(old);
-        // For all that the old leader knows, the session has just sent a write to its successor.
+        // The old leader cannot rule out that the session has just sent a write to its successor, so it must not answer
+        // the session's reads.
         ScriptedClient after = ensemble.resume(before, old);
         assertThat(after.isConnected()).isTrue();
         ScriptedClient.Call read = after.send(new Exists.Request("/", false));
@@ -431,7 +432,8 @@ class EnsembleTest {
         ensemble.run(20 * Ensemble.MILLI);
         old.crash();
         ensemble.awaitAllServing();
-        // The commits are of the same epoch as the tail, so the member truncates its log instead of replacing it.
+        // The committed transactions are from the same epoch as the member's uncommitted ones, so it truncates its log
+        // instead of receiving a snapshot.
         ensemble.heal();
         old.start();
         ensemble.awaitEqual();

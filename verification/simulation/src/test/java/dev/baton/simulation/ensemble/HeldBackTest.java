@@ -31,7 +31,7 @@ class HeldBackTest {
         stall(ensemble, true);
         List<ScriptedClient.Call> calls = new ArrayList<>();
         for (int i = 0; i < MANY; i++) {
-            // Either the number of the waiting requests stops the server from reading, or their size.
+            // Make the server stop reading, either through the number of waiting requests or through their size.
             byte[] data = new byte[inFlight ? 0 : 50_000];
             calls.add(client.send(new Create.Request("/n" + i, data, Acl.OPEN, 0)));
         }

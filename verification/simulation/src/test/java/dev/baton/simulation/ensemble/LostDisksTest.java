@@ -131,8 +131,8 @@ class LostDisksTest {
     }
 
     /**
-     * The copy reaches the position that the others recorded for the member, but lacks a write that the member
-     * acknowledged with its old disk.
+     * A member that has copied another voter's data must still count as having lost data. The copy may reach the zxid
+     * that the others recorded for it, and yet lack a write that it acknowledged with its old disk.
      */
     @Test
     void aMemberWithACopyStillCountsAsHavingLostData() {
@@ -160,8 +160,8 @@ class LostDisksTest {
     }
 
     /**
-     * A copy of a damaged tree must not count as a second vote, or its source would be part of a quorum of equal
-     * digests.
+     * A member that has copied a corrupt tree must not confirm its digest. Otherwise it and its source would form a
+     * quorum for the wrong data.
      */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -188,8 +188,8 @@ class LostDisksTest {
     }
 
     /**
-     * Three empty members must elect a leader and warn about the lost data. The last old member is replaced after it
-     * has met the first new one, but before that one has a copy.
+     * Three members with empty disks must elect a leader and warn about the lost data. The last member with data is
+     * replaced after it has contacted the first empty one, but before that one has copied its data.
      */
     @Test
     void threeEmptyMembersElectALeaderAndWarn() {
@@ -381,7 +381,10 @@ class LostDisksTest {
         }
     }
 
-    /** At first the member with the new disk hears only from the leader, so it cannot follow yet. */
+    /**
+     * At first the member with the new disk hears only from the leader, which is not enough to join. That brief wait
+     * must not ask the operator to act.
+     */
     @Test
     void anOrdinaryDiskReplacementAsksNothingOfTheOperator() {
         Ensemble ensemble = Ensemble.started(7, 3, 0);

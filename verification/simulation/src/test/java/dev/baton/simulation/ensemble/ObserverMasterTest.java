@@ -175,7 +175,10 @@ class ObserverMasterTest {
         ensemble.run(20 * MILLI);
     }
 
-    /** The delayed revalidation makes the master the session's owner again, so only the master can refuse the write. */
+    /**
+     * A delayed, abandoned attempt to resume the session makes the observer master its owner again. The leader would
+     * then accept the observer's old write, so the master must refuse it.
+     */
     @Test
     void anAbandonedAttemptAtTheMasterDoesNotReviveAnOldWriteOfAnObserver() {
         SimServer observer = start(3, 1, config -> config);

@@ -118,7 +118,8 @@ class ReconfigTest {
         ensemble.await("another leader", () -> ensemble.servers().stream().anyMatch(m -> m.isLeader() && m != leader));
         ensemble.awaitAllServing();
         assertThat(leader.stats().mode()).isEqualTo(ServerView.Mode.FOLLOWER);
-        // Three voters are left. If one of them is down, the member without a vote must not replace it.
+        // Three voters are left. If one of them is down, the non-voting member must not count toward the quorum in its
+        // place.
         SimServer other = ensemble.servers().stream()
                 .filter(m -> m != leader && !m.isLeader())
                 .findFirst()
@@ -285,8 +286,8 @@ class ReconfigTest {
     }
 
     /**
-     * Two regressions. A member that had a vote only in the pending configuration did not know of it and sent no vote.
-     * And a new configuration needed a quorum that included observers, but as observers they acknowledged nothing.
+     * Covers two regressions. A member that was a voter only in the pending configuration did not know that, and sent
+     * no vote. And a new configuration needed acknowledgments from members that were still observers, which send none.
      */
     @Test
     void anObserverVotesAndFollowsIfAPendingConfigurationGivesItAVote() {
@@ -329,8 +330,8 @@ class ReconfigTest {
     }
 
     /**
-     * The next leader still stores the old member list, but must use the new quorum. The history checker once returned
-     * to the stored list here, and reported a violation of I6.
+     * The next leader still stores the old member list, but must use the new quorum. The history checker once fell back
+     * to the stored list here, and wrongly reported that a commit lacked a quorum.
      */
     @Test
     void aLeaderThatMissedTheCommitOfAChangeUsesTheNewQuorum() {

@@ -35,7 +35,8 @@ class RestartedXidsTest {
     }
 
     /**
-     * The observer has not seen the client's earlier write yet, since the leader sends it only committed transactions.
+     * The client moves to an observer that has not seen its earlier write yet, since observers receive only committed
+     * transactions. That write's result must not be taken as the reply to a new request.
      */
     @Test
     void aClientThatMovesToAnObserverGetsNoReplyToItsOlderWrite() {
@@ -66,7 +67,10 @@ class RestartedXidsTest {
         assertThat(old.lost).isTrue();
     }
 
-    /** The first write of the new connection has the same xid as one that still waits. It must fail. */
+    /**
+     * Reconnects a client whose first write on the new connection has the same xid as a write that is still pending.
+     * The new write is one that must fail, so a mixed-up reply is detected.
+     */
     private static void reconnect(long seed, Function<Ensemble, SimServer> target) {
         Ensemble ensemble = Ensemble.started(seed, 3, 0, config -> config.withLimits(LIMITS));
         ensemble.ok(ensemble.open(ensemble.leader()), ScriptedClient.create("/leader", 0));

@@ -66,7 +66,10 @@ class RunTest {
         assertThat(new Simulation(1_495, faults, false).run().decided()).isPositive();
     }
 
-    /** The participant withdrew its arrival, but the reply was lost. The others then completed the phase without it. */
+    /**
+     * A participant withdraws its arrival at the barrier, but the reply is lost. When the others then complete the
+     * phase, it must not be counted as present.
+     */
     @Test
     void aParticipantThatWithdrewIsNotCountedAsPresent() {
         List<Fault> faults =
