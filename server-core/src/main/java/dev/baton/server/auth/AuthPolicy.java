@@ -41,7 +41,8 @@ public record AuthPolicy(
     /**
      * The enabled authentication schemes.
      *
-     * @param names the scheme names; the driver checks the credentials for any that are not in {@link AuthScheme}
+     * @param names the scheme names; credentials for any that are not in {@link AuthScheme} are checked by an
+     *     authentication provider
      * @param ensembleNames the names accepted for this ensemble in the {@code ensemble} scheme; empty to accept any
      *     name
      */
@@ -85,8 +86,8 @@ public record AuthPolicy(
     }
 
     /**
-     * Returns whether this scheme belongs to an authentication provider, in which case the driver checks the
-     * credentials.
+     * Returns whether this scheme belongs to an authentication provider, in which case credentials are checked outside
+     * the server state machine.
      */
     boolean isOfProvider(String name) {
         return schemes.names().contains(name) && AuthScheme.of(name) == null;

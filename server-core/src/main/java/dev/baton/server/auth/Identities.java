@@ -17,12 +17,12 @@ public final class Identities {
     private static final AclId SUPER = new AclId(SUPER_SCHEME, "");
     private static final IpAddress NO_ADDRESS = IpAddress.of(new byte[4]);
 
-    /** The identities for transactions that the server initiates itself. They are never checked against an ACL. */
+    /** The identities used for transactions that the server initiates itself. They are never checked against an ACL. */
     public static final Identities SERVER = ofAddress(NO_ADDRESS);
 
     /**
-     * The remote address, or null if another member forwarded these identities. The address is then parsed from the IDs
-     * on first use, since few ACLs need it.
+     * The remote address, or null if another member forwarded these identities. In that case the address is parsed from
+     * the IDs on first use, since few ACLs need it.
      */
     private @Nullable IpAddress address;
 

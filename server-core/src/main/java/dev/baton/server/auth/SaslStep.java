@@ -3,7 +3,7 @@ package dev.baton.server.auth;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of evaluating a client's token with the driver's SASL mechanism.
+ * The result of evaluating a client's token with the server's SASL mechanism.
  *
  * @param token the next token for the client, or null for none
  * @param user the authenticated user, or the claimed user if {@code failed}; null if there is none yet

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record Verdict(List<Finding> findings, @Nullable Integer spare) {
     /**
-     * Caps the number of tolerated voter failures, which quickly gets expensive to compute. An ensemble of nine voters
-     * tolerates at most this many.
+     * The highest number of tolerated voter failures that is computed, since the cost grows quickly. It is enough for
+     * an ensemble of nine voters.
      */
     private static final int SPARE_MAX = 4;
 
@@ -129,8 +129,8 @@ public record Verdict(List<Finding> findings, @Nullable Integer spare) {
     }
 
     /**
-     * Returns the finding for when all members are available. It says "Fine" only if every member has reported on its
-     * disks and data.
+     * Returns the finding to report when all members are available. It says "Fine" only if every member has reported on
+     * its disks and data.
      */
     private static Finding allAvailable(List<MemberHealth> members) {
         List<MemberHealth> silent = select(members, member -> member.conditions() == null);

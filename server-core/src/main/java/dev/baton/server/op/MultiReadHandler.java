@@ -49,7 +49,8 @@ final class MultiReadHandler implements Handler<MultiRead.Request> {
             if (node != null && refusals[i] == OK) {
                 readable[i] = node;
                 bytes += wantsData ? node.dataLength() + (long) Stat.BYTES : lists.measure(node, reply);
-                // Count the children of cached lists too, so that hitting the limit doesn't depend on the cache.
+                // Count the children even if their list is cached, so that whether a request hits the limit doesn't
+                // depend on the cache.
                 children += wantsData ? 0 : node.childCount();
             }
             if (bytes > bytesMax || children > CHILDREN_MAX && i > 0) {

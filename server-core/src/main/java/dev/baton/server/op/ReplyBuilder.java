@@ -120,7 +120,8 @@ public final class ReplyBuilder {
      * @param hit whether the list was in the cache
      */
     void share(EncodedChildren list, boolean hit) {
-        // Write the header before adding shared pieces, so that close() never patches the length into a shared one.
+        // Write the header before adding buffers that are shared with other replies, so that close() never patches the
+        // frame length into a shared buffer.
         begin();
         if (!inPieces) {
             continueInPieces();

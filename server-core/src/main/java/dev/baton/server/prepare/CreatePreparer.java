@@ -155,7 +155,8 @@ final class CreatePreparer {
         long zxid = context.zxid();
         long now = context.wallMillis();
         pending.create(zxid, path, new StoredStat(zxid, zxid, now, now, 0, 0, 0, owner, zxid), request.data(), acl);
-        // Mirror TxnApplier: once the parent's cversion has overflowed, a create updates neither it nor the pzxid.
+        // Once the parent's cversion has overflowed, a create updates neither it nor the pzxid. This must match
+        // TxnApplier.
         boolean counts = parentCversion > before.cversion();
         StoredStat after = counts ? StatChanges.withChildChange(before, parentCversion, zxid) : before;
         pending.update(zxid, parent, after, parent.childCount() + 1);

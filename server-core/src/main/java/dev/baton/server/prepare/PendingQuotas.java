@@ -23,7 +23,7 @@ final class PendingQuotas {
     private static final byte[] NO_TEXT = new byte[0];
 
     private final DataTree tree;
-    /** Znodes that differ from the tree. {@link PendingChanges} maintains this map. */
+    /** The znodes that pending proposals have changed, by path. {@link PendingChanges} maintains this map. */
     private final Map<String, PendingZnode> overlay;
 
     private final boolean enforced;
@@ -169,7 +169,10 @@ final class PendingQuotas {
         return null;
     }
 
-    /** Returns the longest prefix of a path that has a znode below {@link Quotas#ROOT}. No deeper quota can exist. */
+    /**
+     * Returns the longest prefix of a path that is mirrored by a znode below {@link Quotas#ROOT}. No quota can exist
+     * deeper along the path.
+     */
     private String deepestDefinition(String path) {
         int end = 0;
         while (end < path.length()) {

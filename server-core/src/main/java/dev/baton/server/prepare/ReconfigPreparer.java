@@ -77,7 +77,10 @@ final class ReconfigPreparer {
         return write(next, node, context);
     }
 
-    /** Prepares a transaction with the active configuration, for a leader that activated it without a transaction. */
+    /**
+     * Prepares a transaction that records the active configuration in the log, for a leader that activated it without
+     * one.
+     */
     Txn activeConfiguration(TxnContext context) {
         EnsembleConfig active = Verify.notNull(ensemble, "a member").ensembleConfig();
         PendingZnode node = Verify.notNull(pending.find(DataTree.CONFIG_PATH), "the configuration znode must exist");

@@ -168,7 +168,8 @@ public final class TxnPreparer {
             size.addEphemeral(path);
             listed += size.fits() ? 1 : 0;
         }
-        // The list of ephemeral znodes may be truncated to fit. Members also delete the session's znodes that it omits.
+        // The list of ephemeral znodes may be truncated to fit the maximum transaction size. That is safe, because
+        // members also delete the session's znodes that are not listed.
         return seal(TxnType.CLOSE_SESSION, new CloseSessionTxn(paths.subList(0, listed)), context);
     }
 

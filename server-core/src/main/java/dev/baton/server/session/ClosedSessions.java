@@ -36,8 +36,8 @@ public final class ClosedSessions {
     }
 
     /**
-     * Forgets all IDs when this member stops leading. Under the next leader, every learner starts from a history in
-     * which these sessions are closed.
+     * Forgets all closed sessions when this member stops leading. They are no longer needed, because under the next
+     * leader every learner starts from a history in which these sessions are closed.
      */
     public void clear() {
         ids.clear();

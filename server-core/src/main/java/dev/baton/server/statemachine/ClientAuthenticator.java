@@ -49,7 +49,7 @@ final class ClientAuthenticator {
         answerAuth(connection, xid, auth.scheme(), more);
     }
 
-    /** Handles an auth packet or a SASL token that the driver has checked. */
+    /** Handles an auth packet or a SASL token whose credentials the network layer has already checked. */
     void checked(ClientConnection connection, int xid, CheckedProof proof) {
         if (proof instanceof ProviderAnswer answer) {
             answerAuth(connection, xid, answer.scheme(), authenticator.withProvider(connection.identities, answer));

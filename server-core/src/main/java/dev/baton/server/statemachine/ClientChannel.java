@@ -17,10 +17,10 @@ public class ClientChannel {
     @Nullable
     ClientConnection connection;
 
-    /** Whether this channel is in the outbox's list of dirty channels. */
+    /** Whether this channel is already in the server's list of channels that have output to send. */
     boolean dirty;
 
-    /** Whether this channel is in the outbox's list of channels to resume. */
+    /** Whether this channel is already in the server's list of channels to resume reading from. */
     boolean resuming;
 
     /** The number of unsent bytes that {@link ReplyMemory} last recorded, or 0 if it was too small to track. */
@@ -50,8 +50,9 @@ public class ClientChannel {
     }
 
     /**
-     * Returns the output: complete frames for the client, in order. After each turn, the driver takes them from every
-     * dirty channel and clears the writer. {@link WireWriter#clear(int)} frees the memory of a rare huge reply.
+     * Returns the output buffer, which holds complete frames for the client, in order. After each turn of the event
+     * loop, the network layer sends them and clears the buffer. {@link WireWriter#clear(int)} frees the memory of a
+     * rare huge reply.
      */
     public final WireWriter out() {
         return out;
@@ -81,7 +82,7 @@ public class ClientChannel {
         out.writeBytes(piece, 0, piece.length);
     }
 
-    /** Discards all unsent bytes. The server closes the connection in the same turn. */
+    /** Discards all unsent bytes. The server closes the connection immediately afterwards. */
     protected void discard() {
         out.clear(0);
     }

@@ -73,7 +73,10 @@ final class ClientConnection implements Requester, Watcher.Sink, Proposer.Writer
     /** The size of the reply for which the oldest queued request is waiting in {@link ReplyMemory}, or 0. */
     long awaitedBytes;
 
-    /** The memory of the queued requests, excluding proposed writes, which the {@link Proposer} limits. */
+    /**
+     * The memory used by the queued requests. Writes that have been proposed are excluded, because the {@link Proposer}
+     * limits those.
+     */
     long requestBytes;
 
     /**

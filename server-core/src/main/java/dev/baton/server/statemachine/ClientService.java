@@ -188,7 +188,10 @@ final class ClientService {
                 Math.min(reaper.nextDeadlineNanos(), snapshots.nextDeadlineNanos()));
     }
 
-    /** Resumes blocked writes and runs any work that is due, after transactions have been applied. */
+    /**
+     * Resumes the writes that were waiting for capacity, and runs any other work that is due. Called after transactions
+     * have been applied.
+     */
     void resumeBlocked() {
         if (!context.isServing()) {
             return;
@@ -210,7 +213,10 @@ final class ClientService {
         }
     }
 
-    /** Handles a message, already validated by the core, from one of this member's learners or from its leader. */
+    /**
+     * Handles a message from one of this member's learners or from its leader. The ZAB state machine has already
+     * validated it.
+     */
     void received(long from, PeerMessage message) {
         if (message instanceof PeerMessage.Request request) {
             proposer.request(from, request);

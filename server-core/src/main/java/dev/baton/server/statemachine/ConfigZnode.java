@@ -79,8 +79,8 @@ public final class ConfigZnode {
     }
 
     /**
-     * Returns whether the znode was last written by a transaction. If this member wrote it directly, the counter of its
-     * mzxid is 0.
+     * Returns whether the configuration znode was last written by a transaction, rather than directly by this member. A
+     * direct write leaves an mzxid whose counter is 0.
      */
     private static boolean isLogged(Znode node) {
         return Zxid.counter(node.storedStat().mzxid()) != 0;

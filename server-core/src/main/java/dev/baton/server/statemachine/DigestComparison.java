@@ -32,16 +32,16 @@ final class DigestComparison {
     private static final long REPORT_INTERVAL_NANOS = 60_000_000_000L;
 
     /**
-     * The maximum number of rounds kept, which is more than start within a typical syncLimit. A learner that lags
-     * further behind skips rounds.
+     * The maximum number of digest comparisons that are remembered, which is more than start within a typical
+     * syncLimit. A learner that lags further behind skips some.
      */
     private static final int ROUNDS_MAX = 32;
 
     private static final int DIGESTS_MAX = 1024;
 
     /**
-     * The maximum number of consecutive repairs. Each keeps a copy of the old files, so endless attempts would fill the
-     * disk.
+     * The maximum number of consecutive attempts to repair this member's data from a snapshot. Each keeps a copy of the
+     * old files, so endless attempts would fill the disk.
      */
     private static final int REPAIRS_MAX = 3;
 
@@ -180,7 +180,8 @@ final class DigestComparison {
         if (!undecided.isEmpty() && now - undecidedNanos > 2 * tickNanos) {
             undecided.clear();
         }
-        // A quorum resolves a mismatch within moments, so only a persistent one needs the operator.
+        // Report only a mismatch that persists. If a quorum agrees on a digest, the mismatch is resolved within moments
+        // without the operator.
         if (now >= nextReportNanos
                 && differingSince.values().stream().anyMatch(since -> now - since > 2 * tickNanos)
                 && (!context.isLeading() || rounds.values().stream().anyMatch(this::hasEndedUndecided))) {
@@ -249,7 +250,7 @@ final class DigestComparison {
         }
     }
 
-    /** Handles a digest message that the core has already validated. */
+    /** Handles a digest message that the ZAB state machine has already validated. */
     void received(long peer, PeerMessage.Digests message) {
         if (message.digests().size() > DIGESTS_MAX) {
             zab.refuse(peer, message.digests().size() + " digests");
@@ -287,7 +288,8 @@ final class DigestComparison {
 
     private void compare(PeerMessage.Digests known) {
         Round round = round(known.zxid());
-        // Keep this member's own digest: the leader's copy of it may predate this member's last synchronization.
+        // Don't overwrite this member's own digest with the leader's record of it, which may predate this member's last
+        // synchronization.
         Long own = round.digests.get(self);
         round.digests.clear();
         round.digests.putAll(known.digests());

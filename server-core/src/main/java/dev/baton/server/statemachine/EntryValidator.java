@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 final class EntryValidator {
     private record Decoded(LogEntry entry, TxnEntry txn) {}
 
-    /** The validated transactions that are waiting to be committed, bounded by the leader's limit on proposals. */
+    /**
+     * The decoded transactions that are waiting to be committed. Their number is bounded by the leader's limit on
+     * proposals.
+     */
     private final ArrayDeque<Decoded> uncommitted = new ArrayDeque<>();
 
     private final WireReader reader = new WireReader(new byte[0]);

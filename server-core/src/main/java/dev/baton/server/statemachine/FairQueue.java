@@ -53,7 +53,7 @@ final class FairQueue<T> {
         queue.add(ticket);
     }
 
-    /** Charges a user that is not currently queued for work whose cost was not known in advance. */
+    /** Charges a user for work whose cost was not known in advance. The user must not currently be queued. */
     void charge(Ticket<T> ticket, long cost) {
         ticket.finish += cost;
     }

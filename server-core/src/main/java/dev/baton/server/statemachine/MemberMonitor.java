@@ -50,7 +50,7 @@ final class MemberMonitor {
     /** How long a member may be missing before it is reported. An election takes less time than this. */
     private static final long GRACE_NANOS = SECOND_NANOS;
 
-    /** How long a starting member waits before it reports a missing quorum. The others may still be starting. */
+    /** How long a starting member waits before it reports a missing quorum, since the others may still be starting. */
     private static final long START_GRACE_NANOS = 2 * SECOND_NANOS;
 
     /** The time within which members that can reach each other are expected to elect a leader. */
@@ -71,7 +71,10 @@ final class MemberMonitor {
      */
     private static final long VOTE_SILENCE_NANOS_MAX = 130 * SECOND_NANOS;
 
-    /** The minimum interval between health checks that pings trigger on a learner. Client syncs cause extra pings. */
+    /**
+     * The minimum interval between the health checks that a learner runs when it is pinged. It is needed because client
+     * syncs cause extra pings.
+     */
     private static final long SHARE_NANOS = SECOND_NANOS / 4;
 
     /** The state of a member, and the reason if it is not known to be available. */
@@ -304,7 +307,8 @@ final class MemberMonitor {
     /** Returns the time of the next {@link #check}. */
     long nextDeadlineNanos() {
         if (isLeading() || zab.isStandalone()) {
-            // A leader checks on each ping. A standalone server isn't missing a leader while it restores a snapshot.
+            // No timer is needed here. A leader runs the check with each ping, and a standalone server must not report
+            // a missing leader while it restores a snapshot.
             return NEVER;
         }
         if (isLearning()) {
@@ -604,7 +608,8 @@ final class MemberMonitor {
             }
             allReport &= exchange.reported(follower.id(), follower.id()) != null;
             HealthExchange.State reported = exchange.reported(follower.id(), observer);
-            // An observer that has moved can still have a silent connection to its previous master.
+            // An observer that has moved to another observer master can still have a silent connection to the previous
+            // one, so one follower's report is not conclusive.
             if (reported != null && (best == null || best.presence() == Presence.MISSING)) {
                 best = ofReport(reported, NO_ANSWER);
             }

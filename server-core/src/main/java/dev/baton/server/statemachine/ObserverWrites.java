@@ -10,7 +10,10 @@ import java.util.Map;
  * transactions arrive. The follower limits them because the leader disconnects a learner that sends too much.
  */
 final class ObserverWrites {
-    /** The fields that match a request to its transaction. They are not unique for Apache ZooKeeper observers. */
+    /**
+     * The fields that match a forwarded request to its transaction. They are not unique for requests from Apache
+     * ZooKeeper observers.
+     */
     private record Id(long sessionId, int cxid) {}
 
     private record Write(Id id, int bytes) {}
@@ -18,8 +21,8 @@ final class ObserverWrites {
     private final ArrayDeque<Write> queue = new ArrayDeque<>();
 
     /**
-     * How many times each ID is in the queue. This avoids a search for most transactions, which come from other
-     * members.
+     * The number of queued writes with each ID. It avoids searching the queue for most transactions, which come from
+     * other members.
      */
     private final Map<Id, Integer> counts = new HashMap<>();
 

@@ -287,8 +287,8 @@ final class Proposer {
     private boolean tryPropose(ClientConnection connection, QueuedRequest pending) {
         Session<ClientConnection> session = Verify.notNull(connection.session, "a write must have a session");
         long readBytes = connection.readBytesBefore(pending);
-        // Reads queued ahead of a write must be answered before it is applied, even if memory is short by then. So hold
-        // the write back until their replies fit.
+        // Reads queued ahead of a write must be answered before the write is applied, even if memory is short by then.
+        // So don't propose the write until there is room for their replies.
         boolean readsFit = readBytes == 0
                 || connection.awaitedBytes == 0
                         && readBytes + connection.channel.outboundBytes() <= context.limits.outboundBytesSoft();
@@ -487,8 +487,8 @@ final class Proposer {
             Waiting next = learner.remove();
             Session<ClientConnection> session =
                     context.sessions.find(next.request().sessionId());
-            // Compare move counts, not owners: the session may have moved away and back while this write was waiting,
-            // and may have read or written in between.
+            // Compare how often the session has moved, not who owns it. It may have moved to another member and back
+            // while this write was waiting, and may have read or written in between.
             take(learner.id, next.request(), session != null && session.moveCount() != next.moveCount());
         } while (!learner.requests.isEmpty()
                 && learner.requests.element().request().isSync());

@@ -77,19 +77,22 @@ final class QueuedRequest {
     long readBytesUpTo;
 
     /**
-     * For a refused request: the error code of the reply. 0 means that the request closes a local session, and the
-     * connection is closed after the reply.
+     * For a request that the server answers without a transaction: the error code of the reply. It is 0 for a request
+     * that closes a local session, in which case the connection is closed after the reply.
      */
     int err;
 
-    /** For credentials that arrived during the handshake: the result of the driver's check. */
+    /** For credentials that arrived during the handshake: the result of checking them. */
     @Nullable
     CheckedProof proof;
 
     /** For a sync: whether all the transactions that it waits for have been applied. */
     boolean confirmed;
 
-    /** For a sync: whether it is sent to the leader only after the connection's {@link Kind#BARRIER} is confirmed. */
+    /**
+     * For a sync: whether it must wait for the connection's internal {@link Kind#BARRIER} sync to be confirmed before
+     * it is sent to the leader.
+     */
     boolean withheld;
 
     /** For a write: whether it was proposed, sent to the leader, or refused without a proposal. */

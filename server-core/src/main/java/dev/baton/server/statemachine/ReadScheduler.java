@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  * than timed, so that a simulation makes the same decisions on every machine.
  */
 final class ReadScheduler {
-    /** The work budget per turn, in the units of {@link ReplyBuilder#work}. The last read of a turn may exceed it. */
+    /**
+     * The amount of work that reads may do in one turn of the event loop, in the units of {@link ReplyBuilder#work}.
+     * The last read may exceed it.
+     */
     static final long TURN_WORK_MAX = 16 << 20;
 
     private static final int READ_WORK = 256;
@@ -40,7 +43,7 @@ final class ReadScheduler {
 
     private long turnWork;
 
-    /** Whether a read that was waiting for memory has been resumed in this turn. */
+    /** Whether a read that was waiting for memory has been resumed in the current turn of the event loop. */
     private boolean wokeInTurn;
 
     ReadScheduler(
@@ -96,8 +99,8 @@ final class ReadScheduler {
         long before = workSoFar();
         boolean done = replies.read(connection, xid, request, who, sinceNanos, cannotWait);
         long work = workSoFar() - before;
-        // Don't count reads that cannot wait against the turn's budget, or they could use it up in every turn and
-        // starve the queued reads.
+        // Don't charge reads that cannot be deferred to the read budget, or they could use it up in every turn of the
+        // event loop and starve the queued reads.
         turnWork += cannotWait ? 0 : workOf(requestBytes) + work;
         if (connection == permitted && !connection.readTicket.isWaiting()) {
             readers.charge(connection.readTicket, work);
@@ -144,7 +147,7 @@ final class ReadScheduler {
         return readers.isEmpty() ? memory.nextDeadlineNanos() : context.nowNanos;
     }
 
-    /** Returns a connection whose next read may run in this turn, or null. */
+    /** Returns a connection whose next read may run now, or null. */
     @Nullable
     ClientConnection poll() {
         permitted = turnWork < TURN_WORK_MAX || !wokeInTurn ? memory.pollReady() : null;

@@ -69,7 +69,10 @@ final class Reaper {
 
     private long inFlightChars;
 
-    /** The last observed value of {@link DataTree#reapableCreateCount}. */
+    /**
+     * The last observed value of {@link DataTree#reapableCreateCount}, which shows how many containers and TTL nodes
+     * have been created since.
+     */
     private long createCount;
 
     /**

@@ -27,8 +27,8 @@ final class ReplyMemory {
     static final int FREE_BYTES = 16 << 10;
 
     /**
-     * The interval for polling sockets while a read is waiting for memory, since they do not report every byte that
-     * they send.
+     * How often to check the clients' sockets for progress while a read is waiting for memory. Sockets do not report
+     * every byte that they send.
      */
     private static final long POLL_NANOS = 5_000_000;
 

@@ -93,7 +93,7 @@ final class RequestPipeline {
         }
     }
 
-    /** Handles a SASL token or an auth packet that the driver has already checked. */
+    /** Handles an auth packet or a SASL token whose credentials the network layer has already checked. */
     void checked(ClientConnection connection, int xid, CheckedProof proof) {
         count(connection);
         if (accepts(connection, xid, null, OpCode.SASL.code(), 0, proof)) {
@@ -213,7 +213,10 @@ final class RequestPipeline {
         syncs.clear();
     }
 
-    /** Resumes the reads that were waiting for their turn or for memory, within this turn's budget. */
+    /**
+     * Resumes the reads that were waiting to be scheduled or for memory, as far as the read budget for this turn of the
+     * event loop allows.
+     */
     void continueReads() {
         for (ClientConnection next = reads.poll(); next != null; next = reads.poll()) {
             if (!next.ended()) {
@@ -327,7 +330,9 @@ final class RequestPipeline {
 
     private void admitSync(ClientConnection connection, QueuedRequest pending) {
         QueuedRequest head = connection.queue.peek();
-        // A sync outlives its connection, so a client that keeps reconnecting could pile them up while commits stall.
+        // Hold this sync back while the internal sync of a resumed session is still unconfirmed. A sync stays pending
+        // after its connection closes, so a client that keeps reconnecting could otherwise pile them up while commits
+        // stall.
         pending.withheld = head != null && head.kind == QueuedRequest.Kind.BARRIER && !head.confirmed;
         enqueue(connection, pending);
         if (!pending.withheld) {
@@ -336,7 +341,8 @@ final class RequestPipeline {
     }
 
     private void sendSync(ClientConnection connection, QueuedRequest pending) {
-        // The leader needs neither the client's path nor its identities, and no flow control limits syncs.
+        // Forward the sync without the client's path and identities. The leader needs neither, and syncs are not
+        // subject to flow control.
         PeerMessage.Request message = Proposer.messageOf(connection.sessionId(), pending.xid, SYNC, List.of());
         syncs.add(new PendingSync(message, connection, pending));
         context.zab.sync(message);

@@ -95,8 +95,8 @@ public final class Server implements PeerListener {
     }
 
     /**
-     * Returns the outbox with the work that the driver must carry out after each turn. Each call returns the same
-     * object.
+     * Returns the outbox, which holds the I/O that the caller must perform after each turn of the event loop. Each call
+     * returns the same object.
      */
     public ServerOutbox out() {
         return context.out;
@@ -110,7 +110,7 @@ public final class Server implements PeerListener {
     // ---- time ----
 
     /**
-     * Sets the time for subsequent events. The first turn starts the server.
+     * Sets the time for subsequent events. The first call also starts the server.
      *
      * @param nowNanos the time of a monotonic clock
      * @param wallMillis milliseconds since the Unix epoch, for znode timestamps; may go backwards
@@ -212,7 +212,7 @@ public final class Server implements PeerListener {
 
     // ---- clients; events from a connection that the server has closed are ignored ----
 
-    /** Registers a client's connection, before the driver reads from it. */
+    /** Registers a client's connection. Must be called before any of its frames are passed to the server. */
     public void opened(ClientChannel channel) {
         service.opened(channel);
     }
@@ -259,8 +259,8 @@ public final class Server implements PeerListener {
     }
 
     /**
-     * Handles a SASL token or an auth packet that the driver has checked. A driver without SASL mechanisms and
-     * providers calls {@link #request} instead. A SASL token is then merely acknowledged.
+     * Handles a SASL token or an auth packet that the network layer has checked. If no SASL mechanism or authentication
+     * provider is configured, {@link #request} is called instead, and a SASL token is merely acknowledged.
      */
     public void checked(ClientChannel channel, int xid, CheckedProof proof) {
         if (channel.connection != null) {
@@ -269,10 +269,7 @@ public final class Server implements PeerListener {
         }
     }
 
-    /**
-     * Resumes a connection after {@link ClientChannel#outboundBytes()} has dropped. The driver may call this method at
-     * any time.
-     */
+    /** Resumes a connection after {@link ClientChannel#outboundBytes()} has dropped. Extra calls are harmless. */
     public void drained(ClientChannel channel) {
         if (channel.connection != null) {
             service.requests.drained(channel.connection);
@@ -290,7 +287,10 @@ public final class Server implements PeerListener {
         }
     }
 
-    /** Removes a closed connection. The driver calls this exactly once, even if the server requested the close. */
+    /**
+     * Removes a closed connection. Must be called exactly once for each connection, even if the server requested the
+     * close.
+     */
     public void closed(ClientChannel channel) {
         service.memory.release(channel);
         if (channel.connection != null) {
@@ -315,8 +315,8 @@ public final class Server implements PeerListener {
     }
 
     /**
-     * Accepts the tree rebuilt by the storage operation with this token. The driver calls this before
-     * {@link #persisted}.
+     * Accepts the tree rebuilt by the storage operation with this token. Must be called before {@link #persisted}
+     * reports that token.
      */
     public void treeRebuilt(long token, DataTree tree) {
         Verify.that(
@@ -485,7 +485,10 @@ public final class Server implements PeerListener {
         takeResults();
     }
 
-    /** Records a voter's ACK latency. This is only a metric; the core counts the quorum. */
+    /**
+     * Records a voter's ACK latency. This is only a metric; the ZAB state machine decides when a quorum has
+     * acknowledged.
+     */
     private void measureAck(long member, long zxid) {
         if (context.mode == Mode.LEADER
                 && QuorumVerifier.of(zab.ensembleConfig()).weight(member) > 0) {
@@ -533,8 +536,8 @@ public final class Server implements PeerListener {
     }
 
     /**
-     * Returns the tree for a final snapshot after the driver has stopped. Returns null if the server was not serving,
-     * because the tree may then contain transactions that were never committed.
+     * Returns the tree for a final snapshot at shutdown, once no more events are delivered. Returns null if the server
+     * was not serving, because the tree may then contain transactions that were never committed.
      */
     public @Nullable DataTree committedTree() {
         return context.isServing() && !halted && !awaitsTree() ? context.tree : null;
@@ -563,7 +566,10 @@ public final class Server implements PeerListener {
 
     // ---- results of the ZAB state machine ----
 
-    /** Finishes an event that may have committed entries or ended a leadership transfer, and resumes blocked writes. */
+    /**
+     * Finishes an event that may have committed entries or ended a leadership transfer, by resuming the writes that
+     * were blocked.
+     */
     private void takeResultsAndResume() {
         takeResults();
         service.resumeBlocked();
@@ -571,9 +577,9 @@ public final class Server implements PeerListener {
     }
 
     /**
-     * Drains the core's results, looping because an applied transaction may allow another proposal. Entries are applied
-     * before role changes are handled, so that clients get the replies to committed writes before they are
-     * disconnected, and serving starts with every committed transaction in the tree.
+     * Drains the results of the ZAB state machine, looping because an applied transaction may allow another proposal.
+     * Entries are applied before role changes are handled, so that clients get the replies to committed writes before
+     * they are disconnected, and serving starts with every committed transaction in the tree.
      */
     private void takeResults() {
         while (zab.takeProgress()) {

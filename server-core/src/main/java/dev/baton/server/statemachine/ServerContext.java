@@ -34,10 +34,13 @@ final class ServerContext implements EnsembleView {
     final MemberCounters memberCounters = new MemberCounters();
     final DiskHealth disks = new DiskHealth();
 
-    /** The time of this turn on a monotonic clock. */
+    /** The monotonic time at the start of the current turn of the event loop. */
     long nowNanos;
 
-    /** The time of this turn in milliseconds since the Unix epoch. It may go backwards. */
+    /**
+     * The wall clock time at the start of the current turn of the event loop, in milliseconds since the Unix epoch. It
+     * may go backwards.
+     */
     long wallMillis;
 
     long startNanos;
@@ -63,7 +66,8 @@ final class ServerContext implements EnsembleView {
         sessions = new SessionTracker<>(config.sessions().tickMillis());
         ZabConfig ensemble = config.ensemble();
         if (ensemble == null) {
-            // A standalone server neither uses nor changes the epochs and the identity in its directory.
+            // A standalone server neither uses nor changes the epochs and the ensemble identity that its data directory
+            // stores.
             zabConfig = ZabConfig.standalone(config.serverId());
             zab = new ZabMachine(zabConfig, new PersistentZabState(0, 0, ZxidRanges.startingAt(state.lastZxid())), out);
         } else {

@@ -32,7 +32,10 @@ public record ServerLimits(
      */
     private static final int SHARED_HEAP_PERCENT = 55;
 
-    /** The heap used by a session in the tree, the leader's timers and a snapshot, excluding its connection. */
+    /**
+     * The heap used per session by the tree, the leader's expiry timers and a snapshot. The session's connection is not
+     * included.
+     */
     private static final int SESSION_HEAP_BYTES = 384;
 
     /**

@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All the work that a turn produces for the driver. It extends {@link Ready} with client channels and operator events.
- * The driver does the work and then calls {@link #clear()}.
+ * All the work that one turn of the server's event loop produces for the driver, which performs the I/O. It extends
+ * {@link Ready} with client channels and operator events. The driver does the work and then calls {@link #clear()}.
  *
  * <p>No frame in a channel depends on a storage operation from the same turn, because the server replies to a write
  * only after it is committed.
@@ -30,33 +30,35 @@ public final class ServerOutbox extends Ready {
         return Collections.unmodifiableList(dirtyChannels);
     }
 
-    /** Returns the connections to close once this turn's frames have been handled. */
+    /** Returns the connections to close once their pending frames have been handled. */
     public List<ClientClose> closes() {
         return Collections.unmodifiableList(closes);
     }
 
     /**
-     * Returns the channels from which the driver must stop reading. It may still pass on frames that it has already
-     * read.
+     * Returns the channels from which the network layer must stop reading. It may still pass on frames that it has
+     * already read.
      */
     public List<ClientChannel> pauses() {
         return Collections.unmodifiableList(pauses);
     }
 
     /**
-     * Returns the channels from which the driver must resume reading. If a channel is in both lists, it was paused
-     * first, so reading continues.
+     * Returns the channels from which the network layer must resume reading. If a channel is also listed as paused, the
+     * pause came first, so reading continues.
      */
     public List<ClientChannel> resumes() {
         return Collections.unmodifiableList(resumes);
     }
 
-    /** Returns the events of this turn. The driver passes each of them to the listeners, after all other outputs. */
+    /**
+     * Returns the events to report to the server's listeners, which happens after all other outputs have been handled.
+     */
     public List<Consumer<ServerEvents>> events() {
         return Collections.unmodifiableList(events);
     }
 
-    /** Returns the reason why the driver must halt the server after this turn, or null if the server keeps running. */
+    /** Returns the reason why the server must be halted once these outputs are handled, or null if it keeps running. */
     public @Nullable String haltReason() {
         return haltReason;
     }
@@ -81,7 +83,7 @@ public final class ServerOutbox extends Ready {
                 && haltReason == null;
     }
 
-    /** Clears the outbox, except for the frames in the channels, which the driver clears. */
+    /** Clears the outbox, except for the frames in the channels, which the network layer clears. */
     @Override
     public void clear() {
         super.clear();
@@ -112,7 +114,8 @@ public final class ServerOutbox extends Ready {
 
     void pause(ClientChannel channel) {
         if (channel.resuming) {
-            // Cancel the pending resume. The driver applies resumes after pauses, so it would undo this pause.
+            // Cancel any pending resume for this channel. Resumes are applied after pauses, so it would undo this
+            // pause.
             channel.resuming = false;
             resumes.remove(channel);
         }

@@ -133,7 +133,8 @@ final class SessionExpirer {
 
     /**
      * Forgets a session that has timed out on this learner but that the leader has not expired, and closes its
-     * connection. The client must have moved to another member without this connection being reported as closed.
+     * connection. The client must have moved to another member without this one noticing that the old connection is
+     * dead.
      */
     private void forgetMoved(Session<ClientConnection> session) {
         ClientConnection connection = session.connection();

@@ -69,7 +69,7 @@ final class SessionManager {
         this.proposer = proposer;
     }
 
-    /** Seeds the session IDs from the wall clock in the first turn. */
+    /** Seeds the session IDs from the wall clock when the server starts. */
     void start() {
         ids = new SessionIds(context.config.serverId(), context.wallMillis);
     }

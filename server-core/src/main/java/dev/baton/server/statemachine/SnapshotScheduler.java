@@ -58,7 +58,7 @@ final class SnapshotScheduler {
         drawShare();
     }
 
-    /** Schedules the first purge for the first turn, so that restarting the server frees space on a full disk. */
+    /** Schedules the first purge to run at startup, so that restarting the server frees space on a full disk. */
     void start() {
         if (policy.purgeIntervalMillis() > 0) {
             nextPurgeNanos = context.nowNanos;

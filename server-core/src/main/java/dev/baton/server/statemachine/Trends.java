@@ -110,7 +110,10 @@ public final class Trends {
         }
     }
 
-    /** Records this member's new role. A role change replaces all of its quorum connections. */
+    /**
+     * Records this member's new role. A role change replaces all of its quorum connections, so the new peers must be
+     * sent the history again.
+     */
     void roleChanged(RoleChange role) {
         State next = switch (role.phase()) {
             case ELECTION -> State.ELECTION;

@@ -75,7 +75,9 @@ final class WriteStages {
     private final DurationSummary logMicros = new DurationSummary();
     private final DurationSummary quorumMicros = new DurationSummary();
 
-    /** The lagging members, cached for the current turn. */
+    /**
+     * The members that have not acknowledged the latest transactions, cached for the current turn of the event loop.
+     */
     private List<Long> behind = List.of();
 
     private long behindNanos = Long.MIN_VALUE;
@@ -85,7 +87,7 @@ final class WriteStages {
         this.monitor = monitor;
     }
 
-    /** Records how far the log has grown in this turn, and how far it has become durable. */
+    /** Records the last appended and the last durable zxid of the transaction log, along with the current time. */
     void endTurn() {
         appended.add(context.zab.lastZxid(), context.nowNanos);
         durable.add(context.zab.persistedZxid(), context.nowNanos);

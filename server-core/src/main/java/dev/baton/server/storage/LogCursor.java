@@ -3,9 +3,9 @@ package dev.baton.server.storage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a range of the transaction log for a learner. The cursor is owned by the peer driver that opened it. Only one
- * thread at a time may use it, and never the event loop, because any call may block. The storage keeps running
- * meanwhile, and {@link #next()} throws if it has deleted entries that the cursor needs.
+ * Reads a range of the transaction log for a learner. The cursor is owned by the code that opened it. Only one thread
+ * at a time may use it, and never the event loop, because any call may block. The storage keeps running meanwhile, and
+ * {@link #next()} throws if it has deleted entries that the cursor needs.
  */
 public interface LogCursor extends AutoCloseable {
     /**

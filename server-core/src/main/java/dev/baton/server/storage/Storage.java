@@ -30,10 +30,7 @@ public interface Storage extends AutoCloseable {
     /** Appends an operation to the queue. */
     void submit(StorageOp op);
 
-    /**
-     * Appends several operations to the queue in order, such as all those from one turn. The caller may reuse the list
-     * afterwards.
-     */
+    /** Appends several operations to the queue, in order. The caller may reuse the list afterwards. */
     default void submitAll(List<StorageOp> ops) {
         ops.forEach(this::submit);
     }

@@ -275,8 +275,8 @@ public final class DataTree {
      * Starts a snapshot of the current state. Several snapshots may run concurrently: one to disk, and one for each
      * learner that needs it.
      *
-     * @param oldStateBytesMax the maximum bytes of old state that all running snapshots together may retain in memory.
-     *     Beyond that, the newest snapshot is canceled
+     * @param oldStateBytesMax the maximum memory that all running snapshots together may use for copies of znodes that
+     *     have since changed. Beyond that, the newest snapshot is canceled
      */
     public TreeSnapshotter beginSnapshot(long oldStateBytesMax) {
         return store.beginSnapshot(oldStateBytesMax);

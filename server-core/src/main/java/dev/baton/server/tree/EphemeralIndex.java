@@ -40,7 +40,8 @@ final class EphemeralIndex {
         if (owned.nodes.isEmpty()) {
             bySession.remove(node.owner);
         } else if (owned.peakCount > SHRINK_COUNT_MIN && owned.nodes.size() < owned.peakCount / 16) {
-            // Copy the set to free memory: a hash set never shrinks, and a session can outlive a burst by months.
+            // Copy the set to free memory: a hash set never shrinks, and a session can live for months after a burst of
+            // ephemeral znodes.
             owned.nodes = new LinkedHashSet<>(owned.nodes);
             owned.peakCount = owned.nodes.size();
         }

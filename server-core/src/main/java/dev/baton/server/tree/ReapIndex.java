@@ -113,7 +113,10 @@ final class ReapIndex {
         return new TreeSet<>(Comparator.comparingLong(key).thenComparing(ReapIndex::compareIdentity));
     }
 
-    /** Orders znodes by creation. Znodes created by the same multi share a zxid, and are ordered by name and parent. */
+    /**
+     * Orders znodes by creation. Znodes created by the same multi share a zxid, and are then ordered by name and
+     * parent.
+     */
     private static int compareIdentity(Znode first, Znode second) {
         Znode a = first;
         Znode b = second;

@@ -122,8 +122,8 @@ public final class TreeSnapshotter {
     }
 
     /**
-     * Appends the next part of the body: first any pending old state, then up to {@code znodesMax} more znodes,
-     * stopping early at {@link #SLICE_BYTES}.
+     * Appends the next part of the body: first any znodes that were buffered because they changed, then up to
+     * {@code znodesMax} more znodes, stopping early at {@link #SLICE_BYTES}.
      *
      * @return whether more remains; if false, the body is complete and this object must not be used again
      * @throws IllegalStateException if the snapshot {@linkplain #hasEnded() has ended}
@@ -181,7 +181,10 @@ public final class TreeSnapshotter {
         }
     }
 
-    /** Saves a znode's old state before it is changed or deleted. This can cancel the tree's newest snapshot. */
+    /**
+     * Buffers a copy of a znode that is about to be changed or deleted, unless it has already been written. If the
+     * snapshots then exceed their memory limit, the newest one is canceled.
+     */
     void changing(Znode node) {
         while (!done.get(node.slot) && !ended) {
             int before = latest.size();

@@ -83,7 +83,8 @@ final class TxnApplier {
         }
         Znode existing = store.child(parent, bytes, nameOffset, nameLength);
         if (existing != null) {
-            // A fuzzy snapshot already had this znode, possibly with an ACL that is missing from the snapshot's table.
+            // The znode already exists because a fuzzy snapshot contained it. Set its ACL again, which may have been
+            // missing from that snapshot's ACL table.
             store.touch(existing);
             store.replaceAcl(existing, store.acls.acquire(acl));
             countChild(parent, parentCversion, header.zxid(), bytes, slash);

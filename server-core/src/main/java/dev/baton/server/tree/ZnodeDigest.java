@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
  * current digest of each changed znode, and add its future digest. A znode that does not exist has digest 0.
  */
 public final class ZnodeDigest {
-    /** The data length up to which recomputing a digest is about as fast as {@link #withStat}. */
+    /**
+     * The data length up to which recomputing a znode's digest from scratch is about as fast as updating it with
+     * {@link #withStat}.
+     */
     static final int SMALL_DATA_BYTES = 256;
 
     /** Inputs up to this size are copied into one array before they are hashed. */

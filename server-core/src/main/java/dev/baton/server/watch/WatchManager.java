@@ -65,7 +65,7 @@ public final class WatchManager implements TreeListener {
         table.removeWatcher(watcher);
     }
 
-    /** Sets a one-shot watch on the znode itself, which need not exist. */
+    /** Sets a one-shot watch for a znode's creation, deletion or data change. The znode need not exist. */
     public void watchData(String path, Watcher watcher) {
         table.add(path, watcher, WatchModes.DATA);
     }

@@ -33,8 +33,8 @@ final class WatchTable {
     private @Nullable String[] paths = new @Nullable String[CAPACITY_MIN];
 
     /**
-     * For a used entry: a packed watcher and its bits, or the complement of an index in groups. For a free entry: the
-     * next free entry.
+     * For each entry in use: its single watcher and mode bits, packed into an int, or the bitwise complement of an
+     * index into the maps for paths with several watchers. For a free entry: the next free entry.
      */
     private int[] values = new int[CAPACITY_MIN];
 

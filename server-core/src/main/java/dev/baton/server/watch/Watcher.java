@@ -22,7 +22,10 @@ public final class Watcher {
     /** This watcher's slot number, which is unique among the current watchers. */
     final int slot;
 
-    /** The watch table entries that contain this watcher. The mode bits are always {@link WatchModes#ANY}. */
+    /**
+     * The set of watch table entries that contain this watcher. It is stored as a map whose values are always
+     * {@link WatchModes#ANY}.
+     */
     final PackedIntMap entries = new PackedIntMap();
 
     /**

@@ -183,7 +183,8 @@ final class ConnectedLearners {
     void reportHistories(long epoch) {
         boolean changed = context.reportCommitted();
         for (LearnerProgress learner : synced()) {
-            // An acknowledged but uncommitted entry may still be truncated, which would then look like data loss.
+            // Ignore entries that are acknowledged but not committed. They may still be truncated, which would then
+            // look like data loss.
             long kept = Math.min(learner.acked, context.log.committed());
             changed |= !learner.observer && context.election.histories().raise(learner.id, new HistoryEnd(epoch, kept));
         }

@@ -126,7 +126,8 @@ final class EnsembleGuard {
         if (!best.isKnown()) {
             best = new EnsembleId(context.config.newEnsembleId(), epoch);
         }
-        // Tag an unconfirmed identity with this epoch, so that the next leader prefers it to earlier proposals.
+        // Tag an unconfirmed ensemble identity with this epoch, so that the next leader prefers it to identities that
+        // earlier leaders chose.
         ensemble = ensemble.withId(best.isConfirmed() || !best.isKnown() ? best : new EnsembleId(best.value(), epoch));
     }
 
@@ -223,7 +224,7 @@ final class EnsembleGuard {
         return Zxid.counter(list.version()) != 0;
     }
 
-    /** Logs a problem, at most once a minute for each key. */
+    /** Logs a problem, at most once a minute for each distinct key. */
     void report(Severity severity, String key, String text) {
         long now = context.nowNanos();
         Long quiet = quietUntil.get(key);

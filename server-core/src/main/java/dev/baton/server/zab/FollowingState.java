@@ -49,9 +49,9 @@ final class FollowingState implements RoleState {
     private static final int SYNCS_MAX = 100_000;
 
     /**
-     * The initial interval for {@link #probeLeader}. It is well above Apache ZooKeeper's finalize wait of 200 ms, which
-     * restarts on every notification, so that the probes cannot keep an Apache ZooKeeper member from finishing its
-     * election.
+     * The initial interval between checks that the elected member still intends to lead; see {@link #probeLeader}. It
+     * is well above Apache ZooKeeper's finalize wait of 200 ms, which restarts on every notification, so that the
+     * checks cannot keep an Apache ZooKeeper member from finishing its election.
      */
     private static final long PROBE_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
 
@@ -99,7 +99,10 @@ final class FollowingState implements RoleState {
      */
     private long caughtUpAt;
 
-    /** The number of connection attempts so far. Set to the maximum once a connection succeeds. */
+    /**
+     * The number of attempts to connect to the leader so far. It is set to the maximum once an attempt succeeds, to
+     * prevent further retries.
+     */
     private int attempts;
 
     private long connectUntil;
@@ -278,9 +281,10 @@ final class FollowingState implements RoleState {
     }
 
     /**
-     * Returns whether the leader may still accept this member if it retries. Apache ZooKeeper opens its quorum port
-     * only after the election, and a proxy in front of it accepts and then closes early connections. If this member
-     * gave up, that leader would wait for it until {@code initLimit} and would not take part in another election.
+     * Returns whether it is worth retrying the connection to the elected leader. Apache ZooKeeper opens its quorum port
+     * only after the election, and a proxy in front of it accepts early connections and then closes them. If this
+     * member gave up, that leader would wait for it until {@code initLimit} expired, and would take part in no other
+     * election meanwhile.
      */
     private boolean mayAcceptLater(long nowNanos) {
         boolean awaited = nowNanos < connectUntil && context.election.isAboutToLead(leader);
@@ -331,7 +335,8 @@ final class FollowingState implements RoleState {
     private long silenceTimeoutNanos() {
         return switch (stage) {
             case SERVING -> context.config.silenceLimitNanos();
-            case SYNCED -> context.config.syncLimitNanos(); // the leader sends no pings yet
+            // Use the longer syncLimit at this stage, because the leader sends no regular pings yet.
+            case SYNCED -> context.config.syncLimitNanos();
             case CONNECTING, INTRODUCED, PROMISED, SYNCING -> context.config.initLimitNanos();
         };
     }
@@ -359,7 +364,8 @@ final class FollowingState implements RoleState {
         LearnerProgress sender = serving.observers().find(from);
         if (sender != null && message instanceof PeerMessage.Request request && request.isSync()) {
             if (pendingSyncs.size() + sender.syncsOwed.size() < SYNCS_MAX) {
-                // A SYNC reply does not identify its request, so the observers' syncs share one queue with local ones.
+                // A SYNC reply does not identify its request, so keep the observers' syncs and the local clients' syncs
+                // in one queue, in order.
                 pendingSyncs.add(new PendingSync(sender, request));
                 context.send(master, request);
             } else {
@@ -438,8 +444,8 @@ final class FollowingState implements RoleState {
         if (epoch > context.acceptedEpoch()) {
             // Send ACKEPOCH only once the promise is durable, so that a crash cannot undo it. By then all earlier
             // entries are durable too, so the reply describes a history that is on disk (ZOOKEEPER-335, 1081). A member
-            // that has lost transactions cannot confirm that the leader has them, which only a leader that tracks data
-            // loss takes into account.
+            // that has lost transactions may have to withhold its promise, because a leader that doesn't track data
+            // loss would take it as proof that no acknowledged write is missing.
             boolean counts =
                     context.election.mayPromise(PeerFeatures.has(leaderFeatures, PeerFeatures.HISTORY_REPORTS));
             int current = counts ? (int) context.currentEpoch() : PeerMessage.AckEpoch.NOT_A_PROMISE;
@@ -770,7 +776,9 @@ final class FollowingState implements RoleState {
         return true;
     }
 
-    /** Leaves this leader if it has named a successor without changing the configuration. */
+    /**
+     * Leaves the current leader if it has named a successor for a leadership transfer, as opposed to a reconfiguration.
+     */
     private boolean followDesignatedLeader() {
         boolean named = designated != leader && PeerFeatures.has(leaderFeatures, PeerFeatures.NAMED_LEADER);
         if (named && context.active().isVoter(designated)) {
@@ -851,8 +859,8 @@ final class FollowingState implements RoleState {
             zxids.add(entry.zxid());
             entry = context.log.entryAfter(entry.zxid());
         }
-        // Entries that are no longer in the in-memory log window are already committed and need no ACK of their own. If
-        // that applies to all of them, acknowledge just the last one, which the leader is waiting for.
+        // Entries that are no longer in memory are already committed, and need no ACK of their own. If that applies to
+        // all newly durable entries, acknowledge just the last one, because the leader is waiting for it.
         return zxids.isEmpty() ? List.of(toInclusive) : zxids;
     }
 

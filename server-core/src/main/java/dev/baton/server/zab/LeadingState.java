@@ -653,7 +653,8 @@ final class LeadingState implements RoleState {
             leaveWithoutQuorum(TransitionReason.LEADER_MOVED);
         } else if (phase == ZabPhase.BROADCAST) {
             learners.overdue(nowNanos).forEach(learner -> drop(learner.id, TransitionReason.LEARNER_SILENT));
-            // PROGRESS keeps a learner connected, but does not count toward this leader's quorum.
+            // A PROGRESS message keeps the learner from timing out, but does not count as a sign that this leader still
+            // has its quorum.
             learners.lateForQuorum(nowNanos).forEach(learner -> drop(learner.id, TransitionReason.QUORUM_SILENT));
             if (!learners.isQuorum()) {
                 leaveWithoutQuorum(TransitionReason.QUORUM_SILENT);

@@ -20,7 +20,7 @@ final class LearnerProgress {
         EPOCH_PROPOSED,
         /** The learner has acknowledged the epoch and is waiting for synchronization to begin. */
         EPOCH_ACKED,
-        /** The driver is sending a snapshot or a log segment from storage. */
+        /** The leader is sending a snapshot, or a log segment that it reads from disk. */
         TRANSFERRING,
         /** The leader is sending history entries and has not sent NEWLEADER yet. */
         CATCHING_UP,
@@ -63,13 +63,13 @@ final class LearnerProgress {
 
     boolean congested;
 
-    /** Whether entries were left unsent at the end of the last turn. */
+    /** Whether entries were left unsent at the end of the last turn of the event loop. */
     boolean hasMore;
 
     /** When the leader started transferring its history to the learner. */
     long transferSince;
 
-    /** The end of the log segment that the driver was last asked to send. */
+    /** The last zxid of the log segment that was most recently requested from disk for this learner. */
     long streamedUpTo = Zxid.NONE;
 
     /** The duration of the transfer. The learner is allowed the same time again to write and load the data. */
@@ -99,8 +99,8 @@ final class LearnerProgress {
     long unackedSince;
 
     /**
-     * The zxids, in ascending order, at which the learner is owed a SYNC reply. Each reply follows the commit of its
-     * zxid.
+     * The zxids, in ascending order, at which the learner must be sent a SYNC reply. Each reply is sent after the
+     * commit of its zxid.
      */
     final ArrayDeque<Long> syncsOwed = new ArrayDeque<>();
 
@@ -201,8 +201,8 @@ final class LearnerProgress {
         if (stage != Stage.SERVING) {
             return 1 + heardAt + transferNanos + config.initLimitNanos();
         }
-        // UPTODATE is queued behind all the entries written during the transfer, and the learner cannot acknowledge any
-        // of them until it arrives.
+        // Count PROGRESS messages as a sign of life. UPTODATE is queued behind all the entries that were proposed
+        // during the transfer, and the learner cannot acknowledge any of them until UPTODATE arrives.
         return servedUntil(config, heardAt, Math.max(unackedSince, progressAt));
     }
 

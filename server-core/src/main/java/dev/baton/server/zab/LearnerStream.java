@@ -15,7 +15,10 @@ import java.util.TreeMap;
  * learner lacks, then the uncommitted ones, then NEWLEADER (ZOOKEEPER-3104), then all later entries.
  */
 final class LearnerStream {
-    /** The maximum number of bytes sent to a learner in one turn. They stay in memory until written to the socket. */
+    /**
+     * The maximum number of bytes sent to a learner in one turn of the event loop. They stay in memory until written to
+     * the socket.
+     */
     static final int TURN_BYTES_MAX = 1 << 20;
 
     /**
@@ -33,8 +36,8 @@ final class LearnerStream {
     private final SortedMap<Long, Long> activations = new TreeMap<>();
 
     /**
-     * Whether a quorum has this leader's history. Until then, the whole history counts as committed, because the epoch
-     * begins with it.
+     * Whether a quorum has adopted this leader's history. Until then, the whole history is sent as if it were
+     * committed, because the new epoch begins with it.
      */
     private boolean established;
 
@@ -125,8 +128,8 @@ final class LearnerStream {
     }
 
     /**
-     * Resumes sending from the in-memory log window after the driver has brought the learner up to {@code zxid}. If the
-     * window has moved on, the driver reads from the log again.
+     * Resumes sending from the in-memory log after a snapshot or log segment has brought the learner up to
+     * {@code zxid}. If the entries that follow are no longer in memory, another segment is read from disk.
      */
     void onLoaded(LearnerProgress learner, long zxid, long nowNanos) {
         learner.heardAt = nowNanos;

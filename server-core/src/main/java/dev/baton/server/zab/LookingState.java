@@ -32,7 +32,8 @@ final class LookingState implements RoleState {
         } else if (context.isStorageIdle()) {
             elect(nowNanos);
         } else {
-            // Don't advertise entries that may not be durable. onPersisted joins the election later.
+            // Don't vote yet, because the vote would advertise log entries that may not be durable. onPersisted joins
+            // the election once they are.
             waitingForStorage = true;
             context.election.abstain();
         }
@@ -48,7 +49,7 @@ final class LookingState implements RoleState {
         } else {
             context.election.start(nowNanos, context.log.last(), context.currentEpoch());
         }
-        // The silent leader's connection may still look open. Don't wait for its vote.
+        // Don't wait for the vote of the leader that went silent, even though its connection may still look open.
         context.takeSilentLeader().ifPresent(leader -> context.election.markSilent(nowNanos, leader));
     }
 
@@ -74,7 +75,8 @@ final class LookingState implements RoleState {
             copy.onRequest(from);
         } else if (message instanceof PeerMessage.LearnerInfo info && info.sid() == from) {
             if (waitingForStorage || context.staysOut) {
-                // This member is not a candidate, so the learner would wait for it until initLimit.
+                // Turn the learner away. This member is not a candidate, so the learner would wait for it in vain until
+                // initLimit expired.
                 context.disconnect(from, TransitionReason.NOT_LEADING);
             } else {
                 context.earlyLearners.put(from, info);

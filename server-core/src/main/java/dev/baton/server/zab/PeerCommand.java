@@ -1,8 +1,8 @@
 package dev.baton.server.zab;
 
 /**
- * A command from the server to its peer connections. The driver executes the commands for each connection in order, and
- * drops those for a closed connection.
+ * A command from the server state machine to the network layer, concerning a connection to another member. The commands
+ * for each connection are executed in order, and those for a closed connection are dropped.
  */
 public sealed interface PeerCommand {
     /** The kinds of command, one per implementation, for use in switch statements. */
@@ -24,8 +24,8 @@ public sealed interface PeerCommand {
 
     /**
      * Writes a message now; everything that it depends on is already durable. A {@link PeerMessage.Election} goes over
-     * the election connection, which the driver opens if necessary and where only the newest message to a peer matters.
-     * All other messages use the quorum connection.
+     * the election connection, which is opened if necessary, and may be replaced by a newer one to the same peer before
+     * it is sent. All other messages use the quorum connection.
      */
     record Send(long peer, PeerMessage message) implements PeerCommand {
         @Override
@@ -53,8 +53,8 @@ public sealed interface PeerCommand {
 
     /**
      * Closes the quorum connection to a member, or cancels the connection attempt. This aborts any transfer on it,
-     * whether an incoming snapshot or an outgoing log. The driver may still write earlier messages, but reports no
-     * further input from this connection.
+     * whether an incoming snapshot or an outgoing log. Earlier messages may still be written, but no further input is
+     * reported from this connection.
      */
     record Disconnect(long peer, TransitionReason reason) implements PeerCommand {
         @Override
@@ -90,7 +90,7 @@ public sealed interface PeerCommand {
         }
     }
 
-    /** Writes a chunk of the snapshot body without framing. The driver takes ownership of the array. */
+    /** Writes a chunk of the snapshot body without framing. The network layer takes ownership of the array. */
     record SnapshotBytes(long peer, byte[] bytes) implements PeerCommand {
         @Override
         public Kind kind() {

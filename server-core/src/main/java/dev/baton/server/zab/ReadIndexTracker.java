@@ -44,7 +44,8 @@ final class ReadIndexTracker {
         if (!context.config.emulatesApache()) {
             rounds.ask(new PendingSync(learner, request), context.log.last());
         } else if (learner == null) {
-            // Emulate an Apache ZooKeeper leader, which answers its own clients without waiting for pending proposals.
+            // Emulate an Apache ZooKeeper leader, which answers its own clients' syncs without waiting for pending
+            // proposals.
             context.answerSync(request, context.log.committed());
         } else {
             learner.syncsOwed.add(context.log.last());

@@ -26,14 +26,14 @@ public abstract class Ready {
     private final ArrayDeque<Held> held = new ArrayDeque<>();
     private long durableToken;
 
-    /** Returns the storage operations, in the order in which the driver must submit them. */
+    /** Returns the storage operations, in the order in which they must be submitted. */
     public List<StorageOp> storageOps() {
         return Collections.unmodifiableList(storageOps);
     }
 
     /**
-     * Returns the ensemble configuration changes, in order. The driver applies them before {@link #peerCommands()},
-     * since commands may name members that only the new configuration has.
+     * Returns the ensemble configuration changes, in order. They must be applied before {@link #peerCommands()}, since
+     * commands may name members that only the new configuration has.
      */
     public List<EnsembleConfigChange> ensembleChanges() {
         return Collections.unmodifiableList(ensembleChanges);
@@ -44,12 +44,12 @@ public abstract class Ready {
         return Collections.unmodifiableList(peerCommands);
     }
 
-    /** Returns whether the driver has nothing to do. */
+    /** Returns whether there is no work to carry out. */
     public boolean isEmpty() {
         return storageOps.isEmpty() && ensembleChanges.isEmpty() && peerCommands.isEmpty();
     }
 
-    /** Clears the work that the driver has done. Messages that are waiting for the disk are kept. */
+    /** Clears the work that has been carried out. Messages that are waiting for the disk are kept. */
     public void clear() {
         storageOps.clear();
         ensembleChanges.clear();

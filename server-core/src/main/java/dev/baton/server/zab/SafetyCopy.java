@@ -78,7 +78,10 @@ final class SafetyCopy {
 
     // ---- the receiver ----
 
-    /** Schedules a safety copy if one has become possible. The delay lets an ordinary election finish without it. */
+    /**
+     * Schedules copying another voter's data, if that has become possible. The delay lets an ordinary election finish
+     * first.
+     */
     void consider(long nowNanos) {
         if (source == ZabContext.NOBODY && deadline == Election.NEVER && bestSource() != ZabContext.NOBODY) {
             deadline = nowNanos + context.config.startWaitNanos();
@@ -86,7 +89,8 @@ final class SafetyCopy {
     }
 
     /**
-     * Returns the voter to request a safety copy from, or {@link ZabContext#NOBODY} if no copy is allowed or possible.
+     * Returns the voter whose data this member should copy, or {@link ZabContext#NOBODY} if no copy is allowed or
+     * possible.
      */
     private long bestSource() {
         // Only a member without data may copy, so a copy never overwrites anything. The member must also be known to
@@ -144,7 +148,7 @@ final class SafetyCopy {
         }
     }
 
-    /** Returns whether the connection to a peer carries a safety copy, in either direction. */
+    /** Returns whether the connection to a peer is being used to copy data, in either direction. */
     boolean usesConnectionTo(long peer) {
         return peer == source || receivers.contains(peer);
     }

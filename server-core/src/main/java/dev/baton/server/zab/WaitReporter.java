@@ -65,7 +65,7 @@ final class WaitReporter {
 
     // ---- events ----
 
-    /** Records why this member is not electing a leader after the current event, or null if nothing holds it back. */
+    /** Records why this member is currently not electing a leader. The reason is null if nothing holds it back. */
     void onHold(@Nullable Hold now) {
         hold = now;
         reportAt = Election.NEVER;
@@ -79,7 +79,8 @@ final class WaitReporter {
             situation = next;
             situationSince = context.nowNanos();
         }
-        // Even in a healthy ensemble, votes arrive one at a time. Log advice only if the situation persists.
+        // Log advice only if the situation persists. Even in a healthy ensemble, votes arrive one at a time, so brief
+        // waits are normal.
         reportAt = situationSince + context.config.startWaitNanos();
         if (context.nowNanos() >= reportAt) {
             context.guard.report(Severity.WARN, situation, "this member " + describe(now));

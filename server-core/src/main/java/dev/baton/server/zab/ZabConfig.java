@@ -333,7 +333,7 @@ public record ZabConfig(
                 emulatesApache);
     }
 
-    /** Returns a copy for which {@link #emulatesApache} is true. */
+    /** Returns a copy whose leader gives only Apache ZooKeeper's guarantees; see {@link #emulatesApache}. */
     public ZabConfig emulatingApache() {
         return new ZabConfig(
                 self,
@@ -354,7 +354,9 @@ public record ZabConfig(
         return timing.tickNanos;
     }
 
-    /** Returns the leader's ping interval, which is short enough to report a silent member within two seconds. */
+    /**
+     * Returns the leader's ping interval, which is short enough for a silent member to be reported within two seconds.
+     */
     long pingNanos() {
         return emulatesApache ? timing.tickNanos / 2 : Math.min(timing.tickNanos / 2, PING_NANOS_MAX);
     }

@@ -166,7 +166,7 @@ final class ZabContext {
         nowNanos = now;
     }
 
-    /** Returns the time of the current turn. */
+    /** Returns the time at which the current turn of the event loop began. */
     long nowNanos() {
         return nowNanos;
     }
@@ -293,8 +293,8 @@ final class ZabContext {
     }
 
     /**
-     * Marks the storage as permanently busy, which keeps this member out of elections: {@link LookingState} does not
-     * vote while storage operations are pending.
+     * Marks the storage as permanently busy after a failure. That keeps this member out of elections, because
+     * {@link LookingState} does not vote while storage operations are pending.
      */
     void failStorage() {
         storage.next(nowNanos);

@@ -761,7 +761,8 @@ public final class ZabMachine {
                 changed = true;
             } else if (role instanceof LookingState) {
                 ElectionResult result = context.election.result();
-                // Defer the result while backing off from a leader that this member recently failed to join.
+                // Don't act on the election result yet if it names a leader that this member recently failed to join
+                // and is still backing off from.
                 if (result != null && now >= context.guard.backoffUntil(result.leader())) {
                     if (result.role() == PeerState.LEADING && Election.isWithoutData(result.vote())) {
                         context.waits.warnIfDataMayExist();
@@ -793,7 +794,7 @@ public final class ZabMachine {
         if (result.role() == PeerState.LEADING) {
             return new LeadingState(context, TransitionReason.ELECTED);
         }
-        // Learners that connected early, expecting this member to win, must look elsewhere.
+        // Disconnect the learners that connected early in the expectation that this member would win.
         disconnectAll(TransitionReason.NOT_LEADING);
         return new FollowingState(context, result, TransitionReason.ELECTED);
     }

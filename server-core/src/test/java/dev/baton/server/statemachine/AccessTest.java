@@ -129,7 +129,9 @@ class AccessTest {
                 .isEqualTo(valid ? ErrorCode.NO_NODE : ErrorCode.INVALID_ACL);
     }
 
-    /** Such an ACL would leave no client able to read the znode or change its ACL. */
+    /**
+     * An ACL must not use a scheme that the server lacks, since no client could then read the znode or change its ACL.
+     */
     @ParameterizedTest
     @CsvSource({"sasl, bob", "x509, CN=client", "digest, a:b"})
     void noAclCanNameASchemeThatTheServerLacks(String scheme, String id) {

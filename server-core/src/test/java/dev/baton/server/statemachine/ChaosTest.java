@@ -134,7 +134,7 @@ class ChaosTest {
         }
     }
 
-    /** Lets the client read its pending output, and reports that to the server as the driver would. */
+    /** Lets the client read its pending output, and reports that to the server as the network layer would. */
     private void take(TestClient client) {
         check(client);
         if (!client.closed()) {

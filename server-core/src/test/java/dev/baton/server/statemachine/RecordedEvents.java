@@ -14,7 +14,7 @@ public final class RecordedEvents {
                 return null;
             });
 
-    /** Records the events of one turn. */
+    /** Records the events from one turn of the server's event loop. */
     public void take(ServerOutbox out) {
         out.events().forEach(event -> event.accept(listener));
     }

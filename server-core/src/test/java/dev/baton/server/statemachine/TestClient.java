@@ -123,7 +123,7 @@ final class TestClient {
         server.step(s -> s.malformed(channel, xid, type));
     }
 
-    /** Passes the result of the driver's credential check to the server. */
+    /** Passes the result of a credential check to the server, as the network layer would. */
     int prove(CheckedProof proof) {
         int xid = ++lastXid;
         sent.put(xid, proof instanceof ProviderAnswer ? OpCode.AUTH : OpCode.SASL);

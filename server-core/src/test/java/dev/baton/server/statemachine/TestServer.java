@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** A driver without sockets, disks and clocks. It executes the server's outputs when the test says so. */
+/**
+ * Runs a server state machine without sockets, disks or clocks. It executes the server's outputs when the test says so.
+ */
 final class TestServer {
     static final long MILLI = 1_000_000;
 

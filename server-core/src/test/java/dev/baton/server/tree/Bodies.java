@@ -35,7 +35,7 @@ final class Bodies {
         WireWriter out = new WireWriter();
         TreeSnapshotter snapshotter = tree.beginSnapshot();
         while (snapshotter.emitSlice(100, out)) {
-            // Each call in the loop condition writes one slice of the body.
+            // The loop body is empty, because each call in the condition writes one slice of the snapshot.
         }
         return out.toByteArray();
     }

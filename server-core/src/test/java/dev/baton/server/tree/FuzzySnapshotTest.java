@@ -128,7 +128,7 @@ class FuzzySnapshotTest {
         }
     }
 
-    /** Writes the ACL table with references that have gaps and no order. */
+    /** Writes the ACL table with reference numbers that are unordered and not contiguous. */
     private static Map<List<Acl>, Long> writeAcls(NaiveTree model, WireWriter out, SplittableRandom random) {
         Map<List<Acl>, Long> references = new HashMap<>();
         long next = 1;
@@ -150,7 +150,7 @@ class FuzzySnapshotTest {
     private static void write(String path, NaiveTree.Node node, Map<List<Acl>, Long> references, WireWriter out) {
         out.writeString(path);
         out.writeBuffer(node.data);
-        // If a list was added after the table was written, the table lacks its reference.
+        // An ACL that was added after the table was written is missing from it.
         out.writeLong(node.acl == null ? -1 : references.getOrDefault(node.acl, Long.MAX_VALUE - 1));
         NaiveTree.image(path, node).stat().writeTo(out);
     }

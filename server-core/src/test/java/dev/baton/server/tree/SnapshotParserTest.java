@@ -91,7 +91,7 @@ class SnapshotParserTest {
         TreeSnapshotter cursor = tree.beginSnapshot();
         WireWriter out = new WireWriter();
         while (cursor.emitSlice(7, out)) {
-            // Each call in the loop condition writes one slice of the snapshot.
+            // The loop body is empty, because each call in the condition writes one slice of the snapshot.
         }
         return out.toByteArray();
     }

@@ -258,8 +258,8 @@ final class ZabProbe {
     }
 
     /**
-     * Records the core's outputs in the order in which they are produced. Each message includes the token that it waits
-     * for.
+     * Records the ZAB state machine's outputs in the order in which they are produced. Each message includes the token
+     * of the storage operation that it waits for.
      */
     private final class RecordingReady extends Ready {
         @Override

@@ -41,10 +41,13 @@ public final class Election {
 
     private static final long UNUSABLE_ZXID = -1;
 
-    /** The maximum resend interval while the result is held back, as a multiple of the minimum interval. */
+    /**
+     * The maximum interval at which this member resends its vote while it is waiting for more voters than a quorum, as
+     * a multiple of the minimum interval.
+     */
     private static final int HELD_BACKOFF_FACTOR_MAX = 10;
 
-    /** A member is considered running until it has left this many resent votes unanswered. */
+    /** The number of resent votes that a member may leave unanswered before it is considered down. */
     private static final int UNANSWERED_MAX = 2;
 
     private final long self;
@@ -141,9 +144,9 @@ public final class Election {
     }
 
     /**
-     * Makes this member relay the best vote that it has heard even if it is not a voter, instead of reporting no vote.
-     * Another member may know a later configuration in which this one is a voter, and may be waiting for it. Members
-     * without such a configuration ignore the vote.
+     * Makes this member pass on the best vote that it has heard even though it is not a voter. Another member may know
+     * a later configuration in which this one is a voter, and may be waiting for its vote. Members without such a
+     * configuration ignore the vote.
      */
     public void relayVotes() {
         relaysVotes = true;
@@ -194,7 +197,10 @@ public final class Election {
         awaitedWithoutDataUntil = withoutDataUntil;
     }
 
-    /** Returns why this member is holding back the result even though a quorum agrees, or null if it is not. */
+    /**
+     * Returns why this member is not finishing the election even though a quorum agrees on a leader, or null if nothing
+     * holds it back.
+     */
     public @Nullable Hold hold() {
         return isUndecided() ? hold : null;
     }
@@ -328,7 +334,8 @@ public final class Election {
     }
 
     /**
-     * Returns the vote that this member sends: its proposal while it looks for a leader, and later the settled vote.
+     * Returns the vote that this member sends: its proposal while it is looking for a leader, and afterwards the vote
+     * that elected the leader.
      */
     public Vote vote() {
         return state == PeerState.LOOKING ? proposal : current;
@@ -448,7 +455,8 @@ public final class Election {
             // Tell the other voters about the data loss, since they may have counted a vote without knowing of it.
             histories.reporters().stream().filter(this::isOtherVoter).forEach(this::send);
         }
-        // Even a notification without a valid vote can add or remove a reason to hold back the result.
+        // Reevaluate the election anyway: even a notification without a valid vote can add or remove a reason to wait
+        // for more voters.
         if (isUndecided() && (newLoss || hold != null || isWithoutData(proposal))) {
             reconsider(nowNanos);
         }
@@ -468,7 +476,8 @@ public final class Election {
         }
         onVoterHeard(from, leader != Vote.NOBODY);
         if (!quorum.isVoter(leader)) {
-            // The vote is unusable, but its sender may have just abstained, which can complete the election.
+            // The vote itself is unusable, but it shows that its sender has no better candidate, which can complete the
+            // election.
             reconsider(nowNanos);
             return;
         }
@@ -514,7 +523,8 @@ public final class Election {
             return;
         }
         boolean behind = config.isVoter(self) && notification.vote().round() < round;
-        // The sender may have elected this member, which has since given up. Only this reply tells it so.
+        // The sender may have elected this member, which has since stopped trying to lead. Reply, because the sender
+        // has no other way to find out.
         boolean withdrawn = abstains
                 && notification.vote().leader() == self
                 && notification.vote().round() == round;
@@ -606,13 +616,14 @@ public final class Election {
         settled.put(from, notification);
         if (vote.round() == round) {
             looking.put(from, notification);
-            // These votes don't prove that the leader is established, so they must pass the same checks as a proposal.
+            // These votes don't prove that the leader has established its epoch, so apply the same checks as before
+            // electing this member's own proposal.
             if (hasSettledQuorum(looking, notification) && holdCause(vote, supporters(looking, notification)) == null) {
                 decide(vote);
                 return;
             }
         }
-        // A quorum has already settled on a leader that confirms it. Join it, whatever the round.
+        // A quorum already follows a leader, and that leader confirms that it is leading. Join it, whatever the round.
         if (hasSettledQuorum(settled, notification)) {
             round = vote.round();
             decide(vote);
@@ -712,7 +723,8 @@ public final class Election {
     private void holdBack(long nowNanos, Hold reason, long untilNanos) {
         hold = reason;
         finalizeAt = untilNanos;
-        // Keep resending often: a former leader that has just lost its quorum doesn't vote until it hears a vote.
+        // Keep resending the vote at short intervals. A former leader that has just lost its quorum doesn't vote until
+        // it receives a vote.
         resendAt = Math.min(resendAt, nowNanos + resendIntervalWhileHeldNanos());
     }
 
@@ -803,7 +815,9 @@ public final class Election {
         return trustsLeadersMembership && quorum instanceof JointQuorum && !quorum.isQuorum(this::isTakingPart);
     }
 
-    /** Returns whether a voter is looking for a leader, or has already settled on this member's proposal. */
+    /**
+     * Returns whether a voter is looking for a leader, or has already elected the candidate that this member proposes.
+     */
     private boolean isTakingPart(long voter) {
         Notification last = latest.of(voter);
         return voter == self || last != null && (last.state() == PeerState.LOOKING || agrees(voter));

@@ -7,8 +7,8 @@ package dev.baton.server.zab.election;
  * @param notifyMinNanos the initial interval at which a member resends its vote, which doubles each time
  * @param notifyMaxNanos the maximum resend interval
  * @param decideWhenReachableAgree whether an election finishes as soon as all connected voters agree, unless the
- *     previous one established no leader. All members must be Baton servers: Apache ZooKeeper always waits, so a member
- *     that decided 200 ms earlier would find no leader
+ *     previous one established no leader. All members must be Baton servers: Apache ZooKeeper always waits another 200
+ *     ms, so a member that decided earlier would connect to a leader that is not ready yet
  * @param emptyStart when this member elects a candidate without data
  */
 public record ElectionSettings(
@@ -55,7 +55,7 @@ public record ElectionSettings(
         return emptyStart == EmptyStart.NEVER;
     }
 
-    /** Returns a copy for which {@link #mustNotBeginEmpty()} is true. */
+    /** Returns a copy that never elects a candidate without data; see {@link #mustNotBeginEmpty()}. */
     public ElectionSettings neverBeginningEmpty() {
         return withEmptyStart(EmptyStart.NEVER);
     }
@@ -65,7 +65,10 @@ public record ElectionSettings(
         return new ElectionSettings(finalizeWaitNanos, notifyMinNanos, notifyMaxNanos, decideWhenReachableAgree, rule);
     }
 
-    /** Returns a copy for which {@link #decideWhenReachableAgree()} is true. */
+    /**
+     * Returns a copy that finishes an election as soon as all connected voters agree; see
+     * {@link #decideWhenReachableAgree()}.
+     */
     public ElectionSettings decidingWhenReachableAgree() {
         return new ElectionSettings(finalizeWaitNanos, notifyMinNanos, notifyMaxNanos, true, emptyStart);
     }

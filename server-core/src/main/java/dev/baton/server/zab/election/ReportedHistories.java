@@ -239,7 +239,7 @@ public final class ReportedHistories {
         return currentHistories.getOrDefault(voter, HistoryEnd.NONE);
     }
 
-    /** Records that this member has promised an epoch, so that its disk is no longer new. */
+    /** Records that this member has promised an epoch, so that it no longer counts as having a new, empty disk. */
     public void onPromise() {
         diskIsNew = false;
     }
@@ -281,8 +281,8 @@ public final class ReportedHistories {
             currentHistories.putIfAbsent(from, candidate);
         }
         if (diskIsNew && vote.peerEpoch() > 0) {
-            // This member has a new disk, and the sender cannot tell whether it was part of the ensemble before. Assume
-            // that it was, and that it has therefore lost data.
+            // This member has an empty disk, and the sender keeps no record of whether it had data before. Assume that
+            // it did, and treat it as having lost data.
             raise(self, new HistoryEnd(vote.peerEpoch(), 0));
         }
     }

@@ -156,8 +156,8 @@ public final class ReplicaLog {
      * While the storage is truncating the log or installing a snapshot, only durable entries are returned.
      */
     public @Nullable LogEntry takeApplicable() {
-        // Normally a committed entry need not wait for the local disk. During a rebuild it must, or it would be applied
-        // to a tree that is about to be replaced.
+        // A committed entry normally need not wait for the local disk. It must while the storage is rebuilding the
+        // tree, or it would be applied to a tree that is about to be replaced.
         long limit = Math.max(released, rebuildToken == 0 ? committed : Math.min(committed, persisted));
         if (applied >= limit) {
             return null;

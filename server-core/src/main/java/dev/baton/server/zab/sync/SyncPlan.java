@@ -38,7 +38,7 @@ public record SyncPlan(Action action, Source source, long from) {
     public enum Source {
         /** The in-memory log window. The leader reads nothing from disk. */
         WINDOW,
-        /** The log on disk, up to the beginning of the window. */
+        /** The log on disk, up to the first entry that is still in memory. */
         LOG,
         /** The learner gets a snapshot of the tree instead of log entries. */
         SNAPSHOT
