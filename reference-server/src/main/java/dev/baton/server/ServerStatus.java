@@ -18,7 +18,7 @@ public record ServerStatus(Role role, long leader, long epoch, long lastZxid, lo
         LEADER,
         /** The server follows the leader and votes. */
         FOLLOWER,
-        /** The server follows the leader without a vote. */
+        /** The server follows the leader as a non-voting member. */
         OBSERVER,
         /** The server has no leader and serves reads to clients that allow read-only mode. */
         READ_ONLY,

@@ -19,7 +19,7 @@ class FaultHooksTest {
     @TempDir
     Path dir;
 
-    /** A killed process must not read anything that arrived while it was paused. */
+    /** A process that is killed while paused must not read anything that arrived during the pause. */
     @RepeatedTest(20)
     @Timeout(60)
     void aServerThatIsKilledInAPauseReadsNothingMore() throws IOException {

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 @Isolated("It reads the log of all servers.")
 @Timeout(120)
 class SecretsTest {
-    /** A marker that every planted secret contains. */
+    /** A string that all secrets in this test contain, so that a leak is easy to search for. */
     private static final String MARK = "Canary7Fq";
 
     private static final String SASL = "org.apache.zookeeper.server.auth.SASLAuthenticationProvider";

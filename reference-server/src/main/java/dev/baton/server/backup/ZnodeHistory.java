@@ -126,7 +126,7 @@ public record ZnodeHistory(
         return at(Long.MAX_VALUE);
     }
 
-    /** Returns the part of this history since the last ACL change. */
+    /** Returns the part of this znode's history that follows its last ACL change. */
     public ZnodeHistory sinceLastAclChange() {
         int first = 0;
         for (int i = 0; i < changes.size(); i++) {

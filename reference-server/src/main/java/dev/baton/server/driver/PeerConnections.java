@@ -9,7 +9,9 @@ public interface PeerConnections {
     /** Executes a command from the state machine. A command for a closed connection has no effect. */
     void execute(PeerCommand command);
 
-    /** Applies a new ensemble configuration. This is called before the commands from the same turn. */
+    /**
+     * Applies a new ensemble configuration. This is called before the commands from the same turn of the event loop.
+     */
     default void configure(EnsembleConfigChange change) {}
 
     /** Flushes the data written by all commands since the last call. */

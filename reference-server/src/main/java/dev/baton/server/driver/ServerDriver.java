@@ -40,7 +40,8 @@ public final class ServerDriver {
     private static final Logger LOG = LoggerFactory.getLogger(ServerDriver.class);
 
     /**
-     * The number of events after which a turn publishes its outputs even if more are waiting, to keep the disk busy.
+     * The number of events after which the driver publishes the server's outputs even if more events are waiting, to
+     * keep the disk busy.
      */
     private static final int TURN_EVENTS_MAX = 512;
 
@@ -223,7 +224,9 @@ public final class ServerDriver {
         }
     }
 
-    /** Begins a turn without an event. */
+    /**
+     * Begins a turn of the event loop without delivering an event, so that the server picks up new storage completions.
+     */
     void wake() {
         input(unused -> {});
     }

@@ -35,7 +35,8 @@ final class StorageStallDetector {
     /** Records operations that were submitted to the storage. */
     void submitted(List<StorageOp> ops) {
         for (StorageOp op : ops) {
-            // Watch only appends. Other operations can legitimately take long, for example to rebuild a tree.
+            // Monitor only log appends for stalls. Other operations can legitimately take long, for example if they
+            // rebuild the tree.
             if (op.kind() == StorageOp.Kind.APPEND) {
                 submittedToken = op.token();
             }

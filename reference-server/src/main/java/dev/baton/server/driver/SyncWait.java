@@ -34,7 +34,7 @@ final class SyncWait {
      */
     private long delayNanos;
 
-    /** Records the storage operations submitted in a turn. */
+    /** Records the storage operations that were submitted in one turn of the event loop. */
     void submitted(List<StorageOp> ops, long nowNanos) {
         single = persistedToken >= submittedToken
                 && ops.size() == 1

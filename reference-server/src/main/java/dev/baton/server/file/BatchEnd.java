@@ -7,8 +7,8 @@ import java.util.zip.Adler32;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The mark that the log thread writes after the last record of each batch. The next batch overwrites it. The mark says
- * which bytes may not be durable, so that recovery can distinguish an interrupted write from damage.
+ * An end-of-batch mark, which is written to the transaction log after each batch of records and overwritten by the next
+ * batch. It says which bytes may not be durable yet, so that recovery can distinguish an interrupted write from damage.
  *
  * <p>The mark begins with zeros, which every server reads as the end of the log. It is shorter than a record, so no
  * part of it remains after the next write.
@@ -19,10 +19,13 @@ import org.jspecify.annotations.Nullable;
 record BatchEnd(long unsyncedBytes, int blankSectors) {
     private static final int ZERO_BYTES = LogFormat.RECORD_HEADER_BYTES;
 
-    /** The last byte of the mark. It is non-zero, so that the end of the mark can be found in a zero-padded file. */
+    /**
+     * The last byte of the end-of-batch mark. It is non-zero, so that the end of the mark can be found in a zero-padded
+     * file.
+     */
     private static final byte LAST_BYTE = 'E';
 
-    /** The length of the mark in bytes. */
+    /** The length of the end-of-batch mark in bytes. */
     static final int BYTES = ZERO_BYTES + Long.BYTES + Integer.BYTES + Integer.BYTES + 1;
 
     void putInto(ByteBuffer target) {

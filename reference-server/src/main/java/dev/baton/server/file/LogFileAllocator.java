@@ -137,8 +137,8 @@ final class LogFileAllocator implements AutoCloseable {
     }
 
     /**
-     * Goes back to small files after a snapshot has rolled the log. Otherwise each snapshot would close a large file
-     * with most of its preallocated space unused.
+     * Resets the preallocation size after a snapshot has rolled the log. Otherwise each snapshot would close a large
+     * file with most of its preallocated space unused.
      */
     void rolled() {
         lightBytes = Math.min(lightBytes, firstBytes);

@@ -63,7 +63,10 @@ final class LogFiles implements AutoCloseable {
         this.zxid = after;
     }
 
-    /** Sets whether Baton wrote these files as an ensemble member; see {@link LogTail#inspect}. */
+    /**
+     * Sets whether Baton wrote these files as an ensemble member, which affects how a damaged tail is judged; see
+     * {@link LogTail#inspect}.
+     */
     void setWrittenByMember(boolean member) {
         writtenByMember = member;
     }

@@ -118,7 +118,7 @@ final class LogWriter {
         }
     }
 
-    /** Writes the rest of the batch and the mark after it. The next record overwrites the mark. */
+    /** Writes the rest of the batch, followed by a {@link BatchEnd} mark, which the next record overwrites. */
     private void endBatch() throws IOException {
         if (buffer.remaining() < BatchEnd.BYTES) {
             write();

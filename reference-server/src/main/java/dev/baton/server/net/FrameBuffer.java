@@ -82,7 +82,9 @@ public final class FrameBuffer {
         start += bytes;
     }
 
-    /** Retains the unread bytes for the next read and invalidates the window. */
+    /**
+     * Retains the unread bytes for the next read. The array returned by {@link #array()} must not be used afterwards.
+     */
     public void keepRest() {
         int rest = end - start;
         if (rest == 0) {

@@ -79,7 +79,7 @@ public final class ServerEventLoop implements AutoCloseable {
      * @param hooks receive each channel that the event loop creates
      */
     public static ServerEventLoop create(Consumer<Throwable> onError, FaultHooks hooks) {
-        // With a single core, the client needs the core for its next request, so the thread sleeps immediately.
+        // Don't spin on a single core, because a local client needs that core to send its next request.
         long spinNanos = Runtime.getRuntime().availableProcessors() > 1 ? SPIN_NANOS : 0;
         return create("baton-node", spinNanos, onError, hooks);
     }

@@ -149,7 +149,7 @@ public final class DirectoryOwner {
     }
 
     /**
-     * Returns the state with the identity that the directory must store from now on.
+     * Returns the recovered state, updated with the ensemble identity that the directory must store from now on.
      *
      * @throws StorageException if the directory belongs to another ensemble, and {@code ensembleName} does not give it
      *     a new identity

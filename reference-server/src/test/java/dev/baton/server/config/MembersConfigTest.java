@@ -52,8 +52,8 @@ class MembersConfigTest {
     }
 
     /**
-     * Windows editors write such files. If the byte order mark corrupted the dataDir key, the server would start
-     * without its data.
+     * Windows editors may start a file with a byte order mark. If that corrupted the dataDir key, the server would
+     * start without its data.
      */
     @Test
     void readsFilesThatBeginWithAByteOrderMark() throws IOException {

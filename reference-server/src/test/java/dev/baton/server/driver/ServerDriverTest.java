@@ -34,7 +34,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Checks which inputs share a turn, when a turn publishes its outputs, and which errors halt the server. */
+/**
+ * Checks which inputs are handled in the same turn of the event loop, when outputs are published, and which errors halt
+ * the server.
+ */
 class ServerDriverTest {
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final int SNAPSHOT_EVERY = 100;
@@ -233,7 +236,10 @@ class ServerDriverTest {
                         StorageOp.Kind.SNAPSHOT_COMMIT);
     }
 
-    /** Sends requests in one turn, and returns when this turn has passed its operations to the storage. */
+    /**
+     * Sends requests in one turn of the event loop, and returns once the resulting operations have been passed to the
+     * storage.
+     */
     private void write(TestLane lane, int count, OpRequest request) throws Exception {
         executor.submit(() -> {
                     for (int i = 0; i < count; i++) {

@@ -453,7 +453,8 @@ class FileStorageTest {
     }
 
     /**
-     * After the last zxid of an epoch, the counter continues with 1 or with 0. Earlier versions of this server used 0.
+     * When the zxid counter overflows into the next epoch, it may continue with 1 or with 0. Earlier versions of this
+     * server used 0, so both must be accepted.
      */
     @ParameterizedTest
     @ValueSource(longs = {0x1_0000_0001L, 0x1_0000_0000L})

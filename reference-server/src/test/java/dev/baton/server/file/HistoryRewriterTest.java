@@ -81,7 +81,7 @@ class HistoryRewriterTest {
         TreeSnapshotter cursor = tree.beginSnapshot();
         WireWriter body = new WireWriter();
         while (cursor.emitSlice(100, body)) {
-            // Each call in the loop condition writes one slice of the snapshot.
+            // The loop body is empty, because each call in the condition writes one slice of the snapshot.
         }
         return body.toByteArray();
     }

@@ -29,8 +29,8 @@ class RestoredIdentityTest {
     }
 
     /**
-     * Each restore needs a new identity, or a single restored member would win the old ensemble's next election and
-     * replace its data.
+     * Each restore needs a new ensemble identity. Otherwise a single restored member could win the old ensemble's next
+     * election and replace its data.
      */
     @Test
     void eachRestoreGetsAnotherIdentity() throws IOException {

@@ -293,7 +293,10 @@ class ClientAcceptorTest {
         assertThatThrownBy(() -> RawClient.session(server.clientPort()).close()).isInstanceOf(IOException.class);
     }
 
-    /** Kubernetes kills a pod that does not answer its probes. */
+    /**
+     * Health probes must be answered even at the connection limit, since Kubernetes kills a pod that does not answer
+     * them.
+     */
     @Test
     void probesFromThisMachineAreAnsweredAlthoughAllConnectionsAreInUse() throws IOException {
         server = BatonServer.start(

@@ -75,8 +75,8 @@ final class HistoryCommands {
     }
 
     /**
-     * Returns the part of the history that the current ACL covers. Fails until the log on disk contains that ACL, since
-     * the result could otherwise expose data written under an earlier one.
+     * Returns the part of the znode's history during which its current ACL applied. Fails until the log on disk
+     * contains that ACL, since the result could otherwise expose data written under an earlier one.
      */
     private static ZnodeHistory visiblePart(AdminContext context, String path, ZnodeHistory history) {
         OperatorTree tree = context.tree();
@@ -211,8 +211,8 @@ final class HistoryCommands {
     }
 
     private static ZnodeState stateOf(OperatorTree tree, Znode node, @Nullable ZnodeState wanted) {
-        // Compare with the stored ACL first. An operator without the ADMIN permission sees a different one, which would
-        // make an unchanged ACL look changed.
+        // Compare with the stored ACL first. An operator without the ADMIN permission sees its password hashes masked,
+        // which would make an unchanged ACL look changed.
         List<Acl> acl = wanted != null && tree.hasAcl(node, wanted.acl()) ? wanted.acl() : tree.aclOf(node);
         long owner = node.storedStat().ephemeralOwner();
         return new ZnodeState(node.path(), node.data(), acl, node.stat(), owner);

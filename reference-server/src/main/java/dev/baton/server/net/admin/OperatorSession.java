@@ -126,7 +126,8 @@ final class OperatorSession extends LoopClientChannel {
             in.skip(end - in.position());
         }
         out().clear();
-        // Complete the futures only now: a listener can send the next request, whose reply needs an empty writer.
+        // Complete the futures only after the output buffer has been read. A listener can send the next request, whose
+        // reply needs an empty buffer.
         for (ErrorCode reply : replies) {
             CompletableFuture<ErrorCode> request = waiting.poll();
             if (request != null) {

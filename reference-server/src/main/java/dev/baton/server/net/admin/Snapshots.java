@@ -83,7 +83,7 @@ public final class Snapshots implements ServerEvents {
         this.restoreRate = new RateLimiter("restore", settings.intervalMillis());
     }
 
-    /** Admits one request per interval. */
+    /** A rate limiter that admits one request per interval. */
     private static final class RateLimiter {
         private final String command;
         private final long intervalNanos;

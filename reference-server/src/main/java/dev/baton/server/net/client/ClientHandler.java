@@ -370,7 +370,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Reques
 
     /**
      * Tells the state machine that the client can take more output. This uses a timer, because with a plain task a fast
-     * client could trigger turn after turn while other sockets wait.
+     * client could keep the event loop busy while other sockets wait.
      */
     private void reportDrained(ChannelHandlerContext ctx) {
         if (!drainScheduled) {

@@ -26,7 +26,7 @@ final class LargeFrameGate {
         this.eventLoop = eventLoop;
     }
 
-    /** Returns whether a frame may be decoded now. If not, the caller must {@link #await} a later round. */
+    /** Returns whether a frame may be decoded now. If not, the caller must {@link #await} the next opportunity. */
     boolean tryPass(int frameBytes) {
         if (frameBytes < LARGE_BYTES) {
             return true;

@@ -18,7 +18,8 @@ final class RequestMemory {
     static final long POLL_MILLIS = 20;
 
     /**
-     * How many polls (two seconds) a connection may take to complete its request while others are waiting for memory.
+     * How long a connection may take to complete its request while others are waiting for memory, as a number of polls.
+     * It amounts to two seconds.
      */
     static final int PATIENCE_POLLS = 100;
 
@@ -117,8 +118,8 @@ final class RequestMemory {
     }
 
     /**
-     * Moves an address's connections to the back of the queue, so that other machines need not wait for each of its
-     * stalled connections.
+     * Moves the connections from one address to the back of the queue, so that other clients need not wait for each of
+     * that host's stalled connections in turn.
      */
     private void moveToBack(IpAddress address) {
         for (Receiver receiver : List.copyOf(waiting.keySet())) {

@@ -45,8 +45,8 @@ final class ElectionPort extends PeerPort {
     private static final int PORT_MAX = 65_535;
 
     /**
-     * The number of times that a peer may replace a live connection within the window before its ID counts as
-     * duplicated.
+     * How many times a peer may replace a live connection within {@link #REPLACED_WINDOW_MILLIS} before two servers are
+     * assumed to share its ID.
      */
     private static final int REPLACED_MAX = 3;
 
@@ -68,8 +68,8 @@ final class ElectionPort extends PeerPort {
     private static final int LOGIN_MILLIS = 1_000;
 
     /**
-     * The number of unanswered votes after which a connection may be considered dead. Two are normal, because the votes
-     * of two members can cross.
+     * The number of unanswered votes after which a connection may be considered dead. Two unanswered votes are normal,
+     * because two members can send theirs at the same time.
      */
     private static final int UNANSWERED_MAX = 3;
 

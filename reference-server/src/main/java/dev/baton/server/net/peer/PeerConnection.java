@@ -77,7 +77,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
     private boolean waitsForDisk;
 
-    /** The number of times that the peer has reported being busy with synchronization. */
+    /** The number of times that the peer has reported that it is busy synchronizing. Each report counts as progress. */
     private long progressReports;
 
     /** The resumable stream, or null until this member has started sending frames. */

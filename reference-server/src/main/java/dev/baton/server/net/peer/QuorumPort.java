@@ -212,8 +212,8 @@ final class QuorumPort extends PeerPort {
     @Override
     void onConnectFailed(long leader, String reason) {
         if (connectionToLeader(leader) != null) {
-            // Only the replacement socket has failed. Keep the existing connection, and leave it to the state machine
-            // to time out a silent leader.
+            // Only the attempt to open a replacement socket has failed. Keep the existing connection, and leave it to
+            // the state machine to time out a silent leader.
             LOG.warn("cannot move the connection to another socket peer={} cause={}", leader, reason);
             return;
         }

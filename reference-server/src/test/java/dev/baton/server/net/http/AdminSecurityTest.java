@@ -232,7 +232,9 @@ class AdminSecurityTest {
         }
     }
 
-    /** A link or an image in any web page can trigger a GET request. */
+    /**
+     * No command that changes state may accept GET, since a link or an image in any web page can trigger a GET request.
+     */
     @Test
     void noCommandThatChangesSomethingAcceptsGet() throws IOException {
         for (AdminCommand<?> command : CommandTable.all()) {

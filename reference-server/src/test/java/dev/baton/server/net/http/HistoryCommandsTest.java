@@ -285,7 +285,10 @@ class HistoryCommandsTest {
         assertThat(history("/a", OPERATOR).findValue("session_id").asText()).startsWith("0x");
     }
 
-    /** A member can apply a transaction that its disk does not have yet. */
+    /**
+     * A member can apply a transaction before its own disk has it. The history that is read from that disk must then
+     * neither leak data nor cause a wrong undo.
+     */
     @Test
     void aLogBehindTheTreeRevealsNothingAndCausesNoWrongUndo() throws IOException {
         call(new Create.Request("/a", bytes("secret"), List.of(new Acl(31, USER), new Acl(30, AclId.ANYONE)), 0));

@@ -14,7 +14,7 @@ class TlsRecordsTest {
         for (String type : types.trim().split(" ")) {
             int length = Integer.parseInt(type) * 13 % 300;
             bytes.writeByte(Integer.parseInt(type)).writeShort(0x0303).writeShort(length);
-            // These bytes of a body equal the type of a handshake record, but must not count as one.
+            // These payload bytes have the same value as the handshake record type, and must not be mistaken for one.
             for (int i = 0; i < length; i++) {
                 bytes.writeByte(TlsRecords.HANDSHAKE);
             }
