@@ -1,4 +1,4 @@
-/** The commands that change the membership and the leader. */
+/** The commands that change the ensemble's membership and its leader. */
 @NullMarked
 package dev.baton.cli.member;
 

@@ -129,7 +129,7 @@ class ConfigCheckTest {
                 .contains(dir.resolve("new") + " does not exist");
     }
 
-    /** A shell with the same command line arguments stands in for the server. */
+    /** A shell process with the same command line arguments stands in for the server. */
     @Test
     void relativePathsBeginInTheDirectoryOfTheRunningServer() throws IOException {
         assumeTrue(Files.exists(Path.of("/proc/self/cwd")), "only Linux shows the directory of a process");

@@ -69,7 +69,7 @@ class BatonMainTest {
         assertThat(err.toString()).containsPattern("(?m)^  " + subcommand + " +[A-Z]");
     }
 
-    /** Parsing succeeds, so each command fails only because there is no server. */
+    /** The command lines are valid, so each command fails only because there is no server. */
     @ParameterizedTest
     @ValueSource(
             strings = {
