@@ -111,17 +111,17 @@ public final class LockRun {
         }
     }
 
-    /** Returns the number of acquisitions, including those before and after the window. */
+    /** Returns the number of acquisitions, including those before and after the measurement window. */
     public long acquiredInAll() {
         return acquiredInAll;
     }
 
-    /** Returns the acquisitions per second in the window. */
+    /** Returns the acquisitions per second in the measurement window. */
     public double perSecond() {
         return acquired / seconds;
     }
 
-    /** Returns this process's CPU time per acquisition in the window. */
+    /** Returns this process's CPU time per acquisition in the measurement window. */
     double cpuMicros() {
         return cpuNanos / 1e3 / acquired;
     }

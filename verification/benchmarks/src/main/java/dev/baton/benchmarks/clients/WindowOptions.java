@@ -58,7 +58,7 @@ public final class WindowOptions {
         load = 0;
     }
 
-    /** Returns the length of a window in seconds. */
+    /** Returns the length of a measurement window in seconds. */
     public double seconds() {
         return seconds;
     }

@@ -20,8 +20,8 @@ public final class LoadRun {
     private LoadRun() {}
 
     /**
-     * Opens the connections, lets each script prepare, and loads the server for the settling time and the window. Then
-     * closes the sessions.
+     * Opens the connections, lets each script prepare, and loads the server for a warm-up period and then for the
+     * measurement window. Then closes the sessions.
      *
      * @param scripts returns the script for the number of a connection
      * @throws LoadFailedException if the server sends a wrong reply or none

@@ -24,8 +24,8 @@ final class ThreadCounters {
     }
 
     /**
-     * Returns whether the window is over. On a slow machine it stays open until something has been counted, subject to
-     * the recorder's timeout.
+     * Returns whether the measurement window is over. On a slow machine it stays open until something has been counted,
+     * subject to the recorder's timeout.
      */
     boolean isOver(long nowNanos) {
         return nowNanos - untilNanos >= 0 && counted;

@@ -11,10 +11,14 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 
-/** Reads the counters of the server at both ends of the window, and adds up the counters of the generator threads. */
+/**
+ * Reads the server's counters at the start and end of the measurement window, and adds up the counters of the generator
+ * threads.
+ */
 final class WindowRecorder {
     /**
-     * How long generator threads may take to finish after the window. A server that is silent for longer has failed.
+     * How long generator threads may take to finish after the measurement window. A server that is silent for longer
+     * has failed.
      */
     private static final long END_WITHIN_SECONDS = 60;
 
@@ -35,7 +39,8 @@ final class WindowRecorder {
     }
 
     /**
-     * Waits until the window is over and all threads have finished. Calls {@code abort} if they do not finish in time.
+     * Waits until the measurement window is over and all threads have finished. Calls {@code abort} if they do not
+     * finish in time.
      */
     LoadResult measure(List<ThreadCounters> counterss, List<Future<Void>> threads, Callable<Void> abort)
             throws Exception {
@@ -76,7 +81,10 @@ final class WindowRecorder {
         }
     }
 
-    /** Waits until a reply was counted, which may take longer than the window on a busy machine. */
+    /**
+     * Waits until at least one reply has been counted, which may take longer than the measurement window on a busy
+     * machine.
+     */
     private static void awaitCounted(List<ThreadCounters> counterss, List<Future<Void>> threads) throws Exception {
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(END_WITHIN_SECONDS);
         while (!counterss.stream().allMatch(ThreadCounters::hasCounted)) {

@@ -176,7 +176,7 @@ final class RecipeBenchmarks {
     }
 
     /**
-     * Measures how fast a queue drains a backlog. The backlog is refilled until the window is over.
+     * Measures how fast a queue drains a backlog. The backlog is refilled until the measurement window is over.
      *
      * @param atATime number of concurrent takes, if the library supports more than one
      */
@@ -355,7 +355,7 @@ final class RecipeBenchmarks {
             long start = System.nanoTime();
             double rate;
             do {
-                // On a slow machine, a window can pass without any operation completing.
+                // On a slow machine, a measurement window can pass without any operation completing.
                 failIfEnded(running.poll((long) (seconds * 1e9), TimeUnit.NANOSECONDS));
                 rate = (counted.get() - before) / ((System.nanoTime() - start) / 1e9);
             } while (rate == 0 && System.nanoTime() - start < RecipeLibrary.LIMIT.toNanos());

@@ -141,7 +141,7 @@ public final class RecipesCommand implements Callable<Integer> {
         return rows.toString();
     }
 
-    /** Measures a window, and repeats it if the hypervisor gave too much CPU time to other machines. */
+    /** Runs one measurement, and repeats it if the hypervisor gave too much CPU time to other machines meanwhile. */
     private <T> T undisturbed(int round, Window<T> measured) throws Exception {
         for (int attempt = 1; ; attempt++) {
             CpuSteal before = CpuSteal.now();

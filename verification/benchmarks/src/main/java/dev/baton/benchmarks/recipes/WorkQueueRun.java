@@ -11,9 +11,11 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Drains backlogs until the window is over, using consumers that each have their own client and a no-op handler.
+ * Drains backlogs until the measurement window is over, using consumers that each have their own client and a no-op
+ * handler.
  *
- * @param transactions the number that the server logged meanwhile, including rejected writes but not the puts
+ * @param transactions the number of transactions that the server logged meanwhile, including rejected writes but not
+ *     the puts
  */
 record WorkQueueRun(long items, long nanos, long transactions) {
     private static final int BACKLOG = 400;

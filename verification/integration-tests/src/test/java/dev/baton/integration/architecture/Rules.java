@@ -133,7 +133,7 @@ final class Rules {
         return inPackage(type, "java.util.concurrent") && !type.getName().equals("java.util.concurrent.TimeUnit");
     }
 
-    /** Returns whether the type does I/O. Exceptions, streams in memory and the markers of serialisation do not. */
+    /** Returns whether the type does I/O. Exceptions, in-memory streams and serialization marker interfaces do not. */
     private static boolean isBannedIo(JavaClass type) {
         return inPackage(type, "java.io")
                 && !type.getName().endsWith("Exception")

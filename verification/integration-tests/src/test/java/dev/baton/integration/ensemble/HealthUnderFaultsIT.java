@@ -204,7 +204,7 @@ class HealthUnderFaultsIT {
 
     /**
      * Two voters have different data. With the third voter down, no quorum can decide which of them is right, so the
-     * difference stays.
+     * mismatch persists.
      */
     @Test
     @Order(6)

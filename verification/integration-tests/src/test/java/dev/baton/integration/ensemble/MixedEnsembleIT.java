@@ -147,7 +147,7 @@ class MixedEnsembleIT {
         return Stream.of(List.of(BATON, APACHE, APACHE), List.of(APACHE, BATON, BATON), List.of(BATON, BATON, BATON));
     }
 
-    /** The first member gets the history of the others in each of the three ways: DIFF, SNAP and TRUNC. */
+    /** The first member catches up with the others in each of the three ways: DIFF, SNAP and TRUNC. */
     @ParameterizedTest
     @MethodSource("joins")
     @EnabledIfSystemProperty(named = FULL, matches = "true")

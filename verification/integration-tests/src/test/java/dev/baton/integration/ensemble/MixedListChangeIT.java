@@ -115,7 +115,8 @@ class MixedListChangeIT {
             ensemble.member(1).stop();
             ensemble.add(further, further);
             ensemble.list(1, THREE);
-            // Apache's server loses the data if the two empty members elect a leader before this member starts.
+            // Start this member first. Apache ZooKeeper loses the data if the two empty members elect a leader before
+            // it is up.
             ensemble.member(1).spawn();
             ensemble.member(2).spawn();
             ensemble.awaitServing();

@@ -119,8 +119,8 @@ class SessionFailoverIT {
     }
 
     /**
-     * An abandoned session serves as a clock: once it has expired, the other sessions have survived the election and
-     * one full timeout.
+     * An abandoned session serves as a timer: once it has expired, the other sessions are known to have survived the
+     * election and one full timeout.
      */
     private static void sessionsOutliveTheLeader(EnsembleUnderTest ensemble) {
         List<BatonClient> clients = new ArrayList<>();

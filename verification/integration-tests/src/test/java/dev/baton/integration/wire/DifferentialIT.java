@@ -41,8 +41,8 @@ class DifferentialIT {
     private static final int SESSIONS = 3;
 
     /**
-     * The zxid of events that setWatches causes. The comparison leaves them out: Apache's 3.9.5 reports znodes that the
-     * client may not read; its 3.9.6 and Baton do not.
+     * The zxid that marks the events caused by setWatches. The comparison leaves these events out, because Apache
+     * ZooKeeper 3.9.5 reports znodes that the client may not read, whereas 3.9.6 and Baton do not.
      *
      * <p>{@code ProtocolIT} and {@code ReconnectIT} test these events.
      */

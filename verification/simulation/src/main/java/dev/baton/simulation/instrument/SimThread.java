@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * of the simulation take turns and never run at the same time, so a run stays deterministic.
  */
 public final class SimThread {
-    /** Represents all code that runs on the simulation thread. It never waits, so it ignores interrupts. */
+    /** Stands for the simulation thread itself. Code on that thread never waits, so this object ignores interrupts. */
     private static final SimThread MAIN = new SimThread(() -> {}, "main");
 
     private static final ThreadLocal<SimThread> CURRENT = ThreadLocal.withInitial(() -> MAIN);

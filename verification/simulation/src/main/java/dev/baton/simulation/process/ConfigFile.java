@@ -42,7 +42,10 @@ final class ConfigFile {
         return config.withEnsemble(proposed == null ? listed : listed.changedByTransactions(proposed));
     }
 
-    /** Stores the member lists of a reconfiguration. A removed member keeps the last list that includes it. */
+    /**
+     * Stores the member lists of a reconfiguration. A removed member keeps the last list that includes it, so that it
+     * can still start.
+     */
     void store(EnsembleConfigChange change, long self) {
         if (change.byFiles()) {
             return;

@@ -86,7 +86,10 @@ public final class SimServer implements SocketOwner {
     private boolean comingUp;
     private boolean publishing;
 
-    /** Whether this member was an established leader at any point in the turn. It may have stepped down since. */
+    /**
+     * Whether this member was an established leader at any point in the current turn of its event loop. It may have
+     * stepped down since.
+     */
     private boolean ledInTurn;
 
     private boolean sendsSlowly;
@@ -302,7 +305,10 @@ public final class SimServer implements SocketOwner {
         divergenceExpected = expected;
     }
 
-    /** Lets this member send a DIFF of any size, as a leader does while its data is in dispute. For scripts only. */
+    /**
+     * Lets this member send a DIFF of any size, as a leader does while the members' digests disagree. For scripted
+     * tests only.
+     */
     public void allowLargeDiffs() {
         largeDiffsAllowed = true;
     }
@@ -517,7 +523,7 @@ public final class SimServer implements SocketOwner {
 
     // ---- outputs, in the order in which the driver publishes them ----
 
-    /** Handles the events of a turn before its first output. */
+    /** Handles the events that the server has reported in this turn of its event loop, before any output is sent. */
     private void beforeOutput() {
         if (publishing || !up) {
             return;
@@ -560,7 +566,7 @@ public final class SimServer implements SocketOwner {
         }
     }
 
-    /** Called after a turn's commands for other members have been sent. */
+    /** Called after the server has sent its commands for other members, once per turn of its event loop. */
     void afterMessages() {
         publishing = false;
     }
@@ -591,7 +597,10 @@ public final class SimServer implements SocketOwner {
         return sendsSlowly ? cluster.network().calmDelayMax() * 20 : 0;
     }
 
-    /** Tells another member which history the next snapshot represents. The bytes of a snapshot do not say this. */
+    /**
+     * Tells another member's checker which history the next snapshot represents, since that cannot be derived from the
+     * snapshot's bytes.
+     */
     void announceSnapshot(long peer, long zxid) {
         // A hostile learner can claim an id that no member has.
         if (cluster.hostAt((int) peer) instanceof SimServer receiver) {

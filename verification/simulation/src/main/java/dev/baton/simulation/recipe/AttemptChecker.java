@@ -194,8 +194,8 @@ final class AttemptChecker implements RecipeChecker {
         } else if (attempt > 1) {
             recipeWorkloads.reached(CoveragePoint.RECIPE_WORK_RETRIED);
         }
-        // If an earlier attempt crashed its process, the last attempt must not share the process with other items, so
-        // that another crash can be blamed on this item.
+        // The number of crashes that an item can cause is bounded. After a crash, its last attempt runs without other
+        // items, so that a further crash can be blamed on it.
         ViolationError.unless(
                 crashes
                         <= maxAttempts

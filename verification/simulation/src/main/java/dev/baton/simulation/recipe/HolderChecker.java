@@ -86,7 +86,7 @@ final class HolderChecker implements RecipeChecker {
             ended = true;
         }
 
-        /** Sets the weight to 0, since another hold of the same process replaces this one. */
+        /** Stops counting this hold toward the capacity, since another hold of the same process replaces it. */
         void yield() {
             weight = 0;
         }
@@ -140,8 +140,9 @@ final class HolderChecker implements RecipeChecker {
     }
 
     /**
-     * Checks the order of holders. A participant may be admitted although its znode has been deleted, but not if the
-     * deletion preceded its turn. The exception is a znode that was deleted manually before the participant watched it.
+     * Checks that participants become holders in order. A participant may become the holder although its znode has
+     * since been deleted, but not if the deletion came before it reached the front of the queue. The exception is a
+     * znode that was deleted manually before the participant watched it.
      */
     private void checkTurn(String what, Hold hold) {
         noteVacated(what);

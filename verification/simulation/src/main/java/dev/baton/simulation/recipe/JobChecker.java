@@ -305,7 +305,8 @@ final class JobChecker implements RecipeChecker {
         } else {
             requestsPossible--;
         }
-        // Even a request that was merged into an earlier one is owed a run that starts after the call began.
+        // Even a request for a manual run that was merged into an earlier request must be followed by a run that starts
+        // after the call began.
         manualStartsOwed = Math.max(Math.max(manualStartsOwed, requestsAccepted), call.manualStarts() + 1);
     }
 

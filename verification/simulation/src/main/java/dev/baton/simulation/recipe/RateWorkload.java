@@ -88,7 +88,8 @@ final class RateWorkload extends RecipeProgram {
             if (firstAt < 0) {
                 firstAt = now;
             }
-            // One permit per period, plus one batch for each process started, since a process may grant its batch late.
+            // Allow one permit per period, plus one batch for each process that was started, since a process may hand
+            // out its batch late.
             long allowed = burst + (now - firstAt) / period.toNanos() + 1 + (long) batch * processes;
             // Each process may react late to each jump, and then grant a burst and an outstanding batch.
             allowed += (long) jumps * recipeWorkloads.size() * (burst + batch);

@@ -215,7 +215,8 @@ abstract class RecipeProgram implements Program {
     }
 
     /**
-     * Closes a recipe and then runs an action. Aborting the call does not stop the close, so this waits for it again.
+     * Closes a recipe and then runs an action. Aborting the call to close does not stop the closing, so this method
+     * then waits for it again.
      */
     void afterClosing(Supplier<CompletableFuture<Void>> close, Runnable action) {
         track(close.get(), done -> action.run(), error -> {

@@ -209,7 +209,7 @@ final class CatchUpPhase {
         int bytesPerTick = large ? 2 * LARGE_BYTES / SLOW_TRANSFER_TICKS : SLOW_BYTES_PER_TICK_MIN;
         Network.Bandwidth thin =
                 new Network.Bandwidth(bytesPerTick / SEGMENTS_PER_TICK, options.tickNanos() / SEGMENTS_PER_TICK);
-        // Check again, because the crash causes an election if another member was following without a vote.
+        // Check again, because the crash causes an election if another voter was following as a non-voter.
         if (reportsProgress(victim)) {
             members.forEach(member -> cluster.network().limitBandwidth(member, victim, thin));
         }

@@ -174,7 +174,7 @@ final class LostDiskPhase implements SimCluster {
         }
         long acknowledged = history.lastZxid();
         long chain = leader().stored().ordered().chainAt(acknowledged);
-        // A warning from the first start must not excuse a later loss.
+        // Forget the warnings from the first start, so that they cannot pass as the warning for a later data loss.
         problems.clear();
 
         boolean mayBeKnown = true;

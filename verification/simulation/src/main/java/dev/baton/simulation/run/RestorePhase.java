@@ -167,7 +167,7 @@ final class RestorePhase implements SimCluster {
         long known = saved.lastZxid() == 0 ? history.lastZxid() : saved.lastZxid();
         long epoch = SimServer.epochAfterRestore(known);
         long zxid = Zxid.start(epoch);
-        // The simulator chooses the identity, because the tool's own is not reproducible.
+        // Let the simulator choose the ensemble identity, because the restore tool's random choice is not reproducible.
         long ensembleId = random.nextLong() | 1;
         ViolationError.unless(
                 zxid > history.lastZxid(),

@@ -283,7 +283,8 @@ public record SimOptions(
     }
 
     /**
-     * In half of the runs, ordinary entries reach the byte limits of the window, of a DIFF and of a learner's buffer.
+     * Returns the limits for entries kept in memory. In half of the runs they are so small that ordinary entries reach
+     * the byte limits of the in-memory log, of a DIFF and of a learner's buffer.
      */
     private static ZabConfig.WindowLimits windowOf(int entriesMax, int logEntriesMax) {
         long bytesMax = entriesMax % 2 == 0 ? 1 << 20 : 200L * entriesMax;

@@ -67,7 +67,7 @@ public final class Simulation implements SimCluster {
     /** The number of ticks within which the operator completes all changes once faults have stopped. */
     private static final int OPERATOR_TICKS_MAX = 600;
 
-    /** Faults that last only for their stated duration, and have no follow-up. */
+    /** The kinds of fault that last only for their stated duration, and trigger no further faults. */
     private static final Set<FaultKind> SHORT_FAULTS = EnumSet.of(
             FaultKind.CRASH,
             FaultKind.POWER_LOSS,

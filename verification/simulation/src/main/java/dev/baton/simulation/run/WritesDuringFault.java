@@ -149,8 +149,8 @@ final class WritesDuringFault {
     }
 
     /**
-     * Waits and checks the writes. Stops checking if a healthy member dies, since some faults from the safety phase
-     * have a delayed follow-up.
+     * Waits, and checks that writes keep succeeding. Stops checking if a healthy member dies, since some faults from
+     * the earlier phase of the run trigger further ones after a delay.
      */
     private void awaitWrites(WriteProbe[] probe, List<Integer> healthy, long until, int gapTicksMax) {
         long begun = context.now();

@@ -17,7 +17,7 @@ final class SimListener extends AbstractServerChannel {
     private final SimSockets sockets;
     private final Queue<SimSocket> waiting = new ArrayDeque<>();
     private final ChannelConfig config = new DefaultChannelConfig(this) {
-        /** Also accepts, and ignores, the options of real sockets. */
+        /** Accepts, and ignores, the options of real sockets too. */
         @Override
         public <T> boolean setOption(ChannelOption<T> option, T value) {
             super.setOption(option, value);

@@ -39,7 +39,8 @@ public final class AbortedCall implements RequestListener {
     private static final Duration SETTLE = Duration.ofMillis(1_500);
 
     /**
-     * The abort point at which the client has no connection. Point n is when the n-th request is awaiting its reply.
+     * The value that selects aborting the call while the client has no connection. Any other value n aborts it while
+     * its n-th request is awaiting a reply.
      */
     private static final int DISCONNECTED = 0;
 
@@ -172,7 +173,9 @@ public final class AbortedCall implements RequestListener {
                 asyncCall);
     }
 
-    /** Declares a plain request: once it is aborted, it must not change any more data. */
+    /**
+     * Declares that the call is a single plain request, which must not change any more data once it has been aborted.
+     */
     AbortedCall plain() {
         plain = true;
         return this;

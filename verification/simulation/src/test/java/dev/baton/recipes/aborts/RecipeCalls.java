@@ -330,7 +330,7 @@ public final class RecipeCalls {
                         var next =
                                 DistributedCyclicBarrier.on(c.other, c.path, 2).awaitAsync(Duration.ofMillis(100));
                         AbortedCall.pass(Duration.ofMillis(300));
-                        // The arrival of a closed client stays, like that of a crashed one.
+                        // A closed client's arrival at the barrier still counts, like that of a crashed one.
                         assertThat(next.isCompletedExceptionally() || c.abort.is("CLOSE"))
                                 .as("the arrival is withdrawn")
                                 .isTrue();

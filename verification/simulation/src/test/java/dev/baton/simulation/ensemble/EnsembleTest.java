@@ -208,7 +208,10 @@ class EnsembleTest {
         assertThat(ensemble.leader().view().ephemerals()).isEmpty();
     }
 
-    /** The client extends its lease with the reply, so the session must not expire before that reply arrives. */
+    /**
+     * The client extends its lease when it receives the reply, so the session must not expire while that reply is on
+     * its way.
+     */
     @Test
     void aSyncRenewsASessionWhileItsFollowerGetsNoPings() {
         Ensemble ensemble = Ensemble.started(7, 3, 0);

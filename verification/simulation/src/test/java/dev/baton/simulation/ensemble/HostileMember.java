@@ -57,7 +57,7 @@ final class HostileMember implements Host {
         if (message instanceof PeerMessage.Snap) {
             TreeSnapshotter snapshot = new DataTree().beginSnapshot();
             while (snapshot.emitSlice(100, out)) {
-                // Each call in the loop condition writes one slice of the snapshot.
+                // The loop body is empty, because each call in the condition writes one slice of the snapshot.
             }
             out.writeString(SNAPSHOT_SIGNATURE);
         }

@@ -81,7 +81,10 @@ class ReconfigTest {
         }
     }
 
-    /** Replaces all members. With this seed, the client receives the reply before the removed leader leaves. */
+    /**
+     * Replaces all members. The seed is chosen so that the client receives the reply before the removed leader steps
+     * down.
+     */
     @Test
     void newMembersReplaceAllOldOnes() {
         Ensemble ensemble = Ensemble.reconfigurable(112, 3, 0);

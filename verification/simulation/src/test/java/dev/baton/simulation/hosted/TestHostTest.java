@@ -55,7 +55,10 @@ class TestHostTest {
         assertThat(play(1, true, "somebodyIsInterrupted").result()).isEqualTo("interrupted");
     }
 
-    /** In a calm run no connection breaks. In any other run the session survives, even if its connections break. */
+    /**
+     * In a run without injected faults, no connection breaks. In any other run the session survives, even if its
+     * connections break.
+     */
     @Test
     void connectionsBreakUnlessItIsCalm() throws Exception {
         for (long seed = 1; seed <= 5; seed++) {
