@@ -12,8 +12,8 @@ public final class FrameBuffer {
     private static final byte[] NONE = new byte[0];
 
     /**
-     * The slack for retained arrays: a connection may keep an array of up to four times the needed length plus this
-     * many bytes.
+     * Limits the size of the array that a connection keeps between reads: at most four times the needed length plus
+     * this many bytes.
      */
     private static final int KEPT_BYTES_SLACK_MAX = 4096;
 
@@ -82,7 +82,9 @@ public final class FrameBuffer {
         start += bytes;
     }
 
-    /** Retains the unread bytes for the next read and invalidates the window. */
+    /**
+     * Retains the unread bytes for the next read. The array returned by {@link #array()} must not be used afterwards.
+     */
     public void keepRest() {
         int rest = end - start;
         if (rest == 0) {

@@ -52,8 +52,8 @@ class MembersConfigTest {
     }
 
     /**
-     * Windows editors write such files. If the byte order mark corrupted the dataDir key, the server would start
-     * without its data.
+     * Windows editors may start a file with a byte order mark. If that corrupted the dataDir key, the server would
+     * start without its data.
      */
     @Test
     void readsFilesThatBeginWithAByteOrderMark() throws IOException {
@@ -69,7 +69,10 @@ class MembersConfigTest {
         assertThat(loaded.warnings()).isEmpty();
     }
 
-    /** Three machines with such a file would each run as a standalone server. */
+    /**
+     * If repeated server entries were collapsed into one, each of three hosts with that file would run as a standalone
+     * server.
+     */
     @Test
     void refusesRepeatedEntriesOfMembersAndNamesTheirLines() {
         assertRefused(

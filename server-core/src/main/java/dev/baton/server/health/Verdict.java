@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record Verdict(List<Finding> findings, @Nullable Integer spare) {
     /**
-     * Caps the number of tolerated voter failures, which quickly gets expensive to compute. An ensemble of nine voters
-     * tolerates at most this many.
+     * The highest number of tolerated voter failures that is computed, since the cost grows quickly. It is enough for
+     * an ensemble of nine voters.
      */
     private static final int SPARE_MAX = 4;
 
@@ -84,7 +84,7 @@ public record Verdict(List<Finding> findings, @Nullable Integer spare) {
     }
 
     /**
-     * Assesses the health of an ensemble that has a leader, as seen by an external observer.
+     * Assesses the health of an ensemble that has a leader, as seen from outside the ensemble.
      *
      * @param observed problems that the members cannot detect themselves
      */
@@ -129,8 +129,8 @@ public record Verdict(List<Finding> findings, @Nullable Integer spare) {
     }
 
     /**
-     * Returns the finding for when all members are available. It says "Fine" only if every member has reported on its
-     * disks and data.
+     * Returns the finding to report when all members are available. It says "Fine" only if every member has reported on
+     * its disks and data.
      */
     private static Finding allAvailable(List<MemberHealth> members) {
         List<MemberHealth> silent = select(members, member -> member.conditions() == null);
@@ -148,8 +148,8 @@ public record Verdict(List<Finding> findings, @Nullable Integer spare) {
         List<MemberHealth> differing = select(members, member -> member.has(Condition.DATA_DIFFERS));
         if (!differing.isEmpty()) {
             String detail = "Reported by " + names(differing) + ". See 'Data of a member differs' in the runbook.";
-            // Differing data is an error only while such a member is serving. Once a quorum has outvoted it, it stops
-            // serving and no client can read its data.
+            // A member whose data differs from the others' is an error only while it is serving. Once a quorum agrees
+            // on a different digest, it stops serving and no client can read its data.
             findings.add(
                     differing.stream().anyMatch(member -> member.presence() == Presence.SERVING)
                             ? new Finding(

@@ -133,14 +133,15 @@ final class CreatePreparer {
         int parentCversion = before.cversion() + 1;
         int requested = SequenceCounter.requestedBy(path);
         if (requested > before.cversion() && access.allows(parent.acl(), Perms.ADMIN, context.who())) {
-            // The path is a SequenceCounter marker, so advance the parent's counter to the requested value. The
-            // transaction carries that value, so followers and log replay need not know about markers.
+            // The znode's name asks to advance the parent's sequence counter (see SequenceCounter), so use the
+            // requested value. The transaction carries that value, so followers and log replay need no special
+            // handling.
             parentCversion = requested;
         }
         Txn txn;
         long owner;
-        // The operation determines the type, not the mode: a plain create with the container flag creates a plain
-        // znode.
+        // The operation code, not the create mode, determines the kind of znode: a plain create request with the
+        // container flag creates an ordinary persistent znode.
         if (request.op() == OpCode.CREATE_CONTAINER) {
             owner = ZnodeLifetime.CONTAINER_OWNER;
             txn = new CreateContainerTxn(path, request.data(), acl, parentCversion);
@@ -154,7 +155,8 @@ final class CreatePreparer {
         long zxid = context.zxid();
         long now = context.wallMillis();
         pending.create(zxid, path, new StoredStat(zxid, zxid, now, now, 0, 0, 0, owner, zxid), request.data(), acl);
-        // Mirror TxnApplier: once the parent's cversion has overflowed, a create updates neither it nor the pzxid.
+        // Once the parent's cversion has overflowed, a create updates neither it nor the pzxid. This must match
+        // TxnApplier.
         boolean counts = parentCversion > before.cversion();
         StoredStat after = counts ? StatChanges.withChildChange(before, parentCversion, zxid) : before;
         pending.update(zxid, parent, after, parent.childCount() + 1);

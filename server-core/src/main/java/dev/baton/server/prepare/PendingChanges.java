@@ -36,7 +36,7 @@ final class PendingChanges {
     private final List<Change> open = new ArrayList<>();
     private long digest;
 
-    /** A change made by the transaction being prepared. */
+    /** One znode change made by the transaction that is being prepared, recorded so that it can be rolled back. */
     private static final class Change {
         private final PendingZnode before;
         private final PendingZnode after;
@@ -239,7 +239,8 @@ final class PendingChanges {
     }
 
     /**
-     * Removes {@code gone} from the index of pending ephemeral znodes, unless {@code kept} belongs to the same session.
+     * Removes the znode {@code gone} from the index of pending ephemeral znodes, unless {@code kept}, which replaces
+     * it, is a pending ephemeral znode of the same session.
      */
     private void forgetEphemeral(PendingZnode gone, @Nullable PendingZnode kept) {
         StoredStat stat = gone.stat();

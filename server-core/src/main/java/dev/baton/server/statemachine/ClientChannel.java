@@ -17,16 +17,19 @@ public class ClientChannel {
     @Nullable
     ClientConnection connection;
 
-    /** Whether this channel is in the outbox's list of dirty channels. */
+    /** Whether this channel is already in the server's list of channels that have output to send. */
     boolean dirty;
 
-    /** Whether this channel is in the outbox's list of channels to resume. */
+    /** Whether this channel is already in the server's list of channels to resume reading from. */
     boolean resuming;
 
     /** The number of unsent bytes that {@link ReplyMemory} last recorded, or 0 if it was too small to track. */
     long countedBytes;
 
-    /** The portion of the tracked unsent bytes that belongs to a large reply. */
+    /**
+     * The number of tracked unsent bytes that belong to a large reply. Large replies count against a separate memory
+     * pool.
+     */
     long largeBytes;
 
     /** When {@link ReplyMemory} last saw the client reading. */
@@ -47,8 +50,9 @@ public class ClientChannel {
     }
 
     /**
-     * Returns the output: complete frames for the client, in order. After each turn, the driver takes them from every
-     * dirty channel and clears the writer. {@link WireWriter#clear(int)} frees the memory of a rare huge reply.
+     * Returns the output buffer, which holds complete frames for the client, in order. After each turn of the event
+     * loop, the network layer sends them and clears the buffer. {@link WireWriter#clear(int)} frees the memory of a
+     * rare huge reply.
      */
     public final WireWriter out() {
         return out;
@@ -64,8 +68,9 @@ public class ClientChannel {
     }
 
     /**
-     * Tells a subclass that {@link #out()} ends with a complete frame, so that it can move a large output elsewhere
-     * before the next frame makes the writer copy it. It must not send anything before the end of the turn.
+     * Called after a complete frame has been written to {@link #out()}. A subclass can then move a large output to
+     * another buffer, so that it is not copied when the writer grows for the next frame. It must not send anything
+     * before the current turn of the event loop ends.
      */
     protected void frameAdded() {}
 
@@ -77,7 +82,7 @@ public class ClientChannel {
         out.writeBytes(piece, 0, piece.length);
     }
 
-    /** Discards all unsent bytes. The server closes the connection in the same turn. */
+    /** Discards all unsent bytes. The server closes the connection immediately afterwards. */
     protected void discard() {
         out.clear(0);
     }

@@ -73,10 +73,16 @@ final class ClientConnection implements Requester, Watcher.Sink, Proposer.Writer
     /** The size of the reply for which the oldest queued request is waiting in {@link ReplyMemory}, or 0. */
     long awaitedBytes;
 
-    /** The memory of the queued requests, excluding proposed writes, which the {@link Proposer} limits. */
+    /**
+     * The memory used by the queued requests. Writes that have been proposed are excluded, because the {@link Proposer}
+     * limits those.
+     */
     long requestBytes;
 
-    /** The size of the largest write since the queue was last empty. A queued read may return that much data. */
+    /**
+     * The size of the largest write since the request queue was last empty. It is used to estimate the replies to
+     * queued reads, which may return that data.
+     */
     int largestWriteBytes;
 
     /** Running totals of the estimated cost of the reads that have entered and left the queue. */

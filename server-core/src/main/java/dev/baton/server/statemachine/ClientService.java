@@ -22,9 +22,8 @@ import dev.baton.wire.session.ConnectRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wires together the client-facing parts of a server, and applies transactions. A single method applies them all,
- * whether they were prepared by this server or by another leader. The reply is sent by the server that the client is
- * connected to.
+ * Wires together the client-facing parts of a server, and applies committed transactions, whether this server or
+ * another leader prepared them. Only the server that a client is connected to sends the reply.
  */
 final class ClientService {
     private static final String KEY_PATH = "/key";
@@ -127,8 +126,8 @@ final class ClientService {
     }
 
     /**
-     * Writes the active configuration to the history if an operator has changed the members' files since the last
-     * reconfiguration transaction. Otherwise a member that replays the history would show the old members.
+     * Logs the active configuration as a transaction if an operator has changed the members' configuration files since
+     * the last reconfiguration. Otherwise a member that replays the transaction log would show the old member list.
      */
     private void logConfiguration() {
         if (!context.zab.isStandalone()
@@ -189,7 +188,10 @@ final class ClientService {
                 Math.min(reaper.nextDeadlineNanos(), snapshots.nextDeadlineNanos()));
     }
 
-    /** Resumes blocked writes and runs any work that is due, after transactions have been applied. */
+    /**
+     * Resumes the writes that were waiting for capacity, and runs any other work that is due. Called after transactions
+     * have been applied.
+     */
     void resumeBlocked() {
         if (!context.isServing()) {
             return;
@@ -211,7 +213,10 @@ final class ClientService {
         }
     }
 
-    /** Handles a message, already validated by the core, from one of this member's learners or from its leader. */
+    /**
+     * Handles a message from one of this member's learners or from its leader. The ZAB state machine has already
+     * validated it.
+     */
     void received(long from, PeerMessage message) {
         if (message instanceof PeerMessage.Request request) {
             proposer.request(from, request);
@@ -305,8 +310,8 @@ final class ClientService {
         }
         if (equal) {
             if (mismatchInLog) {
-                // The digests match again, so take a snapshot. Recovery and backups replay the log from the last
-                // snapshot, and would otherwise report the mismatched entries again.
+                // The digests match again after a mismatch, so take a snapshot. Recovery and backups replay the log
+                // from the last snapshot, and would otherwise report the old mismatch again.
                 mismatchInLog = false;
                 snapshots.request();
             }

@@ -50,16 +50,19 @@ final class MemberMonitor {
     /** How long a member may be missing before it is reported. An election takes less time than this. */
     private static final long GRACE_NANOS = SECOND_NANOS;
 
-    /** How long a starting member waits before it reports a missing quorum. The others may still be starting. */
+    /** How long a starting member waits before it reports a missing quorum, since the others may still be starting. */
     private static final long START_GRACE_NANOS = 2 * SECOND_NANOS;
 
     /** The time within which members that can reach each other are expected to elect a leader. */
     private static final long ELECTION_NANOS_MAX = 10 * SECOND_NANOS;
 
-    /** How long a leader waits for a member that it has never heard from, which is probably still starting. */
+    /**
+     * How long a leader waits before it reports a member that it has never heard from, since that member is probably
+     * still starting.
+     */
     private static final long JOIN_GRACE_NANOS = 10 * SECOND_NANOS;
 
-    /** While there is no leader, how long a member counts as answering after its last message. */
+    /** While there is no leader, how long after its last message a member is still considered reachable. */
     private static final long RECENT_NANOS = 10 * SECOND_NANOS;
 
     /**
@@ -68,7 +71,10 @@ final class MemberMonitor {
      */
     private static final long VOTE_SILENCE_NANOS_MAX = 130 * SECOND_NANOS;
 
-    /** The minimum interval between health checks that pings trigger on a learner. Client syncs cause extra pings. */
+    /**
+     * The minimum interval between the health checks that a learner runs when it is pinged. It is needed because client
+     * syncs cause extra pings.
+     */
     private static final long SHARE_NANOS = SECOND_NANOS / 4;
 
     /** The state of a member, and the reason if it is not known to be available. */
@@ -271,7 +277,8 @@ final class MemberMonitor {
                     SYNC_FAILED,
                     PROTOCOL_VIOLATION -> onDisconnect(member, textOf(reason));
             default -> {
-                // Don't blame the peer. The cause lies with this member, which reports it along with its new role.
+                // Don't report the peer as lost: this member caused the disconnect, and reports the cause along with
+                // its own role change.
             }
         }
     }
@@ -300,7 +307,8 @@ final class MemberMonitor {
     /** Returns the time of the next {@link #check}. */
     long nextDeadlineNanos() {
         if (isLeading() || zab.isStandalone()) {
-            // A leader checks on each ping. A standalone server isn't missing a leader while it restores a snapshot.
+            // No timer is needed here. A leader runs the check with each ping, and a standalone server must not report
+            // a missing leader while it restores a snapshot.
             return NEVER;
         }
         if (isLearning()) {
@@ -343,7 +351,7 @@ final class MemberMonitor {
         SortedSet<Long> others = others();
         peers.forEach((member, peer) -> {
             if (!others.contains(member)) {
-                // If the member is added again, it joins like a new one.
+                // Forget a removed member, so that it is treated as new if it is added again.
                 peer.listedNanos = NEVER;
                 peer.served = false;
                 peer.lost = false;
@@ -517,7 +525,10 @@ final class MemberMonitor {
 
     // ---- evidence ----
 
-    /** Returns the best evidence about another member: its own messages, or those of a member that hears from it. */
+    /**
+     * Returns what is known about another member's state, based on its own messages or on reports from a member that is
+     * in contact with it.
+     */
     private Evidence evidenceOf(long member, SortedMap<Long, LearnerStatus> learners) {
         Peer peer = peer(member);
         if (!isServing()) {
@@ -547,7 +558,8 @@ final class MemberMonitor {
     private Evidence withoutLeader(Peer peer) {
         if (!isReachable(peer)) {
             if (peer.connected && context.isDiskHung()) {
-                // The other members send votes only in reply, and this member won't vote until its disk has caught up.
+                // Silence proves nothing here: the other members send votes only in reply to this member's, and it
+                // won't vote until its disk has caught up.
                 return Evidence.unknown("this member is not voting, so it hears nothing from it");
             }
             return Evidence.missing(peer.connected ? NO_ANSWER : peer.failure);
@@ -566,7 +578,7 @@ final class MemberMonitor {
         return learner.silentNanos() >= GRACE_NANOS ? Evidence.missing(NO_ANSWER) : serving(learner.id());
     }
 
-    /** Returns the evidence about a member that is in contact over a quorum connection. */
+    /** Returns what is known about the state of a member that has a quorum connection to this one. */
     private Evidence serving(long member) {
         HealthExchange.State own = exchange.reported(member, member);
         return new Evidence(Presence.SERVING, own == null ? null : own.conditions(), null);
@@ -596,7 +608,8 @@ final class MemberMonitor {
             }
             allReport &= exchange.reported(follower.id(), follower.id()) != null;
             HealthExchange.State reported = exchange.reported(follower.id(), observer);
-            // An observer that has moved can still have a silent connection to its previous master.
+            // An observer that has moved to another observer master can still have a silent connection to the previous
+            // one, so one follower's report is not conclusive.
             if (reported != null && (best == null || best.presence() == Presence.MISSING)) {
                 best = ofReport(reported, NO_ANSWER);
             }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class QueuedRequest {
     /** How the server handles a request. */
     enum Kind {
-        /** Received during the handshake, and handled once that completes. */
+        /** The request arrived during the handshake, and is handled once the handshake completes. */
         DEFERRED,
         /** The server will reply from the tree. */
         READ,
@@ -59,7 +59,7 @@ final class QueuedRequest {
     /** The size of the request as the client sent it. */
     final int bytes;
 
-    /** The estimated heap usage of the request's content while it is queued. */
+    /** The estimated heap usage of the request while it is queued. */
     final int heapBytes;
 
     private final @Nullable OpRequest request;
@@ -73,23 +73,26 @@ final class QueuedRequest {
     /** The estimated cost of a read: the size of its reply, or the equivalent of other work. */
     int replyBytes;
 
-    /** The connection's running total of {@link #replyBytes}, up to this request. */
+    /** The sum of {@link #replyBytes} over all reads that the connection has queued, up to this request. */
     long readBytesUpTo;
 
     /**
-     * For a refused request: the error code of the reply. 0 means that the request closes a local session, and the
-     * connection is closed after the reply.
+     * For a request that the server answers without a transaction: the error code of the reply. It is 0 for a request
+     * that closes a local session, in which case the connection is closed after the reply.
      */
     int err;
 
-    /** For credentials that arrived during the handshake: the result of the driver's check. */
+    /** For credentials that arrived during the handshake: the result of checking them. */
     @Nullable
     CheckedProof proof;
 
     /** For a sync: whether all the transactions that it waits for have been applied. */
     boolean confirmed;
 
-    /** For a sync: whether it is sent to the leader only after the connection's {@link Kind#BARRIER} is confirmed. */
+    /**
+     * For a sync: whether it must wait for the connection's internal {@link Kind#BARRIER} sync to be confirmed before
+     * it is sent to the leader.
+     */
     boolean withheld;
 
     /** For a write: whether it was proposed, sent to the leader, or refused without a proposal. */
@@ -121,7 +124,8 @@ final class QueuedRequest {
     }
 
     /**
-     * Returns false for a request that could not be decoded, and for credentials that the driver has already checked.
+     * Returns whether {@link #request()} is available. It is not for a frame that could not be decoded, or for
+     * credentials that were already checked before they were queued.
      */
     boolean hasRequest() {
         return request != null || packed != null;

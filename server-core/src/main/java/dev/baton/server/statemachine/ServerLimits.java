@@ -32,7 +32,10 @@ public record ServerLimits(
      */
     private static final int SHARED_HEAP_PERCENT = 55;
 
-    /** The heap used by a session in the tree, the leader's timers and a snapshot, excluding its connection. */
+    /**
+     * The heap used per session by the tree, the leader's expiry timers and a snapshot. The session's connection is not
+     * included.
+     */
     private static final int SESSION_HEAP_BYTES = 384;
 
     /**
@@ -109,7 +112,10 @@ public record ServerLimits(
             return Math.min(watchBytesMax, Math.max(left, watchBytesMax / LIMIT_PER_MINIMUM));
         }
 
-        /** Returns the limit for large replies, given the size of the tree and watches. One znode always fits. */
+        /**
+         * Returns the memory limit for large replies, given the size of the tree and watches. It is always enough for a
+         * reply with one znode's data.
+         */
         long replyBytesAllowed(long treeAndWatchBytes) {
             long minimum = Math.max(replyBytesMax / LIMIT_PER_MINIMUM, txnBytesMax);
             return Math.min(replyBytesMax, Math.max(sharedBytesMax - treeAndWatchBytes, minimum));

@@ -20,8 +20,8 @@ final class SessionExpirer {
     private final LocalSessions locals;
 
     /**
-     * A deadline that the server noticed too late. Sessions that were due then do not expire before
-     * {@link #graceEndNanos}.
+     * An expiry deadline that the server noticed too late, for example after a long pause. Sessions that were due then
+     * get a grace period until {@link #graceEndNanos}.
      */
     private long lateDeadlineNanos = Long.MAX_VALUE;
 
@@ -133,7 +133,8 @@ final class SessionExpirer {
 
     /**
      * Forgets a session that has timed out on this learner but that the leader has not expired, and closes its
-     * connection. The client must have moved to another member without this connection being reported as closed.
+     * connection. The client must have moved to another member without this one noticing that the old connection is
+     * dead.
      */
     private void forgetMoved(Session<ClientConnection> session) {
         ClientConnection connection = session.connection();

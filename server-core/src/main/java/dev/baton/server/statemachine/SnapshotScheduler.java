@@ -58,7 +58,7 @@ final class SnapshotScheduler {
         drawShare();
     }
 
-    /** Schedules the first purge for the first turn, so that restarting the server frees space on a full disk. */
+    /** Schedules the first purge to run at startup, so that restarting the server frees space on a full disk. */
     void start() {
         if (policy.purgeIntervalMillis() > 0) {
             nextPurgeNanos = context.nowNanos;
@@ -181,7 +181,7 @@ final class SnapshotScheduler {
         return lastZxid;
     }
 
-    /** Throws if the running snapshots retain more old state than the limit allows. */
+    /** Throws if the running snapshots keep more copies of modified znodes in memory than the limit allows. */
     void verify() {
         long bytes = context.tree.oldStateBytes();
         Verify.that(

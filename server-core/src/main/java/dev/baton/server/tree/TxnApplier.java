@@ -83,7 +83,8 @@ final class TxnApplier {
         }
         Znode existing = store.child(parent, bytes, nameOffset, nameLength);
         if (existing != null) {
-            // A fuzzy snapshot already had this znode, possibly with an ACL that is missing from the snapshot's table.
+            // The znode already exists because a fuzzy snapshot contained it. Set its ACL again, which may have been
+            // missing from that snapshot's ACL table.
             store.touch(existing);
             store.replaceAcl(existing, store.acls.acquire(acl));
             countChild(parent, parentCversion, header.zxid(), bytes, slash);
@@ -201,7 +202,8 @@ final class TxnApplier {
     }
 
     /**
-     * Returns the result for an operation of a failed multi: 0 before the failed operation, and an error from there on.
+     * Returns the result for one operation of a failed multi. Its code is 0 for the operations before the one that
+     * failed, and an error for the rest.
      */
     private static ApplyResult notApplied(Txn body, boolean afterFailure) {
         int err = 0;

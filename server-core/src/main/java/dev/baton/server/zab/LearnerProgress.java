@@ -20,7 +20,7 @@ final class LearnerProgress {
         EPOCH_PROPOSED,
         /** The learner has acknowledged the epoch and is waiting for synchronization to begin. */
         EPOCH_ACKED,
-        /** The driver is sending a snapshot or a log segment from storage. */
+        /** The leader is sending a snapshot, or a log segment that it reads from disk. */
         TRANSFERRING,
         /** The leader is sending history entries and has not sent NEWLEADER yet. */
         CATCHING_UP,
@@ -46,7 +46,7 @@ final class LearnerProgress {
     /** The last entry whose commit the leader has sent. */
     long committedSent;
 
-    /** The zxid up to which the leader must send entries before it sends NEWLEADER. */
+    /** The last zxid that the leader must send to this learner before NEWLEADER. */
     long target;
 
     /** The last entry of the history that the learner confirms with its ACK of NEWLEADER. */
@@ -63,13 +63,13 @@ final class LearnerProgress {
 
     boolean congested;
 
-    /** Whether entries were left unsent at the end of the last turn. */
+    /** Whether entries were left unsent at the end of the last turn of the event loop. */
     boolean hasMore;
 
     /** When the leader started transferring its history to the learner. */
     long transferSince;
 
-    /** The end of the log segment that the driver was last asked to send. */
+    /** The last zxid of the log segment that was most recently requested from disk for this learner. */
     long streamedUpTo = Zxid.NONE;
 
     /** The duration of the transfer. The learner is allowed the same time again to write and load the data. */
@@ -95,12 +95,12 @@ final class LearnerProgress {
     /** The number of transactions that the learner lacked when it connected. */
     long missingCount;
 
-    /** Since when an acknowledgment from the learner has been outstanding. */
+    /** The time since which the leader has been waiting for an acknowledgment from the learner. */
     long unackedSince;
 
     /**
-     * The zxids, in ascending order, at which the learner is owed a SYNC reply. Each reply follows the commit of its
-     * zxid.
+     * The zxids, in ascending order, at which the learner must be sent a SYNC reply. Each reply is sent after the
+     * commit of its zxid.
      */
     final ArrayDeque<Long> syncsOwed = new ArrayDeque<>();
 
@@ -132,7 +132,10 @@ final class LearnerProgress {
         }
     }
 
-    /** Returns whether this learner last reported that it is still working through entries queued ahead of a ping. */
+    /**
+     * Returns whether the learner's last message reported that it is still working through a backlog, and so has not
+     * reached the leader's latest ping yet.
+     */
     boolean hasBacklog() {
         return progressAt > answeredAt;
     }
@@ -198,8 +201,8 @@ final class LearnerProgress {
         if (stage != Stage.SERVING) {
             return 1 + heardAt + transferNanos + config.initLimitNanos();
         }
-        // UPTODATE is queued behind all the entries written during the transfer, and the learner cannot acknowledge any
-        // of them until it arrives.
+        // Count PROGRESS messages as a sign of life. UPTODATE is queued behind all the entries that were proposed
+        // during the transfer, and the learner cannot acknowledge any of them until UPTODATE arrives.
         return servedUntil(config, heardAt, Math.max(unackedSince, progressAt));
     }
 

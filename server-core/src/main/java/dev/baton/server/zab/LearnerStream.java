@@ -15,7 +15,10 @@ import java.util.TreeMap;
  * learner lacks, then the uncommitted ones, then NEWLEADER (ZOOKEEPER-3104), then all later entries.
  */
 final class LearnerStream {
-    /** The maximum number of bytes sent to a learner in one turn. They stay in memory until written to the socket. */
+    /**
+     * The maximum number of bytes sent to a learner in one turn of the event loop. They stay in memory until written to
+     * the socket.
+     */
     static final int TURN_BYTES_MAX = 1 << 20;
 
     /**
@@ -33,8 +36,8 @@ final class LearnerStream {
     private final SortedMap<Long, Long> activations = new TreeMap<>();
 
     /**
-     * Whether a quorum has this leader's history. Until then, the whole history counts as committed, because the epoch
-     * begins with it.
+     * Whether a quorum has adopted this leader's history. Until then, the whole history is sent as if it were
+     * committed, because the new epoch begins with it.
      */
     private boolean established;
 
@@ -87,8 +90,8 @@ final class LearnerStream {
     }
 
     /**
-     * Returns whether to send a snapshot instead, because the plan's entries are larger than one, too large for the
-     * learner, or unreadable.
+     * Returns whether to send a snapshot instead of log entries, because the entries are larger than a snapshot, too
+     * large for the learner to buffer, or unreadable.
      */
     private boolean prefersSnapshot(LearnerProgress learner, SyncPlan plan) {
         long bytes = context.log.history().bytesBetween(plan.from(), committed());
@@ -125,8 +128,8 @@ final class LearnerStream {
     }
 
     /**
-     * Resumes sending from the in-memory log window after the driver has brought the learner up to {@code zxid}. If the
-     * window has moved on, the driver reads from the log again.
+     * Resumes sending from the in-memory log after a snapshot or log segment has brought the learner up to
+     * {@code zxid}. If the entries that follow are no longer in memory, another segment is read from disk.
      */
     void onLoaded(LearnerProgress learner, long zxid, long nowNanos) {
         learner.heardAt = nowNanos;
@@ -145,14 +148,15 @@ final class LearnerStream {
         learner.sent = from;
         learner.committedSent = from;
         learner.acked = from;
-        // An observer's target is the last committed entry. Observers receive no uncommitted entries, so a later target
-        // would delay NEWLEADER.
+        // Synchronize an observer only up to the last committed entry. Observers receive no uncommitted entries, so
+        // waiting for a later one would delay NEWLEADER.
         learner.target = learner.observer ? Math.max(from, committed()) : context.log.last();
         sendPending(learner, nowNanos);
     }
 
     /**
-     * Sends each learner as much as it can take now. Returns the learners that need entries no longer in the window.
+     * Sends each learner as much as it can take now. Returns the learners that need entries that are no longer in
+     * memory.
      */
     List<LearnerProgress> sendPending(ConnectedLearners learners, long nowNanos) {
         boolean allWithinWindow = true;
@@ -169,7 +173,7 @@ final class LearnerStream {
     /**
      * Sends as much as the learner can take now.
      *
-     * @return false if the entries that the learner needs next are no longer in the window
+     * @return false if the entries that the learner needs next are no longer in memory
      */
     private boolean sendPending(LearnerProgress learner, long nowNanos) {
         if (!isWithinWindow(learner)) {
@@ -203,17 +207,14 @@ final class LearnerStream {
         return established || pending == null ? context.active() : pending;
     }
 
-    /**
-     * Returns whether the window still has the entries that the learner needs next, or the learner needs none at the
-     * moment.
-     */
+    /** Returns whether the entries that the learner needs next are still in memory, or it needs none at the moment. */
     private boolean isWithinWindow(LearnerProgress learner) {
         return !learner.streams() || learner.congested || firstNeeded(learner) >= context.log.windowFloor();
     }
 
     /**
-     * Returns the zxid after which the window must have all entries. A learner that needs one COMMIT for each
-     * transaction also needs the entries whose commits it has not received.
+     * Returns the zxid after which all entries must still be in memory to serve this learner. A learner that needs a
+     * separate COMMIT for each transaction also needs the entries whose COMMIT it has not received.
      */
     private static long firstNeeded(LearnerProgress learner) {
         return PeerFeatures.has(learner.features, PeerFeatures.CUMULATIVE) ? learner.sent : learner.committedSent;

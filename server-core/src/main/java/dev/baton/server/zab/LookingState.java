@@ -32,7 +32,8 @@ final class LookingState implements RoleState {
         } else if (context.isStorageIdle()) {
             elect(nowNanos);
         } else {
-            // Don't advertise entries that may not be durable. onPersisted joins the election later.
+            // Don't vote yet, because the vote would advertise log entries that may not be durable. onPersisted joins
+            // the election once they are.
             waitingForStorage = true;
             context.election.abstain();
         }
@@ -42,12 +43,13 @@ final class LookingState implements RoleState {
         // Vote with the end of the log, not the last applied entry: any logged entry may have been committed
         // (ZOOKEEPER-2845).
         if (reason == TransitionReason.QUORUM_SILENT) {
-            // This former leader may be able to send but not receive, in which case it could win and never find out.
+            // This member stepped down because it heard nothing from its followers. If it can send but not receive, it
+            // could win the election and never find out, so it doesn't stand as a candidate yet.
             context.election.startWithoutVote(nowNanos, context.log.last(), context.currentEpoch());
         } else {
             context.election.start(nowNanos, context.log.last(), context.currentEpoch());
         }
-        // The silent leader's connection may still look open. Don't wait for its vote.
+        // Don't wait for the vote of the leader that went silent, even though its connection may still look open.
         context.takeSilentLeader().ifPresent(leader -> context.election.markSilent(nowNanos, leader));
     }
 
@@ -73,7 +75,8 @@ final class LookingState implements RoleState {
             copy.onRequest(from);
         } else if (message instanceof PeerMessage.LearnerInfo info && info.sid() == from) {
             if (waitingForStorage || context.staysOut) {
-                // This member is not a candidate, so the learner would wait for it until initLimit.
+                // Turn the learner away. This member is not a candidate, so the learner would wait for it in vain until
+                // initLimit expired.
                 context.disconnect(from, TransitionReason.NOT_LEADING);
             } else {
                 context.earlyLearners.put(from, info);
@@ -111,7 +114,8 @@ final class LookingState implements RoleState {
     @Override
     public long deadlineNanos() {
         ElectionResult result = context.election.result();
-        // If there is a result but this member is still looking, it is backing off from that leader.
+        // If the election has a result but this member is still looking, it is waiting out a backoff before it retries
+        // that leader.
         long next = result == null ? context.election.deadlineNanos() : context.guard.backoffUntil(result.leader());
         return Math.min(next, copy.deadlineNanos());
     }

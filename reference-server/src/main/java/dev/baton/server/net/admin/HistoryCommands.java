@@ -75,8 +75,8 @@ final class HistoryCommands {
     }
 
     /**
-     * Returns the part of the history that the current ACL covers. Fails until the log on disk contains that ACL, since
-     * the result could otherwise expose data written under an earlier one.
+     * Returns the part of the znode's history during which its current ACL applied. Fails until the log on disk
+     * contains that ACL, since the result could otherwise expose data written under an earlier one.
      */
     private static ZnodeHistory visiblePart(AdminContext context, String path, ZnodeHistory history) {
         OperatorTree tree = context.tree();
@@ -185,7 +185,10 @@ final class HistoryCommands {
         return done.whenComplete((all, failure) -> session.close()).thenApply(all -> answer);
     }
 
-    /** Advances the parent's counter past a restored child. Otherwise sequential creates would get stuck at its name. */
+    /**
+     * Advances the parent's sequence counter past the number of a restored child. Otherwise sequential creates would
+     * eventually reach that name and keep failing.
+     */
     private static CompletableFuture<Void> advanceSequence(AdminContext context, OperatorSession session, String path) {
         String parent = ZnodePath.parent(path);
         int needed = SequenceCounter.impliedBy(path);
@@ -208,8 +211,8 @@ final class HistoryCommands {
     }
 
     private static ZnodeState stateOf(OperatorTree tree, Znode node, @Nullable ZnodeState wanted) {
-        // Compare with the stored ACL first. An operator without the ADMIN permission sees a different one, which would
-        // make an unchanged ACL look changed.
+        // Compare with the stored ACL first. An operator without the ADMIN permission sees its password hashes masked,
+        // which would make an unchanged ACL look changed.
         List<Acl> acl = wanted != null && tree.hasAcl(node, wanted.acl()) ? wanted.acl() : tree.aclOf(node);
         long owner = node.storedStat().ephemeralOwner();
         return new ZnodeState(node.path(), node.data(), acl, node.stat(), owner);

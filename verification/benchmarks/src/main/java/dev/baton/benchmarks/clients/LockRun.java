@@ -38,8 +38,8 @@ public final class LockRun {
     }
 
     /**
-     * Runs for the settling time and the window. The window is extended if the machine is too slow to complete anything
-     * within it.
+     * Runs for a warm-up period and then for one measurement window. The window is extended if the machine is too slow
+     * to complete anything within it.
      */
     public LockRun run(double windowSeconds) throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(locks.size());
@@ -111,17 +111,17 @@ public final class LockRun {
         }
     }
 
-    /** Returns the number of acquisitions, including those before and after the window. */
+    /** Returns the number of acquisitions, including those before and after the measurement window. */
     public long acquiredInAll() {
         return acquiredInAll;
     }
 
-    /** Returns the acquisitions per second in the window. */
+    /** Returns the acquisitions per second in the measurement window. */
     public double perSecond() {
         return acquired / seconds;
     }
 
-    /** Returns this process's CPU time per acquisition in the window. */
+    /** Returns this process's CPU time per acquisition in the measurement window. */
     double cpuMicros() {
         return cpuNanos / 1e3 / acquired;
     }

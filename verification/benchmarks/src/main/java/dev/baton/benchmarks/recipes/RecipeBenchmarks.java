@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
-/** Runs one window of each benchmark. */
+/** Runs each benchmark for one measurement window. */
 final class RecipeBenchmarks {
     private static final int BACKLOG = 1_000;
     private static final int CANDIDATES = 3;
@@ -176,7 +176,7 @@ final class RecipeBenchmarks {
     }
 
     /**
-     * Measures how fast a queue drains a backlog. The backlog is refilled until the window is over.
+     * Measures how fast a queue drains a backlog. The backlog is refilled until the measurement window is over.
      *
      * @param atATime number of concurrent takes, if the library supports more than one
      */
@@ -212,7 +212,8 @@ final class RecipeBenchmarks {
                     taken,
                     List.of(
                             () -> {
-                                // Stay at most one backlog ahead, so that the slower side determines the result.
+                                // Limit how far the producer gets ahead, so that the slower of producer and consumer
+                                // determines the result.
                                 if (ahead.get() < BACKLOG) {
                                     in.put(new byte[100]);
                                     ahead.incrementAndGet();
@@ -354,7 +355,7 @@ final class RecipeBenchmarks {
             long start = System.nanoTime();
             double rate;
             do {
-                // On a slow machine, a window can pass without any operation completing.
+                // On a slow machine, a measurement window can pass without any operation completing.
                 failIfEnded(running.poll((long) (seconds * 1e9), TimeUnit.NANOSECONDS));
                 rate = (counted.get() - before) / ((System.nanoTime() - start) / 1e9);
             } while (rate == 0 && System.nanoTime() - start < RecipeLibrary.LIMIT.toNanos());

@@ -46,7 +46,7 @@ class ReportedFaultsIT {
 
     private static final int DISK_MEGABYTES = 64;
 
-    /** The member that suffers the faults. With equal data it never wins an election. */
+    /** The member into which the faults are injected. With equal data it never wins an election. */
     private static final int VICTIM = 1;
 
     private static final int OTHER = 2;
@@ -231,7 +231,8 @@ class ReportedFaultsIT {
 
     private static void assertSilent(EnsembleUnderTest ensemble) {
         AtomicReference<String> previous = new AtomicReference<>("");
-        // The period may start again: a busy machine can stall a member, which the others are right to report.
+        // Restart the quiet period if something is logged: a busy machine can stall a member, which the others are
+        // right to report.
         await("an idle ensemble that logs nothing")
                 .during(IDLE)
                 .atMost(IDLE.plusSeconds(60))

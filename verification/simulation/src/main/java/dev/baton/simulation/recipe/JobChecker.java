@@ -254,7 +254,10 @@ final class JobChecker implements RecipeChecker {
                 second.program());
     }
 
-    /** A task whose lock was released while it ran has no valid lease, so the overlap check would miss it. */
+    /**
+     * Checks that a task keeps its lock while it runs, unless it loses its session. The check for overlapping runs
+     * would miss an early release, because such a task no longer has a valid lease.
+     */
     private void checkKeepsLock(long token, Task task) {
         BatonClient client = task.program().client();
         boolean keepsSession = task.program().isAlive()
@@ -302,7 +305,8 @@ final class JobChecker implements RecipeChecker {
         } else {
             requestsPossible--;
         }
-        // Even a request that was merged into an earlier one is owed a run that starts after the call began.
+        // Even a request for a manual run that was merged into an earlier request must be followed by a run that starts
+        // after the call began.
         manualStartsOwed = Math.max(Math.max(manualStartsOwed, requestsAccepted), call.manualStarts() + 1);
     }
 

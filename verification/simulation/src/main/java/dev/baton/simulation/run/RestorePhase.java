@@ -112,7 +112,8 @@ final class RestorePhase implements SimCluster {
             DataTree saved = rebuilds || !usesTool ? new DataTree() : savedTree();
             write();
             if (random.oneIn(2)) {
-                // Let the clients settle first. In the other runs, requests are still in flight during the restore.
+                // In half of the runs, let the clients finish their requests first. In the others, requests are still
+                // in flight during the restore.
                 converge();
             }
             servers.forEach(SimServer::checkLossOfLogDir);
@@ -166,7 +167,7 @@ final class RestorePhase implements SimCluster {
         long known = saved.lastZxid() == 0 ? history.lastZxid() : saved.lastZxid();
         long epoch = SimServer.epochAfterRestore(known);
         long zxid = Zxid.start(epoch);
-        // The simulator chooses the identity, because the tool's own is not reproducible.
+        // Let the simulator choose the ensemble identity, because the restore tool's random choice is not reproducible.
         long ensembleId = random.nextLong() | 1;
         ViolationError.unless(
                 zxid > history.lastZxid(),
