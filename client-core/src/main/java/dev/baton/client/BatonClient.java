@@ -84,7 +84,10 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
     /** See {@link RecipeContext#shared}. All views of a client share this map, and only the event loop uses it. */
     final Map<Class<?>, Object> sharedByRecipes;
 
-    /** This client and its sibling views, one for each kind of caller. */
+    /**
+     * The views of this client, one for each kind of {@code Caller}. They differ in the thread that completes their
+     * futures.
+     */
     private final Map<Caller, BatonClient> views;
 
     private BatonClient(ClientOptions options, SessionDriver driver) {
@@ -402,7 +405,10 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
         return requests.call(RequestMapper.reconfig(change), (body, zxid) -> ResponseMapper.data(body));
     }
 
-    /** Starts a multi-request operation. Only its final result goes through the callback thread. */
+    /**
+     * Starts an operation that takes several requests. Its intermediate steps run on the event loop, and only its final
+     * result is delivered on the callback thread.
+     */
     private <T> CompletableFuture<T> inSteps(Function<BatonClient, CompletableFuture<T>> operation) {
         return requests.caller() == Caller.USER
                 ? forUser(operation.apply(view(Caller.WAITING_USER)))
@@ -555,8 +561,8 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
             var unused = closing.start();
             return;
         }
-        // Clear the flag before closing starts. If the caller is a task running under one of this client's locks,
-        // closing interrupts it, and that new interrupt must cut the wait below short.
+        // Clear the interrupt flag first, so that an earlier interrupt does not abort the wait below. A new interrupt
+        // still does: closing interrupts the caller if it is a task running under one of this client's locks.
         boolean interrupted = Thread.interrupted();
         CompletableFuture<Void> closed = closing.start();
         long limitMillis = options.closeTimeout().toMillis() + CLOSE_MARGIN_MILLIS;

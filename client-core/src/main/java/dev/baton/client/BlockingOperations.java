@@ -31,8 +31,9 @@ import org.jspecify.annotations.Nullable;
  */
 abstract sealed class BlockingOperations permits BatonClient {
     /**
-     * The minimum time a call must have waited for watchers before it reports the callback thread as blocked. A shorter
-     * wait proves nothing: the request may have used up most of the timeout while the callback thread is merely busy.
+     * How long a blocking call must have waited for pending watchers to run before it reports the callback thread as
+     * blocked. A shorter wait proves nothing: the callback thread may merely be busy, and the request may have left
+     * little of the timeout for waiting.
      */
     private static final long BLOCKED_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(500);
 

@@ -78,7 +78,7 @@ final class CloseSequence {
         }
         CompletableFuture<Void> stopped = CompletableFuture.allOf(stopping.toArray(new CompletableFuture<?>[0]));
         if (driver.state().isFinal()) {
-            stopped.complete(null); // the session is already gone, so do not wait for the recipes
+            stopped.complete(null); // the client has terminated and its session is gone, so do not wait for the recipes
         } else if (!stopped.isDone()) {
             var timer =
                     BackgroundThreads.afterNanos(timeout.toNanos(), () -> driver.execute(() -> stopWaiting(stopped)));

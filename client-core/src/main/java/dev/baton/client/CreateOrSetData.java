@@ -16,7 +16,11 @@ final class CreateOrSetData {
     private final CompletableFuture<CreateResult> done = new CompletableFuture<>();
     private int rounds;
 
-    /** @param creation the options for creating the znode if it does not exist */
+    /**
+     * Prepares the operation without sending a request.
+     *
+     * @param creation the options for creating the znode if it does not exist
+     */
     CreateOrSetData(BatonClient client, String path, byte @Nullable [] data, CreateOptions creation) {
         this.client = client;
         this.path = path;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts the user's options to the driver's configuration. Servers are shuffled and the random seed is chosen here,
- * which keeps the session machine deterministic.
+ * which keeps the session state machine deterministic.
  */
 final class DriverConfigFactory {
     private DriverConfigFactory() {}

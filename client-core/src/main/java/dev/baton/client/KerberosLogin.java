@@ -34,7 +34,11 @@ final class KerberosLogin implements SaslOptions.Mechanism {
     private final Configuration configuration;
     private volatile @Nullable Subject loggedIn;
 
-    /** @param options the options for the JDK's Kerberos login module */
+    /**
+     * Creates an instance that has not logged in yet.
+     *
+     * @param options the options for the JDK's Kerberos login module
+     */
     KerberosLogin(Map<String, String> options) {
         AppConfigurationEntry entry = new AppConfigurationEntry(MODULE, LoginModuleControlFlag.REQUIRED, options);
         configuration = new Configuration() {

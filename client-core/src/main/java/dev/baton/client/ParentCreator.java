@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The client should not need permission to create a parent that already exists. But the server checks permissions
  * before existence, so after a permission error the client checks whether the parent exists.
  */
-@SuppressWarnings("NullAway") // the result of ensureExists() has no value
+@SuppressWarnings("NullAway") // ensureExists() may complete its future with null
 final class ParentCreator {
     private static final int ROUNDS_MAX = 4;
 

@@ -49,12 +49,13 @@ final class PersistentWatch implements Watcher, ListenerRegistration {
         added.whenComplete((registration, error) -> {
             if (error == null) {
                 if (!result.complete(registration)) {
-                    watch.close(); // the caller cancelled the future, so it has no registration to close
+                    // the caller cancelled the future and will never get the registration, so remove the watch
+                    watch.close();
                 }
                 return;
             }
             if (error instanceof DeadlineExceededException late && late.sent()) {
-                watch.close(); // the server may still add the watch
+                watch.close(); // the request timed out, but the server may still add the watch
             }
             result.completeExceptionally(error);
         });

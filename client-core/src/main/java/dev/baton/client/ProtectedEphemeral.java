@@ -35,8 +35,8 @@ final class ProtectedEphemeral {
     }
 
     /**
-     * Returns the future to hand to the caller. Cancelling it leaves {@code create} running, so that the client still
-     * learns the outcome.
+     * Wraps the future of a protected create, so that the znode is deleted if the caller never receives its name.
+     * Cancelling the returned future leaves {@code create} running, so that the client still learns the outcome.
      */
     CompletableFuture<CreateResult> guard(CompletableFuture<CreateResult> create) {
         CompletableFuture<CreateResult> result = new CompletableFuture<>();

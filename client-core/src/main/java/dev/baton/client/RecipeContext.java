@@ -134,7 +134,8 @@ public final class RecipeContext {
 
     /**
      * Returns a view of {@link #client()} for the requests of one call. Once the call is abandoned, requests that have
-     * not been sent yet fail with a {@link CancellationException}. Requests already sent complete as usual.
+     * not been sent yet fail with a {@link java.util.concurrent.CancellationException}. Requests already sent complete
+     * as usual.
      *
      * @param abandoned tells whether the call has been abandoned; runs on the event loop
      */
@@ -530,9 +531,9 @@ public final class RecipeContext {
     }
 
     /**
-     * Keeps a closing client's session open, for up to the close timeout, while user code runs under one of its locks
-     * or a recipe finishes other work, such as undoing a cancelled call. Must be called before the client starts
-     * closing.
+     * Delays closing the session until the given future completes, for up to the close timeout. Use it while user code
+     * runs under a lock, or while a recipe has work to finish, such as undoing a cancelled call. Must be called before
+     * the client starts closing.
      */
     public void delayCloseUntil(CompletableFuture<?> workStopped) {
         if (client != null) {

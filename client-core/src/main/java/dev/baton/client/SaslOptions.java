@@ -35,7 +35,7 @@ public final class SaslOptions {
     @FunctionalInterface
     public interface Mechanism {
         /**
-         * Starts an exchange.
+         * Creates the SASL client that authenticates one connection.
          *
          * @param host the server's host name, as given in the connect string
          * @throws SaslException if the exchange cannot be started

@@ -60,7 +60,10 @@ class BlockedCallbackTest {
         }
     }
 
-    /** The first call waits for the watcher, because its result may reflect the change that the watcher is handling. */
+    /**
+     * Only the first blocking call waits for a blocked watcher. It has to, because its result may reflect the change
+     * that the watcher is handling.
+     */
     @Test
     void onlyOneBlockingCallWaitsUntilItsTimeoutForAWatcherThatBlocks() throws InterruptedException {
         FakeServer.Script withEvent = connection -> {
@@ -109,7 +112,10 @@ class BlockedCallbackTest {
         }
     }
 
-    /** Results that are queued for the callback thread count towards the application's limit of requests in flight. */
+    /**
+     * Results that are waiting for a blocked callback thread use up the application's in-flight limit, so recipes need
+     * a limit of their own.
+     */
     @Test
     void theRequestsOfRecipesHaveTheirOwnLimit() {
         try (FakeServer server = new FakeServer(FakeServer.wellBehavedAfter(asked));
@@ -127,7 +133,10 @@ class BlockedCallbackTest {
         }
     }
 
-    /** An executor can run a task on the thread that adds it, for example when its pool is full. */
+    /**
+     * A user's executor may run a task on the submitting thread, for example when its pool is full. That must not block
+     * the event loop.
+     */
     @Test
     void anExecutorThatUsesTheCallersThreadDoesNotBlockTheEventLoop() throws InterruptedException {
         try (FakeServer server = new FakeServer(FakeServer.wellBehavedAfter(asked));

@@ -131,8 +131,8 @@ class BlockingPathTest {
     }
 
     /**
-     * With such a server, the client pauses reading in order to batch replies. It must still read the last reply, and
-     * replies to pings.
+     * When a server sends replies one by one, the client pauses reading in order to batch them. It must still read the
+     * last reply, and replies to pings.
      */
     @Test
     void answersOfAServerThatSendsThemOneByOneAllArriveInOrder() throws Exception {

@@ -311,8 +311,8 @@ class ClientDriverTest {
         List<String> told = new CopyOnWriteArrayList<>();
         CompletableFuture<Void> asked = new CompletableFuture<>();
         FakeServer.Script once = connection -> {
-            // Wait, or the listeners could receive the event before they are closed, and the reply could arrive before
-            // a thread waits for it.
+            // Hold back the handshake until the test is ready. Otherwise the listeners could receive the event before
+            // they are closed, and the reply could arrive before a thread waits for it.
             asked.join();
             connection.handshake();
             connection.serveOne();
@@ -333,7 +333,7 @@ class ClientDriverTest {
             await().atMost(SECONDS_30).until(() -> told.contains("application SUSPENDED"));
             client.close();
             assertThat(told.indexOf("result")).isLessThan(told.indexOf("application SUSPENDED"));
-            // Recipes receive their events on another thread, which can be faster.
+            // Recipes receive their events on another thread, so check their order separately from the application's.
             assertThat(told)
                     .filteredOn(event -> event.startsWith("application"))
                     .startsWith("application CONNECTING");
@@ -371,7 +371,8 @@ class ClientDriverTest {
                         seen.incrementAndGet();
                     })
                     .join();
-            // A client leaves a server from which it has read nothing for two thirds of the session timeout.
+            // Wait for longer than two thirds of the session timeout, after which a client that had stopped reading
+            // would disconnect.
             long afterSilence = System.nanoTime() + TimeUnit.SECONDS.toNanos(14);
             await().atMost(SECONDS_30).until(() -> System.nanoTime() > afterSilence);
             assertThat(client.state()).isEqualTo(ConnectionState.CONNECTED);

@@ -14,7 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Checks which requests a read with a token sends first. */
+/** Checks which requests the client sends ahead of a read that must be at least as recent as a consistency token. */
 @Timeout(120)
 class ConsistencyTokenTest {
     private final List<Integer> asked = new CopyOnWriteArrayList<>();
@@ -60,7 +60,7 @@ class ConsistencyTokenTest {
                     .join();
             assertThat(asked).containsExactly(OpCode.SYNC.code(), OpCode.GET_DATA.code());
 
-            // The server is still behind after the sync, as a deposed leader would be.
+            // The server is still behind the token after the sync, as a deposed leader would be.
             asked.clear();
             ConsistencyToken.parse("baton1-7")
                     .readAtLeastAsync(client, () -> client.getDataAsync("/x"))

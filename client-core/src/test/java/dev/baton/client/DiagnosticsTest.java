@@ -65,7 +65,9 @@ class DiagnosticsTest {
         }
     }
 
-    /** A TLS server responds in the same way to a plaintext client. */
+    /**
+     * The diagnostics must point out a port that speaks another protocol, such as HTTP, or TLS for a plaintext client.
+     */
     @Test
     void theDiagnosticsSayThatThePortBelongsToAnotherProtocol() {
         FakeServer.Script http = connection ->

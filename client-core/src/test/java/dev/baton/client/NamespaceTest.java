@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 class NamespaceTest {
     private final List<OpCode> asked = new CopyOnWriteArrayList<>();
 
-    /** Serves as if no znode exists until the client creates a container. */
+    /** Answers requests as if no znode existed, until the client creates a container znode. */
     private void serve(FakeServer.Connection connection) throws IOException {
         connection.handshake();
         boolean made = false;

@@ -144,8 +144,8 @@ class OnEventLoopTest {
     }
 
     /**
-     * A caller on the event loop must not wait until fewer requests are in flight, since only the event loop completes
-     * them.
+     * A request made on the event loop must fail immediately at the in-flight limit. Waiting would deadlock, since only
+     * the event loop completes requests.
      */
     @Test
     void aFullWindowFailsAtOnceThere() {
@@ -176,7 +176,7 @@ class OnEventLoopTest {
                         options(server).withMaxInFlight(1).withOverloadPolicy(OverloadPolicy.AWAIT))) {
             CompletableFuture<NodeData> first =
                     RecipeContext.of(client).client().getDataAsync("/x");
-            // The limit for recipes is never below the default.
+            // The in-flight limit for recipes is never below the default, so it takes that many requests to reach it.
             for (int sent = 1; sent < ClientOptions.DEFAULT.maxInFlight(); sent++) {
                 var unused = RecipeContext.of(client).client().getDataAsync("/x");
             }

@@ -134,7 +134,10 @@ class ParentCreatorTest {
         assertThatThrownBy(result::join).hasCauseInstanceOf(NoAuthException.class);
     }
 
-    /** A server checks the permission to create a znode before it checks whether the znode exists. */
+    /**
+     * An existing parent must not require the permission to create it, although a server checks that permission before
+     * it checks whether the znode exists.
+     */
     @Test
     void anExistingParentNeedsNoRightToCreateIt() {
         nodes.add("/a");

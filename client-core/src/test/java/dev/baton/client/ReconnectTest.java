@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Timeout;
 class ReconnectTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     /**
-     * The limit for the median reconnection time. An idle machine stays below 150 ms. The default allows for a busy
-     * one, and is still half of the 2.1 s that other clients need.
+     * The limit for the median reconnection time. On an idle host, it stays below 150 ms. The default limit allows for
+     * a loaded host, and is still half of the 2.1 s that other clients need.
      */
     private static final long MEDIAN_MILLIS_MAX = Long.getLong("baton.reconnect.median.millis", 1_000);
 

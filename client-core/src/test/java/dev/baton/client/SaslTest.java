@@ -57,7 +57,7 @@ class SaslTest {
         }
     }
 
-    /** A server without a SASL configuration replies with an empty token. */
+    /** A server without a SASL configuration replies with an empty token, and the error must name that as the cause. */
     @Test
     void aServerWithoutSaslIsNamedAsTheCause() {
         FakeServer.Script withoutSasl = connection -> {

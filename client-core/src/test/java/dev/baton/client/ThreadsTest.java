@@ -19,10 +19,13 @@ import org.slf4j.LoggerFactory;
 @Isolated("It waits for the end of all clients.")
 @Timeout(120)
 class ThreadsTest {
-    /** Idle threads waiting for more work would stay for at least a second. */
+    /**
+     * The time within which all threads must exit. It is less than the second for which idle threads normally stay
+     * alive.
+     */
     private static final long NANOS_MAX = 900_000_000;
 
-    /** A busy machine can delay a thread's exit, but not on every attempt. */
+    /** How often to repeat the measurement. A heavily loaded host can delay a thread's exit, but not every time. */
     private static final int ATTEMPTS_MAX = 10;
 
     @Test
@@ -34,7 +37,10 @@ class ThreadsTest {
         assertThat(shortestNanos).isLessThan(NANOS_MAX);
     }
 
-    /** Many programs close their client right after startup, for example because of an invalid argument. */
+    /**
+     * Closing the client during a DNS lookup must not log a warning. Many programs close their client right after
+     * startup, for example because of an invalid argument.
+     */
     @Test
     void aClientThatClosesDuringTheLookUpOfANameLogsNoWarning() throws InterruptedException {
         awaitEnd("the threads of other tests");

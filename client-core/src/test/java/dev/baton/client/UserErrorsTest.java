@@ -81,7 +81,7 @@ class UserErrorsTest {
         }
     }
 
-    /** This also holds if the provider fails only when the client creates a missing parent. */
+    /** An error from the ACL provider fails the call, even if it is thrown only for a missing parent. */
     @Test
     void ofAProviderOfAclsIsTheResultOfTheCall() {
         AclProvider acls = path -> {

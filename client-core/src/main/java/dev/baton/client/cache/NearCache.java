@@ -62,12 +62,15 @@ public final class NearCache implements AutoCloseable {
     private final AtomicBoolean asking = new AtomicBoolean();
 
     /**
-     * The cache's current epoch, and whether it is receiving watch events (live). An entry is valid only if it was read
-     * in the current epoch and the cache is live.
+     * Whether the cache is receiving watch events (live), and its epoch, which changes whenever events may have been
+     * missed. An entry is valid only if it was read in the current epoch and the cache is live.
      */
     private record Trust(long epoch, boolean live) {}
 
-    /** A read result and the epoch in which it was requested. The stat is null if the znode did not exist. */
+    /**
+     * A read result and the cache epoch in which it was requested, which shows whether events may have been missed
+     * since. The stat is null if the znode did not exist.
+     */
     record Entry(@Nullable Stat stat, byte @Nullable [] data, long epoch) {}
 
     /** The client operations that the cache needs. All callbacks run on one thread, in server order. */
@@ -273,7 +276,7 @@ public final class NearCache implements AutoCloseable {
 
     private void credentialsAdded() {
         if (trust.live()) {
-            becomeLive(); // start a new epoch: the server sent no events for znodes that were unreadable
+            becomeLive(); // invalidate all entries: the server sent no events for znodes that were unreadable
         }
     }
 

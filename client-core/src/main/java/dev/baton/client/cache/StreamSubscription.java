@@ -28,7 +28,10 @@ final class StreamSubscription implements Flow.Subscription, TreeMirrorDriver.Li
     private final String root;
     private final Executor executor;
 
-    /** This is a future because the subscriber may cancel before the driver has returned the registration. */
+    /**
+     * The subscription's registration with the driver. It is a future because the subscriber may cancel before the
+     * driver has returned it.
+     */
     private final CompletableFuture<ListenerRegistration> registration = new CompletableFuture<>();
 
     // guarded by this
@@ -96,12 +99,13 @@ final class StreamSubscription implements Flow.Subscription, TreeMirrorDriver.Li
     }
 
     /**
-     * Returns the zxid of the last transaction that the subscriber receives in full if this item is dropped. The gap
-     * starts after it.
+     * Returns the zxid at which the gap starts if this item is dropped: that of the last transaction whose changes the
+     * subscriber is certain to have received.
      */
     private static long lastZxidBefore(StreamItem item, long otherwise) {
         if (item instanceof Change change && change.zxid() > 0) {
-            // One transaction can make many changes, and the subscriber may have received only some of them.
+            // Start the gap before this transaction: it can make many changes, and the subscriber may have received
+            // only some of them.
             return change.zxid() - 1;
         }
         return item instanceof Gap gap ? gap.fromZxid() : otherwise;

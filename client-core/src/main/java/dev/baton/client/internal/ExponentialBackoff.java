@@ -13,6 +13,8 @@ public final class ExponentialBackoff {
     private final long maxNanos;
 
     /**
+     * Creates a backoff with the given bounds.
+     *
      * @param min the delay after the first failure, before jitter
      * @param max the maximum delay
      */

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Runs the tasks of one client to completion. A task that submits another one is never re-entered by it: the follow-up
- * runs after the task has returned, and before the event loop turns to the next reply, event or call.
+ * Runs the event loop tasks of one client without nesting them. If a task submits another one, the new task runs after
+ * the first has returned, but before the event loop handles the next reply, event or call.
  *
  * <p>The owner must call {@link #run} from one thread at a time. Any thread may call {@link #isCurrent}.
  */

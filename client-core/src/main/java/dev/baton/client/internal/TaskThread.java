@@ -17,7 +17,11 @@ public final class TaskThread {
     /** Guarded by this. */
     private boolean interrupted;
 
-    /** @param interrupter the executor that calls {@code Thread.interrupt()}, which may block */
+    /**
+     * Creates a tracker for a task that has not started yet.
+     *
+     * @param interrupter the executor that calls {@code Thread.interrupt()}, which may block
+     */
     public TaskThread(Executor interrupter) {
         this.interrupter = interrupter;
     }

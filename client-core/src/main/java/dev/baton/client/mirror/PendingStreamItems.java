@@ -98,8 +98,8 @@ final class PendingStreamItems {
     }
 
     /**
-     * Removes all pending changes, because their replies will never arrive. Returns the paths whose creation goes
-     * unreported as a result.
+     * Discards all changes that are waiting for a read, because the replies will never arrive. Returns the paths of the
+     * discarded creations.
      */
     List<String> abandon() {
         List<String> created = new ArrayList<>();
@@ -115,7 +115,7 @@ final class PendingStreamItems {
         return created;
     }
 
-    /** Emits items in order, stopping at the first one that is still waiting for its read. */
+    /** Emits items in order, stopping at the first change whose znode has not been read yet. */
     void flush(List<TreeMirrorOutput> out) {
         while (!queue.isEmpty()) {
             Entry head = queue.getFirst();

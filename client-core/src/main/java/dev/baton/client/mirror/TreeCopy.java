@@ -57,7 +57,7 @@ public final class TreeCopy {
         return removeSubtree(path, Long.MAX_VALUE);
     }
 
-    /** Removes and returns a znode and those of its descendants that were created before this transaction. */
+    /** Removes and returns a znode and those of its descendants that were created before the given zxid. */
     List<Gone> removeSubtree(String path, long olderThanZxid) {
         List<Gone> gone = new ArrayList<>();
         below(path).descendingMap().forEach((key, node) -> gone.add(new Gone(key, node)));
@@ -76,8 +76,8 @@ public final class TreeCopy {
     }
 
     /**
-     * Returns the paths of {@link #childrenOf(String)}, and of children that are missing in the copy but have
-     * descendants in it.
+     * Like {@link #childrenOf(String)}, but also includes children that are not in the copy themselves while their
+     * descendants are.
      */
     List<String> branchesOf(String path) {
         return childrenOf(path, true);

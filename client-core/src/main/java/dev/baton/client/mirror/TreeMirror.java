@@ -30,17 +30,17 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This is correct because the events and replies of a connection arrive in the order in which the server sent them.
  * A reply that arrives after an event reflects that event's change or a later state. If a znode was read before its
- * event arrived, the machine reads it again.
+ * event arrived, the mirror reads it again.
  *
  * <p>After a disconnection, the stat reveals what the client missed: data changes show in mzxid and version, and child
  * changes in pzxid and cversion. A new czxid means that the znode was deleted and recreated. If version or cversion has
- * advanced by more or less than the number of reported changes, the machine reports a Gap.
+ * advanced by more or less than the number of reported changes, the mirror reports a Gap.
  *
  * <p>A reply always replaces the copy's entry, even if its zxids are not higher, because a restore rolls zxids back and
  * a rebuilt ensemble reuses them for different data.
  *
  * <p>Znodes that the client is not permitted to read are omitted, and their paths are remembered. If the root is
- * unreadable, or every znode is, the copy does not become live and the machine retries.
+ * unreadable, or every znode is, the copy does not become live and the mirror retries.
  *
  * <p>A mirror that is limited to children contains neither the root nor deeper znodes. It also reads a child after its
  * deletion, because the same transaction may have recreated it. {@link #isReading} is true for that child until the
@@ -50,10 +50,13 @@ public final class TreeMirror {
     /** The placeholder stat used for all znodes when only names are mirrored. */
     private static final Stat NO_STAT = new Stat(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
-    /** The maximum number of child names processed per step, so that a long child list does not delay pings. */
+    /**
+     * The maximum number of child names to process before yielding to the event loop, so that a long child list does
+     * not delay pings.
+     */
     private static final int NAMES_PER_STEP = 1_000;
 
-    /** Which znodes the machine copies, and what it keeps of them. */
+    /** Specifies which znodes are mirrored, and whether their data and stats are kept. */
     public enum Scope {
         /** The root and all its descendants, with their data. */
         SUBTREE,
@@ -80,12 +83,20 @@ public final class TreeMirror {
     private final PendingStreamItems reports = new PendingStreamItems();
     /** The paths that are being read in response to an event. */
     private final Set<String> pendingReads = new TreeSet<>();
-    /** The paths in {@link #pendingReads} whose comparison with the server is deferred until the read completes. */
+    /**
+     * The paths that a resync found changed while a read triggered by an event was in flight for them. The change is
+     * reported when that read completes.
+     */
     private final Set<String> deferred = new TreeSet<>();
 
-    /** The paths whose children the current comparison did not list, because their stats showed no change. */
+    /**
+     * The znodes whose children were not listed during the current resync, because their stats showed no child changes.
+     */
     private final Set<String> unlisted = new TreeSet<>();
-    /** The paths that the client was not permitted to read, each with the epoch of the last attempt. */
+    /**
+     * The paths that the client was not permitted to read, each mapped to the resync epoch in which the read was last
+     * tried.
+     */
     private final NavigableMap<String, Long> denied = new TreeMap<>();
 
     /** When only child names are mirrored: the listed children that have not been compared with the local copy yet. */
@@ -115,7 +126,7 @@ public final class TreeMirror {
         this.read = scope == Scope.SUBTREE || scope == Scope.CHILDREN ? What.DATA : What.STAT;
     }
 
-    /** Returns the copied znodes by path. Only the machine's owner may use the map. */
+    /** Returns the mirrored znodes by path. The map is not thread-safe, so only the mirror's owner may use it. */
     public NavigableMap<String, TreeCopy.Node> nodes() {
         return copy.nodes();
     }
@@ -129,12 +140,12 @@ public final class TreeMirror {
         return level;
     }
 
-    /** Returns the highest zxid that the machine has seen. */
+    /** Returns the highest zxid that the mirror has seen. */
     public long zxid() {
         return zxid;
     }
 
-    /** Returns whether the copy has been complete at least once. */
+    /** Returns whether the initial load of the subtree has finished. */
     public boolean isSyncedOnce() {
         return syncedOnce;
     }
@@ -198,8 +209,8 @@ public final class TreeMirror {
         // Changes that were waiting for their reads will never be reported, so a later gap must start before them.
         completeZxid = Math.min(completeZxid, reports.firstOpenZxid() - 1);
         for (String path : reports.abandon()) {
-            // This creation was never reported, so take it out of the parent's count of child changes. The next
-            // comparison finds the znode as a new child and counts it again.
+            // This creation was never reported, so take it out of the parent's count of child changes. The next resync
+            // finds the znode as a new child and counts it again.
             copy.countChildren(path, -1);
         }
     }
@@ -223,7 +234,7 @@ public final class TreeMirror {
             return;
         }
         advanceZxid(event.zxid());
-        if (uncompared.remove(path)) { // the listing is older than the event, so apply it first
+        if (uncompared.remove(path)) { // the child list predates this event, so apply its entry first
             onCompared(path, NO_STAT, null, out);
         }
         switch (event.type()) {
@@ -256,8 +267,8 @@ public final class TreeMirror {
         }
         reports.resolve(path, null, null);
         copy.removeSubtree(path);
-        // Until the first comparison finishes, subscribers know only the znodes in the copy. Do not report the deletion
-        // of one that they have never seen.
+        // Until the initial load finishes, subscribers know only the znodes in the copy. Do not report the deletion of
+        // one that they have never seen.
         if (known || syncedOnce) {
             reports.add(new Change(ChangeType.DELETED, path, eventZxid, null, null));
         }
@@ -332,9 +343,9 @@ public final class TreeMirror {
     }
 
     /**
-     * Returns the value of {@code childOps} to store for a znode that has just been read. The stat's cversion is used
-     * if the mirror is live or has seen the znode's creation. Otherwise the previous count is kept, so that the
-     * comparison still detects the child changes that were missed.
+     * Returns how many child creations and deletions to record as seen for a znode that has just been read. This is the
+     * stat's cversion if the mirror is live or has seen the znode's creation. Otherwise it is the previous count, so
+     * that the resync can still detect missed child changes by comparing it with the cversion.
      */
     private int childOps(TreeCopy.@Nullable Node before, boolean creationSeen, Stat stat) {
         if (level == Level.LIVE || creationSeen) {
@@ -401,7 +412,7 @@ public final class TreeMirror {
                 forget(ask.path());
                 if (expected && !ask.path().equals(root) && unlisted.remove(ZnodePath.parent(ask.path()))) {
                     // A child is missing although its parent's stat showed no change, so the ensemble was rebuilt with
-                    // different children. List the parent's children, which the comparison had skipped.
+                    // different children. List the parent's children, which the resync had skipped.
                     list(ZnodePath.parent(ask.path()), out);
                 }
             }
@@ -429,8 +440,8 @@ public final class TreeMirror {
         }
         TreeCopy.Node now = copy.get(path);
         int known = now == null ? 0 : now.childOps();
-        // List the children only if the counters show a change. Either way each child is compared, because a change to
-        // a child's data does not show in the parent's stat.
+        // List the children only if the stat shows that they have changed. Each known child is read either way, because
+        // a change to a child's data does not show in the parent's stat.
         if (stat.cversion() != known
                 || stat.numChildren() != copy.childrenOf(path).size()) {
             list(path, out);
@@ -443,8 +454,9 @@ public final class TreeMirror {
     }
 
     /**
-     * Reports a gap for the root after a disconnection, and does nothing for other paths. The root may have been
-     * created and deleted unnoticed, because the copy does not include its parent, whose stat would reveal that.
+     * Reports a gap if the path is the root of the subtree and the mirror is resyncing after a disconnection. The root
+     * may have been created and deleted unnoticed: only its parent's stat would reveal that, and the parent is not
+     * mirrored.
      */
     private void reportGapIfRoot(String path) {
         if (syncedOnce && path.equals(root)) {
@@ -477,8 +489,8 @@ public final class TreeMirror {
         if (before == null) {
             reportGapIfRoot(path);
         }
-        // The change reported below accounts for one version increment, or for version 0 of a new znode. Any further
-        // increments were missed.
+        // Count the data changes that the mirror missed. The change reported below accounts for one version increment,
+        // or for version 0 of a new znode; any further increments were missed.
         int unseen =
                 before == null ? stat.version() : stat.version() - before.stat().version() - 1;
         if (unseen != 0) {
@@ -517,15 +529,15 @@ public final class TreeMirror {
         }
         if (self != null && isSameZnode(self.stat(), stat)) {
             boolean sameData = isSameWrite(self.stat(), stat);
-            // Exclude the newly discovered children from the child change count. Each is counted when its creation is
-            // reported.
+            // Do not count the newly discovered children as seen child changes yet. Each is counted when its creation
+            // is reported.
             copy.put(path, sameData ? stat : self.stat(), self.data(), stat.cversion() - unknown);
         }
     }
 
     /**
-     * Removes a znode and its descendants after a comparison has found it deleted. Each gets a gap, because it may have
-     * changed before it was deleted.
+     * Removes a znode and its descendants from the copy after a read has found it deleted. A gap is reported for each,
+     * because it may have changed before it was deleted.
      */
     private void forget(String path) {
         forget(path, Long.MAX_VALUE);
@@ -549,7 +561,7 @@ public final class TreeMirror {
                 && uncompared.isEmpty()
                 && level == Level.RESYNCING;
         if (compared && !failed) {
-            // Keep only the paths that were still unreadable in this comparison.
+            // Keep only the paths that were still unreadable in this resync.
             denied.values().removeIf(attempt -> attempt != epoch);
             // If nothing was readable, retry instead of going live, because an empty copy would claim that there are no
             // znodes.

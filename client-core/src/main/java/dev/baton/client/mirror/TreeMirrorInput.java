@@ -20,10 +20,7 @@ public sealed interface TreeMirrorInput {
         RESUME
     }
 
-    /**
-     * The client has connected. The machine must add the watch again unless the session, and with it the watch, has
-     * survived.
-     */
+    /** The client has connected. The mirror must add its watch again unless the session has survived. */
     record Up(boolean sameSession) implements TreeMirrorInput {
         @Override
         public Kind kind() {
@@ -47,7 +44,7 @@ public sealed interface TreeMirrorInput {
         }
     }
 
-    /** Resumes the machine after a {@link TreeMirrorOutput.Yield}. */
+    /** Tells the mirror to continue the work that it paused with a {@link TreeMirrorOutput.Yield}. */
     record Resume() implements TreeMirrorInput {
         @Override
         public Kind kind() {

@@ -25,7 +25,7 @@ public sealed interface TreeMirrorOutput {
         CHILDREN
     }
 
-    /** Add the recursive watch. The driver answers with Watching. */
+    /** Asks the driver to add the recursive watch and to report the result as a {@code Watching} input. */
     record Watch(long epoch) implements TreeMirrorOutput {
         @Override
         public Kind kind() {
@@ -34,7 +34,8 @@ public sealed interface TreeMirrorOutput {
     }
 
     /**
-     * Read a znode. The driver answers with Answer, unless the epoch has ended.
+     * Asks the driver to read a znode and to report the result as an {@code Answer} input, unless the request's epoch
+     * is over by then.
      *
      * @param forSync whether the read is part of a resync rather than triggered by an event
      */
@@ -53,7 +54,7 @@ public sealed interface TreeMirrorOutput {
         }
     }
 
-    /** Report an item to the subscribers. */
+    /** Asks the driver to deliver an item to the subscribers. */
     record Emit(StreamItem item) implements TreeMirrorOutput {
         @Override
         public Kind kind() {
@@ -70,7 +71,8 @@ public sealed interface TreeMirrorOutput {
     }
 
     /**
-     * Asks the driver to yield to the event loop's I/O and then send Resume, because the machine has more work to do.
+     * Signals that the mirror has more work to do. The driver lets the event loop handle I/O first, and then passes a
+     * {@code Resume} input.
      */
     record Yield() implements TreeMirrorOutput {
         @Override
@@ -79,7 +81,10 @@ public sealed interface TreeMirrorOutput {
         }
     }
 
-    /** A read has failed. Back off, and then send Up again if the client is connected. */
+    /**
+     * Signals that a read has failed. The driver backs off, and then starts a new resync with an {@code Up} input if
+     * the client is connected.
+     */
     record Retry() implements TreeMirrorOutput {
         @Override
         public Kind kind() {

@@ -5,7 +5,7 @@ import dev.baton.wire.op.OpResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives the result of an {@link Operation}. The state machine only passes this object along. The driver calls
+ * Receives the result of an {@link Operation}. The state machine never completes it itself. The driver calls
  * {@link #succeed} or {@link #fail} exactly once, on the callback thread or on the event loop.
  */
 public interface Completion {
@@ -36,7 +36,10 @@ public interface Completion {
         return false;
     }
 
-    /** Returns whether the caller has abandoned the operation. If so, it is failed unless it has already been sent. */
+    /**
+     * Returns whether the caller has abandoned the operation. An abandoned operation that has not been sent yet fails
+     * without being sent.
+     */
     default boolean isAbandoned() {
         return false;
     }

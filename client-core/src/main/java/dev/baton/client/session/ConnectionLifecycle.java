@@ -29,8 +29,9 @@ final class ConnectionLifecycle {
     private static final long ATTEMPT_NANOS_MIN = 200_000_000L;
 
     /**
-     * The number of rounds over all hosts that a closing client makes. The second round costs only the shortest
-     * backoff, and it may reach a different server at the same address, for example behind a Kubernetes service.
+     * How many times a closing client tries each host before it gives up on closing its session. A second round costs
+     * only the shortest backoff, and may reach a different server at the same address, for example behind a Kubernetes
+     * service.
      */
     private static final int CLOSING_ROUNDS = 2;
 
@@ -127,7 +128,9 @@ final class ConnectionLifecycle {
 
     // ---- connecting ----
 
-    /** Starts an attempt. Its handshake may time out sooner than the attempt; see {@link HandshakeTimeout}. */
+    /**
+     * Starts a connection attempt. The handshake has its own, possibly shorter timeout; see {@link HandshakeTimeout}.
+     */
     void dial(long nowNanos, long sessionTimeoutNanos, SessionOutbox out) {
         retryAtNanos = NEVER;
         phase = Phase.DIALLING;
@@ -203,7 +206,7 @@ final class ConnectionLifecycle {
         }
     }
 
-    /** Records that the connection attempt is over, without scheduling the next one. */
+    /** Records that the connection or attempt is over, without scheduling the next one. */
     void dropped() {
         phase = Phase.IDLE;
         attemptDeadlineNanos = NEVER;
@@ -219,8 +222,8 @@ final class ConnectionLifecycle {
     }
 
     /**
-     * Switches to reconnecting only in order to close the session, until {@code untilNanos} at the latest. Resets the
-     * backoff so that all hosts are tried again, starting immediately if no attempt is in progress.
+     * Starts reconnecting for the sole purpose of closing the session, until {@code untilNanos} at the latest. Resets
+     * the backoff so that all hosts are tried again, starting immediately if no attempt is in progress.
      */
     void reconnectToClose(long nowNanos, long untilNanos) {
         closeDeadlineNanos = untilNanos;

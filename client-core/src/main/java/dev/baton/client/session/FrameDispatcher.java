@@ -9,8 +9,8 @@ import dev.baton.wire.session.ReservedXids;
 
 /**
  * Decodes and dispatches the server's frames: events, ping replies, and replies to requests and credentials. It also
- * tracks the highest zxid that the client has seen. A {@link ReplyEffect} tells the machine what each frame means for
- * the connection.
+ * tracks the highest zxid that the client has seen. A {@link ReplyEffect} tells the state machine what each frame means
+ * for the connection.
  */
 final class FrameDispatcher {
     private final HostCursor hosts;
@@ -44,12 +44,18 @@ final class FrameDispatcher {
         return zxidAnswered;
     }
 
-    /** Returns the highest zxid of earlier sessions if this session has not reached it yet, and 0 otherwise. */
+    /**
+     * Returns the zxid that the server must reach so that this session sees no older data than the client's earlier
+     * sessions did, or 0 if it has reached it.
+     */
     long zxidToCatchUp() {
         return zxidSeen < zxidOfEarlierSessions ? zxidOfEarlierSessions : 0;
     }
 
-    /** Accepts the server's state as current, even if earlier sessions have seen higher zxids. */
+    /**
+     * Records that the server is up to date, so that the client stops waiting for it to reach the zxids that earlier
+     * sessions have seen.
+     */
     void caughtUp() {
         zxidOfEarlierSessions = 0;
     }
@@ -91,9 +97,9 @@ final class FrameDispatcher {
     }
 
     /**
-     * Records the zxid of a reply, unless watches are still being re-registered (a ping reply can overtake the
-     * re-registration). The server has not checked the remaining watches yet, so their events up to this zxid are still
-     * to come.
+     * Records the zxid of a reply as the point from which to ask for missed events after a reconnection. Replies are
+     * ignored while watches are still being re-registered, which a ping reply can overtake: the server has not sent the
+     * events of the remaining watches yet.
      */
     private void answered(long zxid) {
         if (watches.isReregistered()) {
@@ -113,8 +119,8 @@ final class FrameDispatcher {
             return ReplyEffect.NONE;
         }
         answered(header.zxid());
-        // Reset the backoff on a reply rather than on the handshake. A server that grants sessions and then drops them
-        // would otherwise keep the backoff from growing.
+        // Reset the reconnection backoff on a reply rather than on the handshake. Otherwise it would never grow with a
+        // server that grants sessions and then drops them.
         hosts.resetBackoff();
         if (header.xid() == ReservedXids.PING) {
             return keepalive.takePong() ? ReplyEffect.NONE : violation("an unexpected ping reply");

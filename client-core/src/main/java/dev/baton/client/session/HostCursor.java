@@ -33,7 +33,7 @@ final class HostCursor {
     /** Returns the hosts of the next attempt, best first. */
     List<HostPort> candidates() {
         List<HostPort> candidates = new ArrayList<>();
-        // Stop at the end of the round, because the next round must back off first.
+        // Stop at the end of a round over all hosts, because the next round must back off first.
         int count = Math.min(CANDIDATES_MAX, hosts.size() - consecutiveFailures % hosts.size());
         for (int i = 0; i < count; i++) {
             candidates.add(hosts.get((next + i) % hosts.size()));
@@ -41,7 +41,10 @@ final class HostCursor {
         return List.copyOf(candidates);
     }
 
-    /** Returns whether an even number of rounds over all hosts has failed since the last reply. */
+    /**
+     * Returns whether the number of failed rounds over all hosts since the last reply is even. This lets the client
+     * alternate between two kinds of handshake.
+     */
     boolean isEvenRound() {
         return consecutiveFailures / hosts.size() % 2 == 0;
     }

@@ -31,15 +31,15 @@ package dev.baton.client.session;
  */
 final class LeaderLease {
     /**
-     * The capacity of the ring buffer. Entries are at least {@code timeout / REPLIES_MAX} apart, so it covers a whole
-     * timeout.
+     * The capacity of the ring buffer of answered requests. Entries are at least {@code timeout / REPLIES_MAX} apart,
+     * so it covers a whole session timeout.
      */
     private static final int REPLIES_MAX = 64;
 
     private static final long NONE = -1;
 
-    // A ring of answered requests, oldest first. Entries below index "reported" have reached stage 2, and those below
-    // "proven" have reached stage 3.
+    // A ring buffer of answered requests, oldest first. The follower has reported the entries below index "reported" to
+    // the leader, and the leader is known to have received the reports for those below "proven".
     private final long[] sentNanos = new long[REPLIES_MAX];
     private final long[] answeredNanos = new long[REPLIES_MAX];
     private final long[] reportedNanos = new long[REPLIES_MAX];
@@ -78,7 +78,10 @@ final class LeaderLease {
         resumedNanos = sentAtNanos;
     }
 
-    /** Records any reply from the connected server (stage 1). */
+    /**
+     * Records any reply from the connected server, which will now report the session to the leader as active (stage 1
+     * in the class comment).
+     */
     void contact(long sentAtNanos, long nowNanos) {
         // Sample the replies to keep the ring small. Skipping one can only make the lease shorter, never unsafe.
         if (count > 0 && nowNanos - answeredNanos[slot(count - 1)] < timeoutNanos / REPLIES_MAX) {
@@ -92,24 +95,30 @@ final class LeaderLease {
         proven = Math.max(proven, count - REPLIES_MAX);
     }
 
-    /** Records a reply that came through a leader, possibly a deposed one (stage 2). */
+    /**
+     * Records a reply that came through a leader, possibly a deposed one. It shows that the follower has sent its
+     * activity report for sufficiently old requests (stage 2 in the class comment).
+     */
     void synced(long sentAtNanos, long nowNanos) {
         while (reported < count && answeredNanos[slot(reported)] <= sentAtNanos - reportingPeriodNanos()) {
             reportedNanos[slot(reported++)] = nowNanos;
         }
     }
 
-    /** Records the reply to a write that the leader accepted for this session and a quorum committed (stage 3). */
+    /**
+     * Records the reply to a write that the leader accepted for this session and a quorum committed. This extends the
+     * lease (stage 3 in the class comment).
+     */
     void committed(long sentAtNanos, long nowNanos) {
         // The commit shows that the leader has not been deposed, so a handshake that resumed the session on this
         // connection now extends the lease.
         startNanos = Math.max(startNanos, resumedNanos);
-        // Advance the requests that were already at stage 2 when this write was sent. Only for those is the follower's
-        // report certain to have reached the leader before the write.
+        // Extend the lease only for requests that the follower had reported before this write was sent. Only those
+        // reports are certain to have reached the leader ahead of the write.
         while (proven < reported && reportedNanos[slot(proven)] <= sentAtNanos) {
             startNanos = Math.max(startNanos, sentNanos[slot(proven++)]);
         }
-        // A committed write also acts as a sync, which can advance other requests from stage 1 to stage 2.
+        // Like a sync, a committed write also shows that the follower has reported earlier requests.
         synced(sentAtNanos, nowNanos);
     }
 
@@ -120,8 +129,9 @@ final class LeaderLease {
     }
 
     /**
-     * Returns an upper bound on the interval between the leader's pings. The interval is half a tick, and a session
-     * timeout is at least two ticks unless {@code minSessionTimeout} is set below its default.
+     * Returns an upper bound on the interval between the leader's pings, with which it collects session activity from
+     * followers. The interval is half a tick, and a session timeout is at least two ticks unless
+     * {@code minSessionTimeout} is set below its default.
      */
     long reportingPeriodNanos() {
         return timeoutNanos / 3;

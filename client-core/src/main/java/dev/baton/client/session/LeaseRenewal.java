@@ -9,9 +9,10 @@ import dev.baton.wire.path.ZnodePath;
  * Decides when to renew the {@link LeaderLease}. A renewal is a sync followed, after its reply, by a
  * {@link QuorumCheck}. It serves all recipes of the session and runs only while one of them asks for it.
  *
- * <p>Regular renewals are one reporting period apart, so that each one proves that the previous one was reported. That
- * costs three writes per session timeout and keeps the remaining lease between one third and two thirds of the timeout.
- * If the application writes frequently, its writes keep the lease long enough and no renewals are sent.
+ * <p>Followers report session activity to the leader periodically. Regular renewals are one such period apart, so that
+ * each one proves that the previous one was reported. That costs three writes per session timeout and keeps the
+ * remaining lease between one third and two thirds of the timeout. If the application writes frequently, its writes
+ * keep the lease long enough and no renewals are sent.
  */
 final class LeaseRenewal {
     private static final long NEVER = Keepalive.NEVER;
@@ -20,12 +21,15 @@ final class LeaseRenewal {
     private static final double SUFFICIENT_FRACTION = 0.4;
 
     /**
-     * An extra renewal is sent when the lease drops to this fraction of the session timeout, just below the minimum
-     * that regular renewals maintain.
+     * The fraction of the session timeout at which a shrinking lease triggers an extra renewal. It is just below the
+     * minimum that regular renewals maintain.
      */
     private static final double LOW_FRACTION = 0.3;
 
-    /** The fraction of the timeout that must pass before an extra renewal or the retry of a rejected one. */
+    /**
+     * The minimum delay before an extra renewal, or before retrying a rejected one, as a fraction of the session
+     * timeout.
+     */
     private static final double RETRY_DELAY_FRACTION = 0.05;
 
     private enum Phase {
@@ -69,20 +73,20 @@ final class LeaseRenewal {
     /** Returns when the {@link #nextRequest} is due, or {@link Keepalive#NEVER} if none is. */
     long dueNanos() {
         if (phase != Phase.IDLE) {
-            // Send the check as soon as the sync is answered, but no sooner: only a write sent after that reply is
-            // certain to travel behind the follower's report.
+            // Send the quorum check as soon as the sync is answered, but no sooner: only a write sent after that reply
+            // is certain to reach the leader after the follower's report of session activity.
             return phase == Phase.SYNCED ? 0 : NEVER;
         }
         // After an idle period, the first renewal extends the lease only from the time of an earlier ping, so the lease
-        // may run out before the next regular renewal. An extra renewal bridges that gap.
+        // may run out before the next regular renewal. Schedule an extra renewal to prevent that.
         long extraDueNanos = Math.max(notBeforeNanos, lease.expiryNanos() - fractionOfTimeout(LOW_FRACTION));
         long due = failing ? notBeforeNanos : Math.min(regularDueNanos(), extraDueNanos);
         return due <= wantedUntilNanos ? due : NEVER;
     }
 
     private long regularDueNanos() {
-        // Postpone a regular renewal if the application's writes have kept the lease long enough, but not after an
-        // extra renewal. The regular one would then come too late as well and need another extra one, and so on.
+        // Postpone a regular renewal if the application's writes have kept the lease long enough. Do not postpone it
+        // after an extra renewal, or it would come too late and make another extra renewal necessary, over and over.
         return regular
                 ? Math.max(nextRegularNanos, lease.expiryNanos() - fractionOfTimeout(SUFFICIENT_FRACTION))
                 : nextRegularNanos;
@@ -114,9 +118,9 @@ final class LeaseRenewal {
         if (phase == Phase.SYNCING && accepted) {
             phase = Phase.SYNCED;
             if (regular) {
-                // Schedule the next renewal from the time of this reply, not from the send time. The next sync shows
-                // that the follower has reported this one to the leader only if it is sent a full reporting period
-                // after this reply.
+                // Schedule the next renewal from the time of this reply, not from the send time. The next sync must
+                // come a full reporting period later to prove that the follower has reported this activity to the
+                // leader.
                 nextRegularNanos = nowNanos + lease.reportingPeriodNanos();
             }
             return;

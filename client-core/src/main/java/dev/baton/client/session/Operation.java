@@ -16,8 +16,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request, from submission to completion. Any thread may create it, but once it is submitted, only the machine
- * modifies it.
+ * One request, from submission to completion. Any thread may create it, but once it is submitted, only the state
+ * machine modifies it.
  */
 public final class Operation {
     /** The progress of an operation. */
@@ -30,26 +30,29 @@ public final class Operation {
         DONE
     }
 
-    /** The lookup or probe that the machine must finish before it can send or complete an operation. */
+    /** The lookup or probe that the state machine must finish before it can send or complete an operation. */
     enum Resolution {
-        /** Nothing needs to be resolved; the original request is sent. */
+        /** No lookup or probe is needed; the original request is sent. */
         NONE,
         /**
-         * The reply to a protected create was lost. The machine must look for the znode before sending anything else.
+         * The reply to a protected create was lost. The client must look for the znode before sending anything else.
          */
         NEEDED,
-        /** The machine has sent a quorum check, because the new server may not have applied the create yet. */
+        /**
+         * The client has sent a quorum check before looking for the znode, because the new server may not have applied
+         * the create yet.
+         */
         CHECKING_QUORUM,
-        /** The machine has sent a request for the children of the parent. */
+        /** The client is listing the parent's children to look for the znode. */
         LISTING,
-        /** The machine found the znode and has sent a request for its stat. */
+        /** The client has found the znode and is reading its stat. */
         READING_STAT,
         /**
-         * The server may have closed the connection because it does not support this kind of create. The machine probes
-         * with a create that has no effect.
+         * The server may have closed the connection because it does not support this kind of create. The client finds
+         * out by sending a create of the same kind that has no effect.
          */
         PROBING_CREATE,
-        /** The machine is probing whether the server supports several watch modes on one path. */
+        /** The client is probing whether the server supports several watch modes on one path. */
         PROBING_WATCH_MODES
     }
 
@@ -64,13 +67,22 @@ public final class Operation {
     Stage stage = Stage.WAITING;
     Resolution resolution = Resolution.NONE;
     int xid;
-    /** The operation that was last sent on the wire. It differs from the request during a {@link Resolution}. */
+    /**
+     * The opcode of the request that was last sent for this operation. During a {@link Resolution}, it is that of the
+     * lookup or probe.
+     */
     OpCode wireOp;
 
-    /** The operation that the server must support to answer the last request; see {@link ServerFeatures#neededBy}. */
+    /**
+     * The opcode that the server must support to execute the request that was last sent; see
+     * {@link ServerFeatures#neededBy}.
+     */
     OpCode requiredOp;
 
-    /** Whether the last request was sent with nothing else in flight, and later requests wait for its reply. */
+    /**
+     * Whether this operation's last request was sent with nothing else in flight, in which case later requests wait for
+     * its reply.
+     */
     boolean isolated;
 
     long sentNanos;
@@ -89,7 +101,7 @@ public final class Operation {
     @Nullable
     String resolvedPath;
 
-    /** Session details for error messages; null until the machine receives the operation. */
+    /** Session details for error messages; null until the state machine receives the operation. */
     @Nullable
     SessionDiagnostics diagnostics;
 
@@ -121,7 +133,7 @@ public final class Operation {
      * @param request the request to send
      * @param serverPath the path in the request, or null if it has none
      * @param clientPath the same path as the user specified it
-     * @param deadlineNanos when the operation times out, on the machine's clock
+     * @param deadlineNanos when the operation times out, on the state machine's clock
      * @param completion receives the result
      */
     public static Operation of(
@@ -133,7 +145,7 @@ public final class Operation {
         return new Operation(request, serverPath, clientPath, deadlineNanos, null, null, completion);
     }
 
-    /** Creates an operation for one of the machine's internal requests. */
+    /** Creates an operation for one of the state machine's internal requests. */
     static Operation internal(OpRequest request) {
         return new Operation(request, null, null, Long.MAX_VALUE, null, null, null);
     }
@@ -156,7 +168,7 @@ public final class Operation {
         return clientPath;
     }
 
-    /** Returns when the machine received the operation. */
+    /** Returns when the state machine received the operation. */
     public long submittedNanos() {
         return submittedNanos;
     }
@@ -213,13 +225,16 @@ public final class Operation {
         return !mayChangeData();
     }
 
-    // identity matters: an equal transaction from the application is an ordinary write
+    // compare by identity: only the client's own quorum check is known to change nothing
     @SuppressWarnings("ReferenceEquality")
     private boolean mayChangeData() {
         return request.op().isWrite() && request != QuorumCheck.REQUEST;
     }
 
-    /** Returns whether the machine can determine the request's outcome by looking for the znode's name. */
+    /**
+     * Returns whether the client can determine the request's outcome after a lost reply by looking for the znode's
+     * name.
+     */
     boolean isResolvable() {
         return protectedPrefix != null && request instanceof CreateRequest;
     }

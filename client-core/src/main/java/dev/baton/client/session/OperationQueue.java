@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  * submission order. If the reply to a protected create is lost, all later operations wait until its outcome is known.
  */
 final class OperationQueue {
-    /** The maximum number of bytes that one step encodes. The rest is encoded once the transport has accepted them. */
+    /**
+     * The maximum number of request bytes to encode at a time. Further requests wait until the transport has accepted
+     * these.
+     */
     private static final int BURST_BYTES = 256 * 1024;
 
     private static final long SCAN_INTERVAL_NANOS = 5_000_000L;
@@ -41,7 +44,8 @@ final class OperationQueue {
     private @Nullable Operation resolving;
 
     /**
-     * The most recent operation that must be sent in isolation and had to wait for the requests in flight to complete.
+     * The operation that most recently had to wait for all requests in flight to complete, because it must be sent
+     * alone.
      */
     private @Nullable Operation draining;
 
@@ -52,7 +56,7 @@ final class OperationQueue {
     private boolean readOnly;
     private long answered;
 
-    /** The queue's view of the client's watches, which it needs in order to build requests. */
+    /** The information about the client's watches that the queue needs in order to build requests. */
     interface WatchIndex {
         /**
          * Returns whether the operation involves a path with several watch modes, which older servers cannot track
@@ -132,8 +136,8 @@ final class OperationQueue {
             return false;
         }
         Operation oldest = inFlight.peek();
-        // An isolated request must be the only one in flight: it waits for all earlier replies, and nothing else is
-        // sent until it has been answered.
+        // A request that must be sent alone waits for all earlier replies, and nothing else is sent until it has been
+        // answered.
         return oldest == null || !(oldest.isolated || waiting.peek() == draining);
     }
 
@@ -198,8 +202,8 @@ final class OperationQueue {
         // reads. Replies are matched in order, so send these alone.
         OpCode op = operation.request().op();
         boolean overtakes = readOnly && (op.isWrite() || op == OpCode.SYNC);
-        // Also isolate an operation that mixes watch modes, because its request depends on which watches exist, and one
-        // that the server may not support, so that a closed connection can be blamed on it alone.
+        // Also send an operation alone if it mixes watch modes, because its request depends on which watches exist. The
+        // same goes for one that the server may not support, so that a closed connection can be blamed on it.
         operation.isolated = operation != resolving && (mixesModes || overtakes || features.isSuspect(requiredOp));
         if (operation.isolated && !inFlight.isEmpty()) {
             draining = operation;
@@ -221,7 +225,7 @@ final class OperationQueue {
 
     private boolean mayBatch(Operation operation) {
         if (features.isMissing(OpCode.MULTI_READ)) {
-            batcher.disable(); // for good, since batching is not worth losing another connection
+            batcher.disable(); // permanently, since another try could cost another connection
         }
         return batcher.canBatch(operation) && (inFlight.isEmpty() || !features.isSuspect(OpCode.MULTI_READ));
     }
@@ -299,8 +303,8 @@ final class OperationQueue {
             waiting.addFirst(operation);
             throw e;
         }
-        // Always send an internal request. Nobody would see its failure, and the session would continue without its
-        // watches or credentials. If the server cannot take it, the connection fails instead.
+        // Reject only user requests for their size. If an internal request were dropped, nobody would notice, and the
+        // session would continue without its watches or credentials.
         if (!operation.isInternal() && (size > maxFrameBytes || features.isTooLarge(size))) {
             frames.truncate(mark);
             fail(
@@ -441,8 +445,8 @@ final class OperationQueue {
     }
 
     /**
-     * Schedules the next step of resolving an operation, ahead of all other operations. With the step {@code NONE}, the
-     * original request is sent.
+     * Schedules the next lookup or probe for an operation, ahead of all other operations. With the step {@code NONE},
+     * the original request is sent instead.
      */
     void continueResolving(Operation operation, Operation.Resolution step) {
         operation.resolution = step;
@@ -455,7 +459,7 @@ final class OperationQueue {
         }
     }
 
-    /** Releases the operations queued behind a protected create, if it is the one being resolved. */
+    /** Lets the queued operations proceed if they were waiting for the outcome of this protected create. */
     void finishResolving(Operation operation) {
         if (operation == resolving) {
             resolving = null;
@@ -482,7 +486,8 @@ final class OperationQueue {
             Deque<Operation> from, String why, long zxid, List<Operation> retries, SessionOutbox out) {
         Operation operation;
         while ((operation = from.poll()) != null) {
-            // Internal requests belong to the lost connection. The machine creates new ones for the next connection.
+            // Internal requests belong to the lost connection. The state machine creates new ones for the next
+            // connection.
             if (operation.isDone() || operation.isInternal()) {
                 continue;
             }
@@ -573,7 +578,8 @@ final class OperationQueue {
                 }
             }
         }
-        // A scan visits every operation, so leave a minimum interval between scans even if deadlines are dense.
+        // Checking for timeouts visits every operation, so leave a minimum interval between checks even if many
+        // deadlines are close together.
         nextScanNanos = earliest == Long.MAX_VALUE ? earliest : Math.max(earliest, nowNanos + SCAN_INTERVAL_NANOS);
     }
 

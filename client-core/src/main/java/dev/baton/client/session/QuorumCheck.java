@@ -33,7 +33,7 @@ public final class QuorumCheck {
         }
         first.readInt(); // skip the opcode of the first result
         if (first.readBoolean()) {
-            return false; // an empty transaction has no operation for which to check the session
+            return false; // the leader checks the session per operation, so an empty transaction proves nothing
         }
         return switch (ErrorCode.of(first.readInt())) {
             case OK, NO_NODE, NO_AUTH, NODE_EXISTS, BAD_VERSION, NOT_EMPTY -> true;

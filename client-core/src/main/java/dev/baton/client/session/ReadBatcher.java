@@ -56,7 +56,7 @@ final class ReadBatcher {
                 && !operation.isInternal();
     }
 
-    /** Returns how many reads a request may currently contain. */
+    /** Returns the current maximum number of reads in one batch. */
     int readsMax() {
         return Math.min(READS_MAX, answerBytesMax / readBytes);
     }

@@ -79,7 +79,7 @@ final class Rebalancer {
         return Math.min(moveAtNanos, probeAtNanos);
     }
 
-    /** Handles the deadlines that have passed. */
+    /** Handles the rebalancing timers that have expired. */
     void fire(HostPort current, long nowNanos, SessionOutbox out) {
         if (nowNanos >= moveAtNanos) {
             moveAtNanos = NEVER;

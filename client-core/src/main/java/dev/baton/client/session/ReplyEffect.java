@@ -5,8 +5,8 @@ enum ReplyEffect {
     /** The reply has no effect on the connection. */
     NONE,
     /**
-     * The server has answered the quorum check that is sent when a new session replaces a lost one, so it has applied
-     * all committed transactions.
+     * The server has caught up with all committed transactions: it has answered the quorum check that the client sends
+     * when a new session replaces a lost one.
      */
     CAUGHT_UP,
     /** The server reports that the session does not exist. */

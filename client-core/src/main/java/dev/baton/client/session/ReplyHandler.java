@@ -127,8 +127,8 @@ final class ReplyHandler {
             return ReplyEffect.SESSION_GONE;
         }
         keepalive.updateLease(operation, code, body, out);
-        // Deliver no result for a lease renewal or for an operation that has already timed out. Their replies only
-        // matter for the keepalive, the lease and the watches.
+        // No caller is waiting for a lease renewal or for an operation that has already timed out. Their replies only
+        // update the keepalive, the lease and the watches.
         if (operation.isDone() || keepalive.renewal().owns(operation)) {
             watches.onLateReply(operation, code, out);
             return ReplyEffect.NONE;
@@ -142,8 +142,8 @@ final class ReplyHandler {
                 case NEEDED, CHECKING_QUORUM -> onQuorumCheckReply(operation, code, zxid, out);
                 case LISTING -> onListingReply(operation, code, body, zxid, out);
                 case READING_STAT -> onStatReply(operation, code, body, zxid, out);
-                // The server answered the probe, so it supports this kind of create. The create whose reply was lost
-                // may therefore have been executed.
+                // The server answered the probe, so it supports this kind of create. The original create, whose reply
+                // was lost, may therefore have been executed.
                 case PROBING_CREATE ->
                     OperationQueue.fail(
                             operation,
@@ -222,8 +222,8 @@ final class ReplyHandler {
 
     private static void failAsExpired(Operation operation, ErrorCode code, long zxid, SessionOutbox out) {
         if (!operation.isDone()) {
-            // The server rejected this request, so it changed nothing. But if the request was only a lookup, the
-            // original create may still have been applied.
+            // The server rejected this request, so it changed nothing. But if the request was the lookup for a
+            // protected create whose reply was lost, that create may still have been applied.
             Applied applied = operation.resolution == Operation.Resolution.NONE ? Applied.NO : operation.applied();
             String why = "the server replied with " + code;
             OperationQueue.fail(operation, new SessionExpiredException(operation.context(zxid), applied, why), out);
@@ -268,8 +268,8 @@ final class ReplyHandler {
         }
         Auth.Request auth = (Auth.Request) operation.request();
         if (header.err() == 0) {
-            // Remember the credentials even if the call has timed out: this connection has them, so later ones must
-            // too.
+            // Remember the credentials even if the call has timed out: the server has accepted them on this connection,
+            // so later connections must send them too.
             if (!operation.isInternal()) {
                 credentials.add(auth);
             }
@@ -303,8 +303,8 @@ final class ReplyHandler {
         if (operation.isCloseSession()) {
             return ReplyEffect.CLOSED;
         }
-        // This is the quorum check that makes the server catch up with what an earlier session has seen. The checks of
-        // lease renewals never reach this method.
+        // An internal multi is the quorum check that makes the server catch up with what an earlier session has seen.
+        // The quorum checks of lease renewals never reach this method.
         if (operation.request() instanceof Multi.Request) {
             return code == ErrorCode.OK ? ReplyEffect.CAUGHT_UP : ReplyEffect.NONE;
         }
@@ -347,8 +347,8 @@ final class ReplyHandler {
             // The server no longer has the watch, but the client had a watcher to remove, so the removal has succeeded.
             complete(operation, EmptyResponse.INSTANCE, zxid, out);
         } else if (code == ErrorCode.MARSHALLING_ERROR && operation.wireOp() == OpCode.ADD_WATCH) {
-            // Apache ZooKeeper uses this code for any exception. Here it means that its watch manager does not support
-            // the mode.
+            // Apache ZooKeeper reports any exception as MARSHALLING_ERROR. For addWatch, it means that the server's
+            // watch manager does not support the watch mode.
             OperationQueue.fail(operation, ServerFeatures.unsupportedByWatchManager(operation, zxid), out);
         } else {
             OperationQueue.fail(operation, ServerErrorException.of(code, operation.context(zxid)), out);

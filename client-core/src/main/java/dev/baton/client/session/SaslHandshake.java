@@ -20,7 +20,7 @@ final class SaslHandshake {
         this.operations = operations;
     }
 
-    /** Handles a new connection. Returns whether an exchange begins. */
+    /** Starts SASL authentication on a new connection, if SASL is enabled. Returns whether it was started. */
     boolean begin(long attempt, HostPort host, SessionOutbox out) {
         inProgress = enabled;
         clientComplete = false;
@@ -39,7 +39,7 @@ final class SaslHandshake {
         return inProgress;
     }
 
-    /** Sends the next token. Returns whether the exchange is complete. */
+    /** Sends the token that the driver has computed, if there is one. Returns whether authentication is complete. */
     boolean onToken(SessionInput.SaslToken token) {
         clientComplete = token.complete();
         if (token.token() != null) {
@@ -49,7 +49,7 @@ final class SaslHandshake {
         return clientComplete && complete();
     }
 
-    /** Handles the server's reply. Returns whether the exchange is complete. */
+    /** Handles the server's reply to a token. Returns whether authentication is complete. */
     boolean onAnswer(long attempt, HostPort host, byte @Nullable [] challenge, SessionOutbox out) {
         if (!inProgress) {
             return false;

@@ -39,8 +39,7 @@ final class ServerFeatures {
     private final Set<OpCode> missing = EnumSet.noneOf(OpCode.class);
 
     /**
-     * For each operation that no server has answered yet, the number of times the server closed the connection after it
-     * was sent.
+     * For each opcode that no server has answered yet, how often a server has closed the connection after receiving it.
      */
     private final Map<OpCode, Integer> closes = new EnumMap<>(OpCode.class);
 
@@ -140,7 +139,10 @@ final class ServerFeatures {
         return closeExpected;
     }
 
-    /** Records another frame from the server, which shows that it kept the connection open after a rejection. */
+    /**
+     * Records that another frame has arrived, so the server did not close the connection after rejecting an unsupported
+     * operation.
+     */
     void heard() {
         closeExpected = false;
     }
@@ -153,7 +155,7 @@ final class ServerFeatures {
 
     /** Records an {@code UNIMPLEMENTED} reply. */
     void refused(OpCode op, SessionOutbox out) {
-        // A server that knows TTL znodes but has them disabled gives the same reply, and keeps the connection open.
+        // A server that has TTL znodes disabled also replies with UNIMPLEMENTED, but keeps the connection open.
         if (op == OpCode.CREATE_TTL) {
             answered(op);
         } else if (isOptional(op)) {
@@ -169,8 +171,8 @@ final class ServerFeatures {
      */
     void disconnected(Iterable<Operation> inFlight, SessionOutbox out) {
         boolean explained = closeExpected;
-        // Count this close once against each type of operation in flight. The set starts with the types that a server
-        // has answered before, because those cannot be the cause.
+        // Blame the closed connection once on each opcode in flight. Opcodes that a server has answered before cannot
+        // be the cause, so they start out in the set and are skipped.
         Set<OpCode> seen = EnumSet.copyOf(answered);
         long largest = 0;
         for (Operation operation : closeExpected ? List.<Operation>of() : inFlight) {
@@ -185,8 +187,8 @@ final class ServerFeatures {
             explained = true;
             closedDuringLargeRequest(largest, out);
         }
-        // Nothing that the client sent explains this disconnection, so the server may have been upgraded or
-        // reconfigured. Try missing operations again, but let a single further close confirm that they are missing.
+        // No request explains this disconnection, so the server may have been upgraded or reconfigured. Try the
+        // unsupported operations again, but mark them as unsupported as soon as they cause one more disconnection.
         if (!explained) {
             largeCloses = 0;
             rejectedBytes = Long.MAX_VALUE;
@@ -207,8 +209,8 @@ final class ServerFeatures {
     private void closedDuring(Operation operation, SessionOutbox out) {
         OpCode op = operation.requiredOp;
         if (isOptional(op)) {
-            // With several requests in flight, any of them could be the cause. So the operation only becomes suspect,
-            // and a close counts against it only if it was sent alone.
+            // With several requests in flight, any of them could have made the server close the connection. So count
+            // the disconnection against this operation only if it was sent alone; otherwise just mark it as suspect.
             if (closes.merge(op, operation.isolated ? 1 : 0, Integer::sum) >= CLOSES_MAX) {
                 markMissing(op, out);
             }

@@ -3,7 +3,9 @@ package dev.baton.client.session;
 import dev.baton.client.error.RequestDiagnostics;
 import org.jspecify.annotations.Nullable;
 
-/** Session details for error messages. The machine updates them, and they are read when an exception is created. */
+/**
+ * Session details for error messages. The state machine updates them, and they are read when an exception is created.
+ */
 final class SessionDiagnostics {
     private static final long NANOS_PER_MILLI = 1_000_000L;
     private static final String OTHER_ENSEMBLE = "the address now belongs to another ensemble. To reject other"

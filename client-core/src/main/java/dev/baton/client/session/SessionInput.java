@@ -131,7 +131,7 @@ public sealed interface SessionInput {
     }
 
     /**
-     * Asks the machine to keep renewing the lease for the next third of the session timeout, because a recipe is
+     * Asks the state machine to keep renewing the lease for the next third of the session timeout, because a recipe is
      * holding or waiting for something.
      */
     record RenewLease() implements SessionInput {

@@ -131,7 +131,7 @@ public final class SessionMachine {
     }
 
     /**
-     * Stops the machine after an unexpected exception in a step, and fails all operations so that no caller waits
+     * Stops the state machine after an unexpected exception in a step, and fails all operations so that no caller waits
      * forever.
      *
      * @param submitted the operations that the failed step was submitting, if any
@@ -222,9 +222,9 @@ public final class SessionMachine {
         if (!readOnlyAllowed || frames.zxidToCatchUp() == 0) {
             return credentials.request(frames.zxidSeen(), readOnlyAllowed);
         }
-        // A read-only server cannot catch up with a leader, so send the highest zxid of earlier sessions to make it
-        // refuse the connection if it is behind. A rebuilt ensemble would refuse that zxid forever, though, so every
-        // other round over the hosts omits it and asks for a writable server.
+        // A read-only server may be behind what earlier sessions have seen, and cannot catch up. Send their highest
+        // zxid, so that such a server refuses the connection. A rebuilt ensemble would refuse that zxid forever,
+        // though, so every other round over the hosts omits it and accepts only writable servers.
         return hosts.isEvenRound()
                 ? credentials.request(frames.zxidToCatchUp(), /* readOnlyAllowed= */ true)
                 : credentials.request(frames.zxidSeen(), /* readOnlyAllowed= */ false);
@@ -245,8 +245,8 @@ public final class SessionMachine {
         ConnectResponse response = frames.handshake(frame);
         connection.answered(now);
         if (response.isExpired()) {
-            // The same response means two things: "expired" if we asked to resume a session, and "refused" if we asked
-            // for a new one. A refusal loses nothing, so it is just a failed attempt.
+            // A handshake response that grants no session means "expired" if we asked to resume one, and "refused" if
+            // we asked for a new one. A refusal loses nothing, so it is just a failed attempt.
             if (credentials.id() != 0) {
                 if (frames.zxidSeen() == 0) {
                     // The server that opened this session never answered a request, as happens when it rejects the
@@ -290,7 +290,8 @@ public final class SessionMachine {
             }
         }
         diagnostics.reportShorterTimeout(response.timeoutMillis(), out);
-        // A closing client reconnects only to close its session. Listeners must not take that for a recovery.
+        // A closing client reconnects only to close its session, so do not tell the listeners that it is connected
+        // again.
         if (!closing) {
             transitionTo(
                     readOnly ? ConnectionState.READ_ONLY : ConnectionState.CONNECTED,
@@ -301,7 +302,7 @@ public final class SessionMachine {
         }
         rebalancer.connected(readOnly, now);
         diagnostics.opened(connection.host(), credentials.id(), response.timeoutMillis());
-        // SASL must finish before anything else is sent. The last step of the exchange restores the session state.
+        // SASL must finish before anything else is sent. Credentials and watches are restored once it has.
         if (sasl.begin(connection.attempt(), connection.host(), out)) {
             return;
         }
@@ -318,9 +319,9 @@ public final class SessionMachine {
             return;
         }
         if (frames.zxidToCatchUp() != 0 && state != ConnectionState.READ_ONLY) {
-            // The new session may be a local one on a server that is behind what the previous session saw. Servers
-            // answer in order, so sending a quorum check first keeps all later reads from returning older data, even if
-            // that server follows a deposed leader.
+            // The server of the new session may be behind what the previous session saw, since it can open a local
+            // session without the leader. Servers answer in order, so sending a quorum check first keeps all later
+            // reads from returning older data, even if that server follows a deposed leader.
             operations.submitFirst(QuorumCheck.REQUEST);
         }
         for (OpRequest request : watches.reregistration(frames.zxidAnswered())) {
@@ -348,8 +349,8 @@ public final class SessionMachine {
         int before = hosts.size();
         hosts.update(newHosts);
         if (connection.isUp()) {
-            // update() has reset the cursor. Point it past the connected server again, so that the next attempt starts
-            // with a different one.
+            // Updating the list has reset the host cursor. Move it past the connected server again, so that the next
+            // attempt starts with a different one.
             hosts.reached(connection.host());
             rebalancer.hostsChanged(connection.host(), before, now);
         }
@@ -388,7 +389,8 @@ public final class SessionMachine {
             features.heard();
             applyEffect(frames.frame(frame, out), now, out);
             if (features.isCloseExpected() && connection.isUp() && !keepalive.isPingOutstanding()) {
-                keepalive.ping(now, out); // hold requests until a ping reply shows that the connection stays open
+                // Ping, so that requests can resume once the reply shows that the server keeps the connection open.
+                keepalive.ping(now, out);
             }
             return;
         }
@@ -400,7 +402,8 @@ public final class SessionMachine {
     }
 
     private void onOversizedFrame(SessionInput.OversizedFrame frame, long now, SessionOutbox out) {
-        // Only a reply to a request can be skipped. During the handshake, an oversized frame is a protocol violation.
+        // An oversized frame can be skipped only if it is the reply to a request. During the handshake, it is a
+        // protocol violation.
         if (!connection.isUp(frame.attempt())) {
             onGarbage(
                     new SessionInput.Garbage(frame.attempt(), "a frame of " + frame.sizeBytes() + " bytes"), now, out);
@@ -479,12 +482,13 @@ public final class SessionMachine {
         if (!connection.isEnded()) {
             connection.reconnectToClose(now, closeDeadlineNanos);
         }
-        // If neither branch applies, a connection or SASL exchange is still to come, and restoreSessionState() sends
-        // the close request when it is ready.
+        // If the client is still connecting or authenticating, neither branch applies, and restoreSessionState() sends
+        // the close request later.
         if (!connection.isConnected() && !canCloseSession()) {
             completeClose("the client was closed while disconnected", out);
         } else if (connection.isUp() && !sasl.isInProgress()) {
-            // Sending may have been paused for a move to another server, which would also hold back this request.
+            // Resume sending in case it was paused for a move to another server, or the close request would be held
+            // back too.
             operations.resumeUserOperations();
             operations.submitLast(new CloseSession.Request());
         }
@@ -520,8 +524,8 @@ public final class SessionMachine {
             return;
         }
         if (wasUp) {
-            // Only a close by the other side can be blamed on a request in flight. This must run before
-            // connectionLost(), which empties the list of those requests.
+            // A request in flight can be the cause only if the server closed the connection. This must run before
+            // connectionLost(), which clears the list of those requests.
             features.disconnected(closedBy == ClosedBy.PEER ? operations.inFlight() : List.of(), out);
         }
         dropConnection();
@@ -549,8 +553,8 @@ public final class SessionMachine {
     /** Handles session expiry, whether reported by a server or inferred from the clock, and starts a new session. */
     private void expireSession(ConnectionStateReason reason, String detail, long now, SessionOutbox out) {
         if (closing) {
-            // The client wanted the session gone, so do not report it as lost. The close request may even have
-            // succeeded, with only its reply missing.
+            // A closing client was giving up the session anyway, so do not report it as lost. The close request may
+            // even have succeeded, with only its reply missing.
             completeClose(detail, out);
             return;
         }

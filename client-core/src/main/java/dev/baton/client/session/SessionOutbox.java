@@ -4,7 +4,7 @@ import dev.baton.wire.io.WireWriter;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Collects the machine's outputs. Steps fill it, and the driver empties it. Not thread-safe. */
+/** Collects the state machine's outputs. Each step appends to it, and the driver empties it. Not thread-safe. */
 public final class SessionOutbox {
     private static final int CAPACITY_KEPT = 1 << 20;
 

@@ -31,8 +31,9 @@ public sealed interface SessionOutput {
     }
 
     /**
-     * Connect to whichever of these hosts responds first, preferring earlier ones. The driver answers with TransportUp
-     * or TransportDown for the same attempt. No other connection is open at this point.
+     * Asks the driver to connect to whichever of these hosts responds first, preferring earlier ones. The driver
+     * reports the result as a {@code TransportUp} or {@code TransportDown} input for the same attempt. No other
+     * connection is open at this point.
      */
     record Connect(long attempt, List<HostPort> hosts) implements SessionOutput {
         @Override
@@ -41,7 +42,10 @@ public sealed interface SessionOutput {
         }
     }
 
-    /** Flush and close the connection, or abort the attempt. The driver reports nothing more about it. */
+    /**
+     * Asks the driver to flush and close the connection, or to abort the attempt. The driver reports nothing more about
+     * it.
+     */
     record Disconnect(long attempt) implements SessionOutput {
         @Override
         public Kind kind() {
@@ -49,7 +53,10 @@ public sealed interface SessionOutput {
         }
     }
 
-    /** Ask a host on a separate connection whether it accepts writes. The driver answers with Probed, or not at all. */
+    /**
+     * Asks the driver to check, on a separate connection, whether a host accepts writes. Any reply is reported as a
+     * {@code Probed} input.
+     */
     record Probe(HostPort host) implements SessionOutput {
         @Override
         public Kind kind() {
@@ -58,7 +65,8 @@ public sealed interface SessionOutput {
     }
 
     /**
-     * Compute the next SASL token. The driver answers with SaslToken for the same attempt.
+     * Asks the driver to compute the next SASL token and to report it as a {@code SaslToken} input for the same
+     * attempt.
      *
      * @param challenge the server's token, or null to start the exchange
      */

@@ -125,8 +125,9 @@ final class WatchManager implements OperationQueue.WatchIndex {
     }
 
     /**
-     * Handles the reply to an operation that has timed out. A watch that the server has removed must be removed here
-     * too, or its watcher would seem registered but get no events until the next reconnect.
+     * Updates the watches from the late reply to an operation that has timed out. If the server has removed a watch,
+     * the client must remove it too, or the watcher would seem registered but receive no events until the next
+     * reconnection.
      */
     void onLateReply(Operation operation, ErrorCode code, SessionOutbox out) {
         WatchUpdate watch = operation.watch();
@@ -263,14 +264,16 @@ final class WatchManager implements OperationQueue.WatchIndex {
         String path = operation.serverPathOrRoot();
         boolean recursive = others.contains(Table.RECURSIVE);
         return switch (watch.kind()) {
-            // Read without setting a watch. It would replace the persistent watch, which reports the change anyway.
+            // Read without setting a one-time watch, which would replace the persistent watch on the server. The
+            // persistent watch reports the change anyway.
             case DATA -> new GetData.Request(path, false);
             case EXISTS -> new Exists.Request(path, false);
             case CHILDREN -> recursive ? null : new GetChildren2.Request(path, false);
             case PERSISTENT -> recursive ? null : operation.request();
             case RECURSIVE ->
                 others.contains(Table.CHILD) || others.contains(Table.PERSISTENT) ? null : operation.request();
-            // Send only a check, because removing the watch on the server would also remove those of the other modes.
+            // Send checkWatches instead of removeWatches, which would also remove the path's watches of other modes on
+            // the server.
             case REMOVE_ALL, REMOVE_ONE -> new CheckWatches.Request(path, WatcherType.ANY.code());
         };
     }
@@ -287,9 +290,9 @@ final class WatchManager implements OperationQueue.WatchIndex {
         WatchUpdate watch = Objects.requireNonNull(operation.watch());
         String path = operation.serverPathOrRoot();
         WatcherType type = type(watch);
-        // ZooKeeper before 3.9 rejects the watcher types PERSISTENT and PERSISTENT_RECURSIVE, so send ANY instead
-        // unless the server is known to keep modes apart. That is equivalent, because the path then has no watches of
-        // another mode.
+        // ZooKeeper before 3.9 rejects the watcher types PERSISTENT and PERSISTENT_RECURSIVE, so send ANY unless the
+        // server is known to track watch modes separately. This is safe, because on such a server the path has no
+        // watches of another mode at this point.
         boolean portable = modes != Modes.SEPARATE && PERSISTENT_TABLES.containsAll(WatchRegistry.tablesOf(type));
         int code = (portable ? WatcherType.ANY : type).code();
         if (watch.kind() == WatchUpdate.Kind.REMOVE_ALL) {
@@ -303,7 +306,7 @@ final class WatchManager implements OperationQueue.WatchIndex {
     private boolean isNeededByOthers(WatchUpdate removal, String path, Collection<Operation> inFlight) {
         Set<Table> tables = WatchRegistry.tablesOf(type(removal));
         if (registry.hasMoreThan(inFlight.size() + 1, tables, path)) {
-            return true; // more watchers than requests in flight, so one must remain; no need to scan
+            return true; // the removals in flight are too few to remove every watcher, so skip the scan
         }
         Set<Watcher> leaving = new LinkedHashSet<>();
         leaving.add(watcher(removal));
@@ -312,7 +315,8 @@ final class WatchManager implements OperationQueue.WatchIndex {
             if (update == null || !other.serverPathOrRoot().equals(path)) {
                 continue;
             }
-            // A request in flight that adds a watcher still needs the registration, unless it has timed out.
+            // Keep the watch on the server if a request in flight adds another watcher to it, unless that request has
+            // timed out.
             if (update.kind().registers() && !other.isDone()) {
                 return true;
             }

@@ -73,7 +73,7 @@ final class WatchRegistry {
                 lookUpwards(path, found);
             }
             case NONE, DATA_WATCH_REMOVED, CHILD_WATCH_REMOVED, PERSISTENT_WATCH_REMOVED -> {
-                // never sent by a server
+                // These event types are never sent by a server.
             }
         }
         return new ArrayList<>(found);

@@ -24,7 +24,7 @@ public final class BackgroundThreads {
 
     private BackgroundThreads() {}
 
-    /** Sets whether the idle timer thread waits for more work. If not, it exits immediately. */
+    /** Sets whether the timer thread stays alive for a while when it is idle, or exits immediately. */
     static void keepIdleTimer(boolean keep) {
         TIMER.setKeepAliveTime(keep ? KEEP_ALIVE_MILLIS : 1, TimeUnit.MILLISECONDS);
     }

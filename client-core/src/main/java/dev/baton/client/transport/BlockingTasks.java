@@ -28,7 +28,7 @@ final class BlockingTasks {
     private final AtomicBoolean refreshing = new AtomicBoolean();
     private volatile List<HostPort> lastHosts = List.of();
 
-    /** Creates an instance that delivers each result to the state machine on the event loop, in a separate turn. */
+    /** Creates an instance that passes each result to the state machine in a separate event loop task. */
     BlockingTasks(DriverConfig config, Dialer.Setup setup, Consumer<SessionInput> machine) {
         this.config = config;
         this.setup = setup;
@@ -43,7 +43,9 @@ final class BlockingTasks {
         }
     }
 
-    /** Loads the server list, retrying until it is not empty or the client is closed, and then starts the machine. */
+    /**
+     * Loads the server list, retrying until it is not empty or the client is closed, and then starts the state machine.
+     */
     void findFirstHosts(BooleanSupplier closed) {
         if (closed.getAsBoolean()) {
             return;

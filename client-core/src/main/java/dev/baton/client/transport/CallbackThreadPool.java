@@ -34,7 +34,7 @@ final class CallbackThreadPool implements Executor {
         this.application = application;
     }
 
-    /** Sets whether idle threads wait for more work. If not, they exit immediately. */
+    /** Sets whether threads stay alive for a while when they are idle, or exit immediately. */
     void keepIdle(boolean keep) {
         keepsIdle = keep;
         if (!keep) {
@@ -61,7 +61,8 @@ final class CallbackThreadPool implements Executor {
         try {
             new Worker().start();
         } catch (OutOfMemoryError e) {
-            // The task stays queued. The next submission, or a thread that finishes its task, tries again.
+            // No thread could be started, so the task stays queued until another task is submitted or a running one
+            // finishes.
             searching.decrementAndGet();
             LOG.warn("cannot create a callback thread", e);
         }

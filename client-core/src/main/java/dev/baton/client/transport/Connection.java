@@ -40,10 +40,10 @@ final class Connection {
 
     /** Receives the connection's events. */
     interface Owner {
-        /** Handles an input. More inputs may follow in the same turn. */
+        /** Handles an input for the state machine. More inputs may follow before the event loop turn ends. */
         void input(SessionInput input);
 
-        /** Called after the last input of a turn. */
+        /** Called after the last input of an event loop turn, so that the owner can process the outputs together. */
         void turnEnded();
 
         /** Returns the number of requests that are awaiting a reply. */
@@ -52,10 +52,13 @@ final class Connection {
         /** Returns the total number of requests that have been answered. */
         long callsAnswered();
 
-        /** Called when the connection pauses reading. The owner should hold back new requests until reading resumes. */
+        /**
+         * Called when the connection pauses reading in order to batch replies. The owner should hold back new requests
+         * until reading resumes.
+         */
         void readingPaused();
 
-        /** Called once at the end of each pause, even if the connection has been closed in the meantime. */
+        /** Called once at the end of each pause in reading, even if the connection has been closed in the meantime. */
         void readingResumed();
     }
 
@@ -167,7 +170,10 @@ final class Connection {
         }
     }
 
-    /** Handles the events of one channel. Only the handler of the channel that won the race reports them. */
+    /**
+     * Handles the events of one channel. Several channels may be connecting in parallel, and only the events of the
+     * first to succeed are reported.
+     */
     private final class Handler extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {

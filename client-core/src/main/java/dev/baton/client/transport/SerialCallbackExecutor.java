@@ -41,8 +41,8 @@ final class SerialCallbackExecutor {
     private final AtomicInteger batchCount = new AtomicInteger();
     private final AtomicInteger itemCount = new AtomicInteger();
     /**
-     * The number of events and state changes that the event loop has announced; {@code delivered} counts how many have
-     * been delivered.
+     * The number of watch events and state changes that have been queued for the callback thread so far;
+     * {@code delivered} counts how many of them have been delivered.
      */
     private final AtomicLong announced = new AtomicLong();
 
@@ -78,7 +78,11 @@ final class SerialCallbackExecutor {
         void drained(int itemsLeft);
     }
 
-    /** @param executor the executor that the user has supplied, or null to use the workers */
+    /**
+     * Creates the callback executor of one client.
+     *
+     * @param executor the executor that the user has supplied, or null to use the shared worker threads
+     */
     SerialCallbackExecutor(
             @Nullable Executor executor,
             Executor workers,
@@ -123,7 +127,10 @@ final class SerialCallbackExecutor {
         }
     }
 
-    /** Announces how many events and state changes the next outputs contain. Must be called on the event loop. */
+    /**
+     * Records how many watch events and state changes are about to be queued, so that blocking calls can wait for their
+     * delivery. Must be called on the event loop.
+     */
     void announce(int events) {
         if (events > 0) {
             announced.addAndGet(events);
@@ -131,9 +138,9 @@ final class SerialCallbackExecutor {
     }
 
     /**
-     * Returns a future that completes when all announced events have been delivered. A caller cancels it to report that
-     * a callback is blocked. This logs where the callback is stuck, and until the next event is delivered, this method
-     * returns completed futures so that other callers do not wait too.
+     * Returns a future that completes when all watch events and state changes queued so far have been delivered. A
+     * caller cancels it to report that a callback is blocked. The executor then logs where the callback is stuck, and
+     * returns completed futures until the next event is delivered, so that other callers do not wait too.
      */
     CompletableFuture<@Nullable Void> eventsDelivered() {
         CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
@@ -244,8 +251,8 @@ final class SerialCallbackExecutor {
             done++;
             left = batchCount.decrementAndGet();
         } while (left > 0 && done < BATCHES_PER_TASK);
-        // Once the queue is empty, another thread may already have become the runner, so clear the field only if it
-        // still refers to this thread.
+        // Once the queue is empty, another thread may already have started delivering callbacks, so clear the field
+        // only if it still refers to this thread.
         RUNNER.compareAndSet(this, current, null);
         if (left > 0) {
             start();

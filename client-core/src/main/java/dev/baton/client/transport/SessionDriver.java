@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Runs one {@link SessionMachine} on one event loop. The public methods may be called from any thread; the machine
- * itself is only touched on the loop. A <em>turn</em> passes one or more inputs to the machine and then carries out its
+ * Runs one {@link SessionMachine} on one event loop. The public methods may be called from any thread; the state
+ * machine itself is only touched on the loop. A <em>turn</em> passes one or more inputs to it and then carries out its
  * outputs.
  */
 public final class SessionDriver {
@@ -53,7 +53,8 @@ public final class SessionDriver {
     private static final long NO_TURN = -1;
 
     /**
-     * The maximum number of tasks per turn. The loop then serves its sockets, so a flood of calls cannot delay pings.
+     * The maximum number of submitted tasks to run before the event loop serves its sockets again, so that a flood of
+     * calls cannot delay pings.
      */
     private static final int TASKS_PER_TURN_MAX = 256;
 
@@ -100,7 +101,7 @@ public final class SessionDriver {
     private long timerAtNanos = Long.MAX_VALUE;
     private volatile boolean readingPaused;
 
-    /** The operations that the next turn passes to the state machine. */
+    /** The operations waiting to be passed to the state machine in the next event loop turn. */
     private List<Operation> outgoing = new ArrayList<>();
 
     private boolean draining;
@@ -172,8 +173,8 @@ public final class SessionDriver {
             scheduleDrain();
             return;
         }
-        // Called from one of this client's loop tasks. Bypass the queue, so that the request keeps the position of the
-        // task that made it.
+        // The caller is one of this client's event loop tasks. Bypass the submission queue, so that the request is sent
+        // ahead of any that were submitted after that task.
         outgoing.add(operation);
         if (!draining) {
             scheduleDrain();
@@ -388,7 +389,7 @@ public final class SessionDriver {
     }
 
     /**
-     * Passes an input to the state machine. All inputs of a turn share the time at which it started, which saves
+     * Passes an input to the state machine. All inputs of one event loop turn get the same timestamp, which saves
      * reading the clock for each one.
      */
     private void step(SessionInput input) {
@@ -420,7 +421,7 @@ public final class SessionDriver {
         }
     }
 
-    /** Carries out the outputs of this turn's steps. */
+    /** Carries out the outputs that the state machine has produced in this event loop turn. */
     private void endTurn() {
         // Carrying out an output can re-enter this method, for example when a write changes the channel's writability.
         if (inTurn) {
@@ -428,7 +429,8 @@ public final class SessionDriver {
         }
         inTurn = true;
         try {
-            // A step encodes a limited number of bytes, so keep going while the socket accepts more.
+            // The state machine encodes a limited number of bytes at a time, so keep going while the socket accepts
+            // more.
             do {
                 sendFrames();
                 performOutputs();
@@ -491,7 +493,8 @@ public final class SessionDriver {
                 try {
                     actOnConnection(output);
                 } catch (Throwable e) {
-                    // Keep going, so that the results later in this list are still delivered before the client stops.
+                    // Defer handling the error, so that the remaining results are still delivered before the client
+                    // stops.
                     fault = e;
                 }
             }
@@ -512,10 +515,10 @@ public final class SessionDriver {
     }
 
     private void deliver(PendingCallbacks callbacks) {
-        // Announce the events first: a thread woken by a reply must know how many earlier events to wait for.
+        // Count the watch events first: a thread woken by a reply must know how many earlier events to wait for.
         callbackExecutor.announce(callbacks.events());
-        // Run the event loop's callbacks next. They pass some calls on to the callback thread, such as those for state
-        // changes, and these must run before the application's own callbacks.
+        // Run the event loop's callbacks first. They forward some calls to the callback thread, such as a recipe's
+        // reaction to a state change, and those must run before the application's own callbacks.
         callbackExecutor.deliverOnEventLoop(callbacks.onEventLoop());
         if (!callbacks.forCallbackThread().isEmpty()) {
             callbackExecutor.offer(callbacks.forCallbackThread());
@@ -548,8 +551,9 @@ public final class SessionDriver {
     }
 
     /**
-     * Adds a failure to the timeline, unless it is an error reply from the server. Only the first of several
-     * simultaneous failures gets its own line. Returns false for an error reply, and true otherwise.
+     * Adds a failure to the diagnostics timeline. Of several simultaneous failures, only the first gets its own entry.
+     *
+     * @return false if the failure was skipped because it is an ordinary error reply from the server
      */
     private boolean noteFailure(BatonException error, int before) {
         if (error instanceof ServerErrorException) {
@@ -631,8 +635,8 @@ public final class SessionDriver {
             if (timer != null) {
                 timer.cancel(false);
             }
-            // Pausing reads sets this flag without scheduling a task, and the loop may shut down before the pause is
-            // over. Clear it, or later submissions would never be drained.
+            // A pause in reading sets drainScheduled without scheduling a task, and the loop may shut down before the
+            // pause is over. Clear the flag, or later submissions would never be drained.
             drainScheduled.set(false);
             scheduleDrain();
             SharedEventLoops.release(loop);
@@ -663,8 +667,8 @@ public final class SessionDriver {
 
         @Override
         public void readingPaused() {
-            // Mark a drain as scheduled, so that threads that submit operations do not wake the event loop. It drains
-            // the queue after the pause anyway.
+            // Pretend that a drain of the submission queue is scheduled, so that submitting threads do not wake the
+            // event loop. It drains the queue after the pause anyway.
             drainScheduled.set(true);
         }
 
@@ -684,7 +688,7 @@ public final class SessionDriver {
         @Override
         public void drained(int itemsLeft) {
             if (readingPaused && itemsLeft < CALLBACK_ITEMS_MAX / 2) {
-                scheduleDrain(); // the drain triggers an event loop turn, at the end of which reading resumes
+                scheduleDrain(); // wake the event loop, which then resumes reading
             }
         }
     }

@@ -43,8 +43,9 @@ final class SharedEventLoops {
 
         Shared(ApplicationThreads application) {
             this.application = application;
-            // Netty keeps some exceptions from its initialization forever, for example if there is no native transport.
-            // Their stack traces must not refer to the classes of the application that happens to come first.
+            // Initialize Netty on a thread with an empty stack. Netty keeps some exceptions from its initialization
+            // forever, for example if there is no native transport, and their stack traces would pin the classes of the
+            // calling application.
             this.loop = onCleanThread(application, () -> newGroup(task -> newThread(application, task)))
                     .next();
         }

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 /** Checks that the native image metadata lists every class that is loaded by name, and none that does not exist. */
 class NativeImageMetadataTest {
     private static final Pattern TYPE = Pattern.compile("\"type\": \"([^\"]+)\"");
-    /** Native images support {@link java.util.ServiceLoader} without metadata, so the pattern does not contain it. */
+    /**
+     * Matches uses of reflection. {@link java.util.ServiceLoader} is left out, because native images support it without
+     * metadata.
+     */
     private static final Pattern REFLECTION = Pattern.compile("Class\\.forName|java\\.lang\\.reflect|"
             + "newInstance\\(|MethodHandles\\.lookup|Proxy\\.newProxyInstance");
 
@@ -39,7 +42,10 @@ class NativeImageMetadataTest {
         }
     }
 
-    /** Caffeine loads its cache and entry classes by name, and the names depend on the cache's options. */
+    /**
+     * The metadata must list the cache and entry classes that Caffeine loads by name. Their names depend on the cache's
+     * options.
+     */
     @Test
     void theClassesThatTheNearCacheIsMadeOfAreNamed() throws Exception {
         Map<String, ?> cache = NearCache.emptyStore(1 << 20).asMap();

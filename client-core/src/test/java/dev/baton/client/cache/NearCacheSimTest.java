@@ -58,7 +58,7 @@ class NearCacheSimTest {
                 throw new AssertionError("seed " + (base + i) + ": " + e.getMessage(), e);
             }
         }
-        // The test is useful only if the runs reach the difficult cases.
+        // Make sure that the random runs have actually exercised the difficult cases.
         assertThat(totals.hits).isGreaterThan(10 * SEEDS);
         assertThat(totals.requests).isGreaterThan(10 * SEEDS);
         assertThat(totals.breaks).isGreaterThan(SEEDS);

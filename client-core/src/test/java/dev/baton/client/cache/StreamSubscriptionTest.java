@@ -14,7 +14,7 @@ class StreamSubscriptionTest {
     private final Flow.Subscriber<StreamItem> subscriber = new Flow.Subscriber<>() {
         @Override
         public void onSubscribe(Flow.Subscription subscription) {
-            // The test requests the items itself.
+            // Request nothing here: the test controls the demand.
         }
 
         @Override

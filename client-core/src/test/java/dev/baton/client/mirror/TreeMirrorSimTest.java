@@ -57,10 +57,10 @@ class TreeMirrorSimTest {
             resyncs += world.count(StreamItem.Kind.RESYNCED);
             changes += world.count(StreamItem.Kind.CHANGE);
         }
-        // The test is useful only if the runs reach the difficult cases.
+        // Make sure that the random runs have actually exercised the difficult cases.
         assertThat(gaps).isGreaterThan(SEEDS);
         assertThat(resyncs).isGreaterThan(SEEDS);
-        assertThat(changes).isGreaterThan((scope.isChildren() ? 3 : 10) * SEEDS); // most are out of scope
+        assertThat(changes).isGreaterThan((scope.isChildren() ? 3 : 10) * SEEDS); // fewer if only children are mirrored
     }
 
     private record Done(long zxid, ChangeType type, String path) {}
@@ -127,7 +127,7 @@ class TreeMirrorSimTest {
             if (scope.isChildren()) {
                 checkChangesLeadToTheCopy();
             }
-            if (scope != TreeMirror.Scope.CHILD_NAMES) { // a list of names carries no zxids
+            if (scope != TreeMirror.Scope.CHILD_NAMES) { // names alone have no zxids to check against
                 checkNothingMissed();
             }
         }
@@ -273,7 +273,8 @@ class TreeMirrorSimTest {
         }
 
         void deliver() {
-            if (yields > 0 && random.nextInt(8) == 0) { // Resume rarely, so that events overtake the rest of a listing.
+            // Resume the mirror only rarely, so that events arrive while it is still working through a child list.
+            if (yields > 0 && random.nextInt(8) == 0) {
                 yields--;
                 step(new TreeMirrorInput.Resume());
                 return;
@@ -294,7 +295,7 @@ class TreeMirrorSimTest {
                     case RETRY -> retry = true;
                     case YIELD -> yields++;
                     case LEVEL -> {
-                        // The test reads the freshness level directly from the mirror.
+                        // Nothing to do: the test reads the freshness level directly from the mirror.
                     }
                 }
             }

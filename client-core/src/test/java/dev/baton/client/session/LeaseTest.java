@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests which replies extend the session lease, and when the machine renews it. */
+/** Tests which replies extend the session lease, and when the client renews it. */
 class LeaseTest {
     private static final long TIMEOUT = TIMEOUT_MILLIS * MILLI;
 
@@ -54,7 +54,10 @@ class LeaseTest {
         assertThat(expiry()).isEqualTo(readAt + TIMEOUT);
     }
 
-    /** A deposed Apache ZooKeeper leader answers syncs without checking for a quorum. */
+    /**
+     * A sync must never extend the lease, because a deposed Apache ZooKeeper leader answers syncs without checking for
+     * a quorum.
+     */
     @Test
     void syncsNeverExtendTheLease() {
         readAndWaitForTheReport();
@@ -76,8 +79,8 @@ class LeaseTest {
     }
 
     /**
-     * While the leader's messages are stalled, a follower receives no pings and so reports no sessions, but still
-     * forwards requests.
+     * A write may reach the leader before the follower has reported the session as active: a follower that receives no
+     * pings sends no reports, but still forwards requests. Such a write must not extend the lease.
      */
     @Test
     void aWriteThatMayHaveOvertakenTheReportDoesNotCount() {
@@ -102,7 +105,10 @@ class LeaseTest {
         assertThat(expiry()).isEqualTo(initialExpiry);
     }
 
-    /** The header of a failed transaction says OK, even if the reason is that the leader has expired the session. */
+    /**
+     * A failed transaction extends the lease only if the leader still knew the session. The reply header says OK either
+     * way, so the client must inspect the results.
+     */
     @ParameterizedTest
     @CsvSource({"NO_AUTH, true", "NO_NODE, true", "OK, true", "SESSION_EXPIRED, false", "BAD_ARGUMENTS, false"})
     void aFailedTransactionCountsOnlyIfTheLeaderFoundTheSession(ErrorCode firstResult, boolean counts) {
@@ -123,8 +129,9 @@ class LeaseTest {
     }
 
     /**
-     * A deposed leader also resumes sessions, and the previous server may never tell the leader about the requests that
-     * it answered.
+     * After a reconnection, the lease is extended only once a write has been committed, because a deposed leader also
+     * resumes sessions. Earlier requests no longer count, since the previous server may never report them to the
+     * leader.
      */
     @Test
     void onANewConnectionOnlyTheResumptionCountsAndOnlyAfterAWrite() {
@@ -140,8 +147,8 @@ class LeaseTest {
     }
 
     /**
-     * A new leader uses the timeout with which the session was opened, while the current leader uses the most recently
-     * negotiated one.
+     * The lease must be based on the shortest timeout that any server granted. A new leader uses the timeout with which
+     * the session was opened, while the current leader uses the most recently negotiated one.
      */
     @ParameterizedTest
     @ValueSource(ints = {TIMEOUT_MILLIS / 2, TIMEOUT_MILLIS * 2})

@@ -48,12 +48,12 @@ final class MachineRig {
 
     final SessionMachine machine;
     final SessionOutbox out = new SessionOutbox();
-    /** All outputs of the machine as text, except for the requests. */
+    /** All outputs of the state machine as text, except for the requests. */
     final List<String> log = new ArrayList<>();
 
     final List<ConnectionStateChange> changes = new ArrayList<>();
     final List<SessionOutput.Connect> dials = new ArrayList<>();
-    /** Requests that the machine has sent and the test has not read yet. */
+    /** Requests that the state machine has sent and the test has not read yet. */
     final Deque<Sent> sent = new ArrayDeque<>();
 
     boolean expectHandshake;
@@ -100,7 +100,7 @@ final class MachineRig {
                 seed);
     }
 
-    /** Creates a machine that has an established session. */
+    /** Creates a state machine that has an established session. */
     static MachineRig connected(String... hosts) {
         MachineRig rig = new MachineRig(hosts);
         rig.open();
@@ -395,7 +395,7 @@ final class MachineRig {
         }
     }
 
-    /** Records the events that it receives. */
+    /** A watcher that records the events it receives. */
     static final class Seen implements Watcher {
         final List<WatchedEvent> events = new ArrayList<>();
 

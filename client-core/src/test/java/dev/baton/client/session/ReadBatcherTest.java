@@ -139,7 +139,10 @@ class ReadBatcherTest {
         assertThat(rig.nextSent().op()).isEqualTo(OpCode.GET_DATA);
     }
 
-    /** Apache ZooKeeper before 3.6 sends this reply ahead of earlier replies, and then closes the connection. */
+    /**
+     * Apache ZooKeeper before 3.6 rejects a multiRead ahead of the replies to earlier requests, and then closes the
+     * connection. The client must stop batching.
+     */
     @Test
     void aServerThatSaysSoOutOfTurnGetsNoMoreEither() {
         Probe behindAWatch = rig.watchData("/w", new Seen());

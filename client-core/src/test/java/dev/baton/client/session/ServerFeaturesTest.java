@@ -31,7 +31,10 @@ import dev.baton.wire.session.ReplyHeader;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests the session machine with servers that lack operations, or that answer them as older releases do. */
+/**
+ * Tests the session state machine with servers that do not support some operations, or that answer them as older
+ * releases do.
+ */
 class ServerFeaturesTest {
     private final MachineRig rig = MachineRig.connected();
     private final Seen watcher = new Seen();
@@ -138,7 +141,7 @@ class ServerFeaturesTest {
         assertThat(rig.log).containsOnlyOnce("warn");
         assertThat(sentOps()).isEmpty();
 
-        serverCloses(); // it may have restarted with a higher limit
+        serverCloses(); // the server may have restarted with a higher size limit
         assertThat(write(200_000).isOpen()).isTrue();
     }
 

@@ -144,7 +144,10 @@ class SessionMachineCloseTest {
         assertThat(states(cut)).containsExactly(ConnectionState.CLOSED);
     }
 
-    /** Only the read-only server that opened a session knows it. Another server would open a new one. */
+    /**
+     * A session opened by a read-only server exists only there, so the client must not try to close it on another
+     * server, which would open a new one.
+     */
     @Test
     void aSessionOfAReadOnlyServerIsNotTakenToAnother() {
         MachineRig rig = new MachineRig("a", "b");
@@ -250,8 +253,7 @@ class SessionMachineCloseTest {
     }
 
     /**
-     * During an election, a server accepts connections and then closes them. It is alive and will soon serve the
-     * client.
+     * A closing client must keep trying during a leader election, when servers accept connections and then close them.
      */
     @Test
     void theEndOfAnElectionIsWaitedFor() {
@@ -285,7 +287,10 @@ class SessionMachineCloseTest {
         assertThat(rig.now - begun).isEqualTo(CLOSE_TIMEOUT);
     }
 
-    /** No server replies. Each attempt must leave some of the close timeout for the following ones. */
+    /**
+     * Closing must finish within the close timeout even if no server replies, and no single connection attempt may use
+     * up all of that time.
+     */
     @Test
     void whereEverythingIsSwallowedItIsClosedBeforeTheTimeIsOver() {
         for (String[] hosts : new String[][] {{"a"}, {"a", "b", "c"}, {"a", "b", "c", "d", "e"}}) {
@@ -349,7 +354,10 @@ class SessionMachineCloseTest {
                 .containsExactly(ConnectionState.CONNECTED, ConnectionState.SUSPENDED, ConnectionState.CLOSED);
     }
 
-    /** The server closed the session and only the reply was lost, so the client does not report a lost session. */
+    /**
+     * If the server has closed the session as requested and only its reply is lost, the client must not report a lost
+     * session.
+     */
     @Test
     void aBreakBehindTheEndOfTheSessionIsNoLossOfIt() {
         MachineRig rig = MachineRig.connected("a", "b");

@@ -40,9 +40,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Checks the machine against a model server and a randomly failing network. Each operation completes exactly once, with
- * a result that matches what the server did. Writes take effect in order, and an event arrives before any result that
- * shows its change.
+ * Checks the session state machine against a model server and a randomly failing network. Each operation completes
+ * exactly once, with a result that matches what the server did. Writes take effect in order, and an event arrives
+ * before any result that shows its change.
  */
 class SessionMachineRandomTest {
     private static final int STEPS = 1_500;

@@ -130,8 +130,8 @@ class SessionMachineWatchTest {
     }
 
     /**
-     * A ping reply that overtakes the re-registration of watches must not advance their zxid, or it would hide the
-     * changes up to that zxid from the next server.
+     * A ping reply can overtake the re-registration of watches. It must not advance the zxid from which the client asks
+     * for missed events, or the next server would skip those events.
      */
     @Test
     void aPingReplyThatOvertakesTheReRegistrationDoesNotAdvanceItsZxid() {
@@ -170,7 +170,10 @@ class SessionMachineWatchTest {
                 .containsExactly(11L, 11L);
     }
 
-    /** The path is so long that the client blames the closed connections on the size of the request. */
+    /**
+     * Watches must be re-registered even if the request is so large that the client suspects its size of causing the
+     * disconnections.
+     */
     @Test
     void watchesAreReRegisteredHoweverOftenTheConnectionBreaksDuringIt() {
         MachineRig rig = MachineRig.connected("a", "b");

@@ -50,7 +50,10 @@ class SilentHandshakeTest {
                 .containsExactly("connect a", "disconnect", "connect b", "disconnect", "connect c", "state CONNECTED");
     }
 
-    /** The session timeout is 9 s, so an attempt on one of three servers may take at most 3 s. */
+    /**
+     * The client must connect even if all servers are slow. With a session timeout of 9 s and three servers, each
+     * attempt may take at most 3 s.
+     */
     @ParameterizedTest
     @CsvSource({"700, 700", "1000, 1750", "2000, 4250", "2900, 5150"})
     void serversThatAreAllSlowAreReached(long slowMillis, long withinMillis) {
@@ -133,7 +136,7 @@ class SilentHandshakeTest {
     }
 
     /**
-     * Connects the machine. Every server accepts connections immediately.
+     * Runs the state machine until it has a session. Every server accepts connections immediately.
      *
      * @param slow the handshake delay by host; 0 if absent
      * @return the nanoseconds until the session is established

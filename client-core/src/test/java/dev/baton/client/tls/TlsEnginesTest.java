@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Matches host names against a certificate, without sockets. */
+/** Checks host name verification against a certificate, without using sockets. */
 @Timeout(60)
 class TlsEnginesTest {
     private static final int BUFFER_BYTES = 1 << 17;

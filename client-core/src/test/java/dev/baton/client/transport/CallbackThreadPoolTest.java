@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 class CallbackThreadPoolTest {
     private static final Duration SECONDS_30 = Duration.ofSeconds(30);
 
-    /** The limit for spinning. A thread that spins for longer could starve the pool's threads of CPU time. */
+    /** The maximum number of busy-wait iterations. Spinning for longer could starve the pool's threads of CPU time. */
     private static final int SPINS_MAX = 1_000;
 
     private final CallbackThreadPool threads = new CallbackThreadPool(ApplicationThreads.current());
@@ -58,8 +58,8 @@ class CallbackThreadPoolTest {
             });
             assertThat(done.await(30, TimeUnit.SECONDS)).isTrue();
         }
-        // The pool wakes another thread if the first has reported its task as done but is not yet polling for work. A
-        // few more threads run if they are descheduled at that point.
+        // Allow for a few extra threads: the pool wakes another one whenever the previous thread has finished its task
+        // but is not yet polling for work.
         assertThat(used).as("of 1,000 without any reuse").hasSizeLessThanOrEqualTo(50);
     }
 

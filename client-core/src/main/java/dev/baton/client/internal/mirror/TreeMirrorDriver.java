@@ -65,8 +65,8 @@ public final class TreeMirrorDriver implements AutoCloseable {
     private final ReentrantLock lock = new ReentrantLock();
     private final Deque<TreeMirrorOutput.Ask> pendingReads = new ArrayDeque<>();
     /**
-     * Completes after the initial load. Replaced when it fails with a permission error, so that a later wait can
-     * succeed.
+     * Completes after the initial load. If it fails with a permission error, it is replaced by a new future, so that
+     * callers can wait again after adding credentials.
      */
     private volatile CompletableFuture<Void> ready = new CompletableFuture<>();
 
@@ -105,8 +105,8 @@ public final class TreeMirrorDriver implements AutoCloseable {
         void changed(StreamItem.Change change);
 
         /**
-         * Called after each step of the mirror and on close, with the lock held. May read the cached tree, but must not
-         * call out to other code.
+         * Called after the mirror has handled an input, and when the driver is closed. It runs with the driver's lock
+         * held, so it may read the cached tree but must not call out to other code.
          */
         void stepped();
     }
@@ -139,7 +139,7 @@ public final class TreeMirrorDriver implements AutoCloseable {
             }
         }
 
-        /** Calls the listener on the callback thread, unless the registration has been closed by then. */
+        /** Calls the listener on the callback thread, unless its registration has been closed by then. */
         private void tell(Runnable call) {
             context.callback(() -> {
                 if (!closed) {
@@ -256,7 +256,7 @@ public final class TreeMirrorDriver implements AutoCloseable {
         }
     }
 
-    /** Runs an action with the lock held, so that it cannot overlap with a step of the mirror. */
+    /** Runs an action with the driver's lock held, so that the mirror cannot change in the meantime. */
     private void underLock(Runnable action) {
         lock.lock();
         try {
@@ -316,7 +316,7 @@ public final class TreeMirrorDriver implements AutoCloseable {
             step(new TreeMirrorInput.Up(!change.opensNewSession() && watching));
         } else if (now != ConnectionState.CONNECTING) {
             if (now == ConnectionState.LOST) {
-                // The watch is gone with the session, and a request for it that is still in flight will fail.
+                // The watch was lost with the session, and any addWatch request still in flight will fail.
                 watching = false;
             }
             step(new TreeMirrorInput.Down());
@@ -547,8 +547,8 @@ public final class TreeMirrorDriver implements AutoCloseable {
     }
 
     /**
-     * Returns whether to treat a failed read as a missing znode. A mirror of children skips a child whose data exceeds
-     * the frame limit, but an oversized child list is still a failure.
+     * Returns whether to treat a failed read as a missing znode. When only a znode's children are mirrored, a child
+     * whose data exceeds the frame limit is skipped in this way. An oversized child list is still a failure.
      */
     private boolean countsAsMissing(TreeMirrorOutput.Ask ask, Throwable error) {
         if (scope.isChildren()
