@@ -21,8 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /**
- * Tests abandoning requests that can only be undone with their result, such as the name of a protected znode or the
- * handle of a watch.
+ * Tests abandoning requests whose effect can be undone only with their result, such as the name of a protected znode or
+ * the registration of a watch.
  */
 class AbandonedRequestsIT extends RecipeSuite {
     private static final CreateOptions PROTECTED =
@@ -44,7 +44,8 @@ class AbandonedRequestsIT extends RecipeSuite {
         String first = client.create(path + "/job-", null, PROTECTED).path();
         link.blackHole(FaultProxy.Direction.TO_SERVER);
         CompletableFuture<CreateResult> second = client.createAsync(path + "/job-", null, PROTECTED);
-        // Requests are sent in order, so the create is in flight when this one has timed out.
+        // Wait for a later request to time out. Requests are sent in order, so the create is then certain to be in
+        // flight.
         assertThatThrownBy(() -> client.withTimeout(Duration.ofMillis(50)).exists(path))
                 .isInstanceOf(DeadlineExceededException.class);
 

@@ -120,7 +120,7 @@ class BackgroundFailuresIT extends RecipeSuite {
         PartitionListener idle = new PartitionListener() {
             @Override
             public void onAssigned(Partition partition) {
-                // Nothing to do, since the test checks held().
+                // Nothing to do: the test polls held() instead.
             }
 
             @Override
@@ -144,7 +144,8 @@ class BackgroundFailuresIT extends RecipeSuite {
 
         awaitWarning(path + "/job", "NoAuthException");
 
-        // Another instance might have the permission, so this one must not keep the lock.
+        // The instance whose write was rejected must release the job's lock, because another instance might have the
+        // permission.
         Mutex.on(client, path + "/job/lock").acquire(LIMIT).release();
         get(job.closeAsync());
     }
@@ -215,13 +216,16 @@ class BackgroundFailuresIT extends RecipeSuite {
         assertThat(queue.take(LIMIT).value()).isEqualTo("item");
     }
 
-    /** A reply has more overhead than the request that wrote the data, which used to hide large members from views. */
+    /**
+     * A client must be able to read back any data that it can write, even though a reply has more overhead than the
+     * request.
+     */
     @ParameterizedTest
     @OnBackEnds(simulated = false)
     void whateverAClientCanWriteItCanReadBack(BackEnd kind) throws Exception {
         BatonClient client = closing(
                 BatonClient.connect(ClientOptions.of(kind.connectString()).withMaxFrameBytes(2_000)));
-        // A long path would make the request larger than the reply.
+        // Use a short path, because a long one would make the request larger than the reply.
         String node = "/" + UUID.randomUUID().toString().substring(0, 8);
         client.create(node, new byte[0], CreateOptions.of(CreateMode.EPHEMERAL));
 

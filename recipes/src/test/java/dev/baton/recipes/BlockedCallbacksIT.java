@@ -28,14 +28,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 
 /** Tests that a blocking user callback delays only other user callbacks. */
 class BlockedCallbacksIT extends RecipeSuite {
-    /** Well below the operation timeout, which a call would use up if it waited for the blocked callback. */
+    /**
+     * The time limit for a call. It is well below the operation timeout, which a call would use up if it waited for the
+     * blocked callback.
+     */
     private static final Duration PROMPT = LIMIT.dividedBy(2);
 
     private final CountDownLatch release = new CountDownLatch(1);
 
     /** Blocks the callback thread until the end of the test. */
     private void blockCallbacks(BatonClient client) throws InterruptedException {
-        // This call returns after the delivery of all earlier events. Later calls would wait for them.
+        // Make a blocking call first, which returns only after all pending events have been delivered. Otherwise later
+        // calls would wait for those events.
         client.exists("/");
         CountDownLatch blocked = new CountDownLatch(1);
         closing(release::countDown);
@@ -139,7 +143,7 @@ class BlockedCallbacksIT extends RecipeSuite {
         await("the end of the task").atMost(PROMPT).until(stopped::isDone);
     }
 
-    /** The timeout must count from the start of the call, since the caller's update function never returns. */
+    /** An update must time out even if the user's update function never returns. */
     @ParameterizedTest
     @OnBackEnds(slow = true, calm = true)
     void endNoUpdateLaterThanItsTimeout(BackEnd kind) throws Exception {

@@ -41,7 +41,7 @@ class CallbackSoakIT extends RecipeSuite {
     private static final Duration RUN = Duration.ofSeconds(Long.getLong("baton.soak.seconds", 9));
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
 
-    /** The longest time that a call can take beyond its timeout on a busy machine. */
+    /** The longest time that a call can take beyond its timeout on a heavily loaded host. */
     private static final Duration SLACK = Duration.ofSeconds(3);
 
     private static final int CLIENTS = 3;
@@ -188,7 +188,7 @@ class CallbackSoakIT extends RecipeSuite {
             });
             added.incrementAndGet();
         } catch (IllegalStateException | AssertionError e) {
-            // Thrown by the update function, so the value is unchanged.
+            // The update function threw this exception, so the counter is unchanged.
         } catch (BatonException e) {
             perhapsAdded.addAndGet(e.applied() == Applied.NO ? 0 : 1);
             throw e;

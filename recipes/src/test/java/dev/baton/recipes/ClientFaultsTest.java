@@ -35,7 +35,7 @@ class ClientFaultsTest {
         int before;
         try (BatonClient second = BatonClient.connect(server.connectString());
                 ClientPause pause = ClientPause.of(first)) {
-            // On a busy machine, the short session may already expire before the pause.
+            // On a heavily loaded host, the short session may expire even before the pause.
             before = states.size();
             read = first.existsAsync("/paused");
             LockHandle next = Mutex.on(second, "/paused").acquire(LIMIT);

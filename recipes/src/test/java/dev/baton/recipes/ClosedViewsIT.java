@@ -20,7 +20,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.params.ParameterizedTest;
 
-/** An application closes a view and then tears down what its listeners use, so no queued call may start afterwards. */
+/**
+ * Tests that no listener call starts after a view is closed, not even one that is already queued. An application may
+ * tear down what its listeners use as soon as it has closed the view.
+ */
 class ClosedViewsIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds(slow = true, calm = true)
@@ -39,7 +42,8 @@ class ClosedViewsIT extends RecipeSuite {
         List<String> calls = new CopyOnWriteArrayList<>();
         CompletableFuture<Void> drained = new CompletableFuture<>();
 
-        // On the callback thread, the first call of each listener has to wait until this action has returned.
+        // Add the listeners from the callback thread, so that their first calls stay queued until this action has
+        // returned.
         runOnCallbackThread(client, () -> {
             config.addListener(event -> calls.add("config"));
             typed.addListener(event -> calls.add("typed"));

@@ -23,7 +23,11 @@ final class ClosingProxy implements AutoCloseable {
         void run() throws IOException;
     }
 
-    /** @param replies whether to send {@code UNIMPLEMENTED} before closing, as Apache ZooKeeper does */
+    /**
+     * Starts a proxy in front of the given server.
+     *
+     * @param replies whether to send {@code UNIMPLEMENTED} before closing, as Apache ZooKeeper does
+     */
     ClosingProxy(String server, OpCode unknown, boolean replies) throws IOException {
         this.server = server;
         this.unknown = unknown;

@@ -47,7 +47,11 @@ public final class DeployedApplication implements Callable<BatonClient> {
     private final Feature feature;
     private final Runnable probe;
 
-    /** @param probe is called from the user code that the feature runs */
+    /**
+     * Creates an application that uses the given feature.
+     *
+     * @param probe called from the user code that the feature runs
+     */
     public DeployedApplication(String servers, String path, String feature, Runnable probe) {
         this.servers = servers;
         this.path = path;
@@ -60,7 +64,8 @@ public final class DeployedApplication implements Callable<BatonClient> {
         if (feature == Feature.HOST_PROVIDER) {
             return BatonClient.connect(ClientOptions.of(() -> probed(List.of()), ""));
         }
-        // The listener makes the client refer to this class, so whatever keeps the client also keeps the class loader.
+        // Register a listener so that the client references this class. Anything that leaks the client then also leaks
+        // the class loader, which the test can detect.
         BatonClient client = BatonClient.connect(ClientOptions.of(servers).withRequestListener((op, at, nanos, e) -> {
             if (feature == Feature.REQUEST_LISTENER) {
                 probe.run();

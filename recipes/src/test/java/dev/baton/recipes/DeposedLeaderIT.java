@@ -36,8 +36,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Deposes a leader of Apache ZooKeeper without its noticing. Until {@code syncLimit} is over, it keeps answering pings,
- * reads and syncs, while its successor expires the sessions of its clients and accepts writes that it never sees.
+ * Tests the recipes against an Apache ZooKeeper leader that has been deposed without noticing. For up to
+ * {@code syncLimit} ticks, it keeps answering pings, reads and syncs, while its successor expires the sessions of its
+ * clients and accepts writes that it never sees.
  *
  * <p>All cases share one ensemble and one fault. Each has its own session, because a write that the old leader cannot
  * commit blocks all later requests of that session, and would hide failures in other cases.
@@ -117,7 +118,8 @@ class DeposedLeaderIT extends RecipeSuite {
     private Map<String, Function<BatonClient, CompletableFuture<Boolean>>> wrongDecisions(
             CompletableFuture<ConsistencyToken> token) {
         Map<String, Function<BatonClient, CompletableFuture<Boolean>>> calls = new LinkedHashMap<>();
-        // These two calls outlast the request timeout, so they must still check for a quorum when they retry.
+        // The next two calls wait for longer than the request timeout, to verify that their retries also check for a
+        // quorum.
         calls.put(
                 "caller passes a closed barrier",
                 client -> DistributedBarrier.on(client, path + "/barrier").awaitAsync(BRIEF.multipliedBy(3)));
@@ -165,7 +167,7 @@ class DeposedLeaderIT extends RecipeSuite {
         return new Competitor(client, path + "/" + holder, first, Duration.ZERO, this::closing);
     }
 
-    /** A call may fail, since it cannot reach a quorum. */
+    /** Returns the result of a call, or false if it failed, which is acceptable because it cannot reach a quorum. */
     private static boolean isTrue(CompletableFuture<Boolean> call) throws Exception {
         try {
             return get(call);

@@ -66,7 +66,10 @@ enum Holder {
     record Competitor(
             BatonClient client, String path, boolean first, Duration windDown, Consumer<AutoCloseable> closing) {}
 
-    /** Returns whether the holder stops when its lease expires. The others rely on their fencing token. */
+    /**
+     * Returns whether this kind of holder is stopped when its session lease expires. The other kinds rely on their
+     * fencing token.
+     */
     boolean stopsWithLease() {
         return this != QUEUE_HANDLER && this != IDEMPOTENT_TASK;
     }
@@ -93,7 +96,8 @@ enum Holder {
             case COHORT_LOCK -> lock(CohortLock.of(Mutex.on(client, path), 3).acquireAsync(FOREVER), held);
             case SEMAPHORE -> lock(DistributedSemaphore.on(client, path, 1).acquireAsync(FOREVER), held);
             case LOCKED_TASK, MULTI_LOCKED_TASK -> {
-                // The second competitor waits for the part of the multi-lock that is the last to learn of a loss.
+                // Make the second competitor wait for the part of the multi-lock that learns of a loss last, which is
+                // the worst case.
                 FencedLock lock = this == MULTI_LOCKED_TASK && self.first()
                         ? MultiLock.of(List.of(Mutex.on(client, path + "/a"), Mutex.on(client, path + "/b")))
                         : Mutex.on(client, path + "/b");

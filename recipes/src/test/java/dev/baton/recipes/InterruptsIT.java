@@ -306,7 +306,7 @@ class InterruptsIT extends RecipeSuite {
         await().atMost(LIMIT).until(() -> flags.size() == 1);
 
         store.publish(update);
-        store.current(); // This call's reply arrives after the subscriber has read the new version.
+        store.current(); // By the time this call returns, the subscriber has read the new version.
         store.current();
         secondIsQueued.complete(null);
 

@@ -349,7 +349,7 @@ class InvalidArgumentsTest {
     private static List<@Nullable Object> invalidValues(Method method, Parameter parameter) {
         Class<?> type = parameter.getType();
         List<@Nullable Object> values = new ArrayList<>();
-        // The codec decides whether it can encode null.
+        // Do not pass null for a generic value, because the codec decides whether it can encode null.
         if (!type.isPrimitive()
                 && type != Object.class
                 && !parameter.getAnnotatedType().isAnnotationPresent(Nullable.class)) {
@@ -379,7 +379,7 @@ class InvalidArgumentsTest {
             wrong.add(call + " succeeds");
         } catch (InvocationTargetException e) {
             Throwable error = e.getCause();
-            // A message that lacks the value could be about another argument.
+            // Require the invalid value in the message, to be sure that the exception is about this argument.
             String value = invalid instanceof String
                     ? "'" + invalid + "'"
                     : invalid instanceof Duration ? "-7s" : String.valueOf(invalid);

@@ -56,15 +56,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests what recipes cost and leave behind when each name is used once. The servers here neither reap containers nor
- * support TTLs, so anything that disappears was deleted by a client.
+ * Tests how many requests recipes send, and which znodes they leave behind, when each path is used only once. The
+ * servers here neither reap containers nor support TTLs, so anything that disappears was deleted by a client.
  */
 class KeyedRecipesIT extends RecipeSuite {
     private static final String SERVERS = "dev.baton.testing.harness.ServerProduct#tested";
     private static final Map<ServerProduct, ServerUnderTest> RUNNING = new EnumMap<>(ServerProduct.class);
     private static final CreateOptions WITH_PARENTS = CreateOptions.DEFAULT.withParents();
 
-    /** The ways to acquire a lock, with the round trips that each takes for a new name. */
+    /** The ways to acquire a lock, with the number of round trips that each takes on a new path. */
     private enum Kind {
         MUTEX(1, (client, path) -> Mutex.on(client, path).acquire(LIMIT)),
         TRY(1, (client, path) -> Mutex.on(client, path).tryAcquire().orElseThrow()),
@@ -161,7 +161,10 @@ class KeyedRecipesIT extends RecipeSuite {
         return closing(FaultProxy.to(server(product).connectString()));
     }
 
-    /** Returns a client that has created the path of the test, which therefore stays. */
+    /**
+     * Returns a separate client that has created the test's root znode, so that the client under test does not delete
+     * it.
+     */
     private BatonClient operator(ServerProduct product) {
         BatonClient operator = client(product);
         operator.create(path, null, WITH_PARENTS);
@@ -218,7 +221,7 @@ class KeyedRecipesIT extends RecipeSuite {
 
         operator.create(path + "/fixed", null);
         for (String name : List.of(path + "/new", path + "/fixed")) {
-            // If the machine stalls, the previous use can be too old to count, so retry.
+            // Retry, because after a long stall the client no longer counts the previous use as recent.
             await().atMost(LIMIT).pollDelay(Duration.ZERO).untilAsserted(() -> {
                 useOnce(client, name);
                 requests.take();
@@ -258,7 +261,7 @@ class KeyedRecipesIT extends RecipeSuite {
         String name = path + "/regular/lock";
 
         useOnce(client, name);
-        // It takes the client a few uses to notice that the name keeps coming back.
+        // It takes a few uses for the client to notice that the lock path is used regularly.
         await().atMost(LIMIT).pollDelay(Duration.ZERO).untilAsserted(() -> {
             awaitCleanup(client);
             requests.take();
@@ -275,7 +278,7 @@ class KeyedRecipesIT extends RecipeSuite {
     void anAncestorIsRemovedAfterTheParentThatAnotherClientCreatedInIt(ServerProduct product) throws Exception {
         BatonClient operator = operator(product);
         BatonClient creator = client(product);
-        // Each client creates one level of the name, as they can when they race for it.
+        // Have each client create one level of the lock path, as can happen when they race for it.
         LockHandle first = Mutex.on(creator, path + "/order/first").acquire(LIMIT);
         LockHandle held = Mutex.on(client(product), path + "/order/lock").acquire(LIMIT);
         assertThat(Mutex.on(creator, path + "/order/lock").tryAcquire()).isEmpty();
@@ -288,7 +291,10 @@ class KeyedRecipesIT extends RecipeSuite {
         awaitLeft(operator);
     }
 
-    /** Waits until the client has deleted a name that it used once, and so has checked all that it used earlier. */
+    /**
+     * Waits until the client's background cleanup has caught up, by using a new lock path once and waiting for its
+     * deletion.
+     */
     private void awaitCleanup(BatonClient client) throws Exception {
         String once = path + "/" + UUID.randomUUID();
         useOnce(client, once);
@@ -455,7 +461,8 @@ class KeyedRecipesIT extends RecipeSuite {
                     .isNotEmpty();
         }
 
-        // The counter creates no marker child below a znode that it created itself, or whose ACL forbids children.
+        // The counter needs no child to keep its znode alive if it created that znode itself, and cannot add one if the
+        // ACL forbids children.
         client.create(path + "/given", null, CreateOptions.DEFAULT.withAcl(anyoneMay(Perms.READ | Perms.WRITE)));
         for (String name : List.of("/given", "/own")) {
             DistributedCounter counter = DistributedCounter.on(client, path + name);
@@ -489,7 +496,7 @@ class KeyedRecipesIT extends RecipeSuite {
     @MethodSource(SERVERS)
     void aClosingClientRemovesItsParents(ServerProduct product) {
         BatonClient operator = operator(product);
-        // The client spends only a short time on this cleanup, which a stalled machine can use up, so retry.
+        // A closing client spends only a short time on this cleanup, which a stall can use up, so retry.
         await().atMost(LIMIT).pollDelay(Duration.ZERO).untilAsserted(() -> {
             String name = path + "/" + UUID.randomUUID();
             try (BatonClient client = client(product)) {
@@ -506,7 +513,8 @@ class KeyedRecipesIT extends RecipeSuite {
         BatonClient operator = client(on);
         operator.create(path, null, WITH_PARENTS);
         try (BatonClient client = client(on)) {
-            // The znode's TTL comes from the first rate, and is too short for the second.
+            // The first, fast rate gives the znode a TTL that is too short for the permits reserved at the second, slow
+            // rate.
             DistributedRateLimiter.on(client, path + "/slowed", Rate.of(1, Duration.ofMillis(1)))
                     .acquire(LIMIT);
             DistributedRateLimiter.on(client, path + "/slowed", Rate.of(2, Duration.ofHours(1)))
@@ -559,7 +567,7 @@ class KeyedRecipesIT extends RecipeSuite {
         for (String name : List.of("curator-wins", "baton-wins", "curator-loses", "baton-loses", "own")) {
             first.add(Mutex.on(creator, path + "/" + name).acquire(LIMIT));
         }
-        // Having found the parent, this client expects it and sends no create for it.
+        // Once this client has found that the parent exists, it assumes so next time and sends no create for it.
         assertThat(Mutex.on(slow, path + "/baton-loses").tryAcquire()).isEmpty();
         await().atMost(LIMIT).until(() -> operator.countDescendants(path + "/baton-loses") == 1);
         slowLink.hold(Direction.TO_SERVER);
@@ -597,7 +605,7 @@ class KeyedRecipesIT extends RecipeSuite {
                 .allMatch(token -> token > lastToken);
         assertThat(get(batonLoser).path()).as("the numbers start again").endsWith("0000000000");
 
-        // The creator also removes parents whose last holder was another client.
+        // The client that created a parent znode deletes it even if another client was the last to hold the lock.
         curatorWinner.release();
         batonWinner.release();
         get(ownAgain.releaseAsync());

@@ -49,12 +49,13 @@ class LeaseRenewalIT extends RecipeSuite {
         for (CompletableFuture<LockHandle> lock : locks) {
             get(lock);
         }
-        // Each participant also begins to watch its znode.
+        // Wait until each participant has set the delayed watch on its own znode, so that those requests are not
+        // counted.
         pass(Duration.ofSeconds(1));
         int before = requests.get();
         pass(client.sessionTimeout());
         if (kind.isSimulated()) { // in real time, a stall can delay those watches or cause a reconnect
-            // The session renews the lease itself, and LeaseTest counts those requests.
+            // The recipes must send no requests. The session renews the lease internally, which LeaseTest covers.
             assertThat(requests).hasValue(before);
         }
         for (CompletableFuture<LockHandle> lock : locks) {
@@ -100,7 +101,8 @@ class LeaseRenewalIT extends RecipeSuite {
     }
 
     /**
-     * With one write per lock, lease renewals would be delayed so long that the locks would be suspended over and over.
+     * Suspended locks must share the writes that confirm them. With one write per lock, lease renewals would be delayed
+     * so long that the locks would be suspended over and over.
      */
     @ParameterizedTest
     @OnBackEnds(calm = true)

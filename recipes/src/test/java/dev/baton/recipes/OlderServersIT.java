@@ -42,11 +42,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests the client against servers that lack features. The tests that take a back end matter most when
+ * Tests the client against servers that lack features. The tests that are parameterized by server matter most when
  * {@code .ci/test-zookeeper} runs them against an old release.
  */
 class OlderServersIT extends RecipeSuite {
-    /** Unloading a second copy of Netty unregisters the native methods of the first one, which breaks all other tests. */
+    /**
+     * Keeps the test's class loaders from being garbage-collected. Unloading a second copy of Netty would unregister
+     * the native methods of the first, which breaks all other tests.
+     */
     private static final List<ClassLoader> LOADERS = new CopyOnWriteArrayList<>();
 
     @ParameterizedTest
@@ -201,7 +204,10 @@ class OlderServersIT extends RecipeSuite {
         }
     }
 
-    /** Caffeine loads its classes by name, so a minimized jar or a native image does not contain them. */
+    /**
+     * Locks must work without Caffeine, whose classes are loaded by name and so are missing from a minimized jar or a
+     * native image.
+     */
     @Test
     void aLockDoesNotNeedCaffeine() throws Exception {
         List<URL> classPath = new ArrayList<>();

@@ -27,7 +27,7 @@ class ReadOnlyServerIT extends RecipeSuite {
     @MethodSource("dev.baton.testing.harness.ServerProduct#tested")
     void readsAndViewsWorkButProveNothing(ServerProduct kind) throws Exception {
         EnsembleUnderTest.Part part = EnsembleUnderTest.Part.of(kind);
-        // Apache ZooKeeper opens only local sessions while it is read-only.
+        // Enable local sessions, the only kind that a read-only Apache ZooKeeper server opens.
         EnsembleUnderTest ensemble = closing(EnsembleUnderTest.of(
                         List.of(part, part),
                         settings -> settings.withProperty("readonlymode.enabled", "true")

@@ -40,7 +40,7 @@ public abstract class RecipeSuite {
     protected static final Duration LONG_SESSION = Duration.ofSeconds(30);
 
     /**
-     * The session timeout for tests that let a session time out. A stalled machine can expire such a session early, so
+     * The session timeout for tests that let a session time out. A stalled host can expire such a session early, so
      * these tests need {@code @Tag("extended")}. The default build then runs them only in the simulator.
      */
     protected static final Duration SHORT_SESSION = Duration.ofSeconds(4);
@@ -145,8 +145,8 @@ public abstract class RecipeSuite {
     }
 
     /**
-     * Breaks the link, makes the client lose its session, and heals the link. The session times out in the simulator. On
-     * a real server it is expired explicitly, so that its timeout can be long enough for a busy machine.
+     * Breaks the link, makes the client lose its session, and heals the link. The session times out in the simulator.
+     * On a real server it is expired explicitly, so that its timeout can be long enough for a heavily loaded host.
      */
     protected static void loseSession(BackEnd on, FaultProxy link, BatonClient client) {
         if (on.isSimulated()) {
@@ -178,7 +178,7 @@ public abstract class RecipeSuite {
                 lost.complete(null);
             }
         });
-        // a short session may already have expired, if the link was broken earlier or the machine is busy
+        // A short session may already have expired, if the link was broken earlier or the host is overloaded.
         if (client.sessionId() != session || session == 0) {
             lost.complete(null);
         }

@@ -143,7 +143,7 @@ class RecreatedZnodeIT extends RecipeSuite {
         assertThat(producer.take(LIMIT).value()).isEqualTo("new");
     }
 
-    /** Returns a consumer that has taken A and read B in advance. */
+    /** Returns a consumer that has taken item A and prefetched item B. */
     private SimpleQueue<String> consumerThatKnowsB(BackEnd on, BatonClient client) throws Exception {
         SimpleQueue<String> consumer = closing(SimpleQueue.on(client, path, DataCodec.utf8()));
         SimpleQueue.on(observer(on), path, DataCodec.utf8()).putAll(List.of("A", "B"));
@@ -152,7 +152,10 @@ class RecreatedZnodeIT extends RecipeSuite {
         return consumer;
     }
 
-    /** Reproduces what happens to a queue that Curator created as a container. D gets the name that B had. */
+    /**
+     * Takes item B, and recreates the emptied queue with items C and D, so that D gets the name that B had. This
+     * happens to a queue that Curator created as a container.
+     */
     private void takeBAndRecreateWithCAndD(BackEnd on) throws Exception {
         try (SimpleQueue<String> other = SimpleQueue.on(observer(on), path, DataCodec.utf8())) {
             assertThat(other.take(LIMIT)).isEqualTo("B");

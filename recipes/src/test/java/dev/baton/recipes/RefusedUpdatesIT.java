@@ -46,7 +46,7 @@ class RefusedUpdatesIT extends RecipeSuite {
         assertThat(text(get(observer(kind).getDataAsync(path + "/m")).data())).isEqualTo("two");
     }
 
-    /** The next update is based on the existing data, not on the rejected data. */
+    /** After a rejected update, the next update must be based on the stored data, not on the rejected data. */
     @ParameterizedTest
     @OnBackEnds
     void anInstanceIsAsBeforeAfterARefusal(BackEnd kind) throws Exception {

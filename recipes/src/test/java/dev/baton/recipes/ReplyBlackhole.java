@@ -13,12 +13,16 @@ public final class ReplyBlackhole implements RequestListener {
     private final OpCode request;
     private final String node;
 
-    /** Completes when the client sends that request. */
+    /** Completes when the client sends the request that starts the holding back of replies. */
     public final CompletableFuture<Void> begun = new CompletableFuture<>();
 
     private boolean due = true; // guarded by this
 
-    /** @param node the path of the request, or null for any path */
+    /**
+     * Creates a listener that waits for the given type of request.
+     *
+     * @param node the path of the request, or null for any path
+     */
     public ReplyBlackhole(FaultProxy link, OpCode request, String node) {
         this.link = link;
         this.request = request;

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** User code that misbehaves in callbacks: it blocks, throws, and re-enters the client. */
 final class RestlessUser {
-    /** Longer than the session timeout of the test. */
+    /** How long a callback may block, which is longer than the session timeout of the test. */
     private static final long LONG_MILLIS = 3_000;
 
     private final CountDownLatch over = new CountDownLatch(1);

@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests that running clients follow an ensemble whose history was replaced, although its zxids are not higher. */
+/**
+ * Tests that running clients pick up the data of a restored or rebuilt ensemble, even if its zxids are no higher than
+ * those they have seen.
+ */
 class RestoredDataIT extends RecipeSuite {
     @ParameterizedTest
     @MethodSource("dev.baton.testing.harness.ServerProduct#tested")

@@ -49,7 +49,11 @@ class SharedJarsIT extends RecipeSuite {
         WAITS
     }
 
-    /** @param context the class loader and the tenant that the user code saw on its first call */
+    /**
+     * A deployed application.
+     *
+     * @param context the class loader and the tenant that the user code saw on its first call
+     */
     private record Deployment(BatonClient client, Reference<ClassLoader> loader, String context) {}
 
     @ParameterizedTest
@@ -97,8 +101,8 @@ class SharedJarsIT extends RecipeSuite {
     }
 
     /**
-     * Netty retains the exception that explains why no native transport is available, and with it the classes in its
-     * stack trace.
+     * The first application to use the shared jars must be unloadable, even though Netty retains the exception that
+     * explains why no native transport is available, and with it the classes in its stack trace.
      */
     @Test
     void theApplicationThatInitializesTheSharedJarsCanBeUnloaded() throws Exception {
@@ -133,7 +137,7 @@ class SharedJarsIT extends RecipeSuite {
         Runnable probe = () -> {
             ClassLoader seen = Thread.currentThread().getContextClassLoader();
             context.complete("loader=" + seen + " tenant=" + TENANT.get());
-            TENANT.set(loader); // many libraries leave values in thread-locals
+            TENANT.set(loader); // leave a value in a thread-local, as many libraries do
         };
         return new Deployment((BatonClient) start(loader, feature, probe), new WeakReference<>(loader), get(context));
     }

@@ -92,7 +92,7 @@ class ShortTimeoutsIT extends RecipeSuite {
                         .run("key", TINY, token -> CompletableFuture.completedFuture(new byte[0]))
                 != null);
 
-        @SuppressWarnings("ImmutableEnumChecker") // the calls have no state
+        @SuppressWarnings("ImmutableEnumChecker") // the lambdas are stateless
         private final Call call;
 
         Unblocked(Call call) {
@@ -212,7 +212,10 @@ class ShortTimeoutsIT extends RecipeSuite {
         get(all).release();
     }
 
-    /** A thread can release a lock while the event loop is still handing it over. Here the event loop itself does so. */
+    /**
+     * A thread's own release must not block its next attempt, even if the event loop is still completing the
+     * acquisition. To force that order, the test releases the lock on the event loop.
+     */
     @ParameterizedTest
     @OnBackEnds(calm = true)
     void aTryIsNotBlockedByTheCallersOwnRelease(BackEnd kind) throws Exception {

@@ -206,7 +206,7 @@ class ThreadingIT extends RecipeSuite {
 
         link.heal();
         awaitAnswer(client);
-        for (int i = 0; i < 20; i++) { // wait for more round trips than a reservation takes
+        for (int i = 0; i < 20; i++) { // allow enough round trips for a reservation to have been written
             client.sync("/");
         }
 
@@ -214,7 +214,10 @@ class ThreadingIT extends RecipeSuite {
         limiter.acquire(LIMIT);
     }
 
-    /** Interrupting a thread closes the channel that it is using, and blocks until the channel is closed. */
+    /**
+     * Tasks must not be interrupted from the event loop: interrupting a thread closes the channel that it is using,
+     * which can block.
+     */
     @ParameterizedTest
     @OnBackEnds(simulated = false, slow = true)
     void tasksAreNotInterruptedOnTheEventLoop(BackEnd on) throws Exception {
@@ -319,7 +322,7 @@ class ThreadingIT extends RecipeSuite {
         loopCpuNanos(client); // waits until the event loop has started the calls
         calls.forEach(call -> call.cancel(false));
 
-        // Work that is quadratic in the number of calls takes half a minute.
+        // The limit detects work that is quadratic in the number of calls, which would take half a minute.
         assertThat(Duration.ofNanos(loopCpuNanos(client) - before)).isLessThan(Duration.ofSeconds(8));
     }
 

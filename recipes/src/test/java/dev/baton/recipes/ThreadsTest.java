@@ -19,10 +19,13 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(120)
 class ThreadsTest {
-    /** Idle threads waiting for more work would stay for at least a second. */
+    /**
+     * The time within which all threads must exit. It is less than the second for which idle threads normally stay
+     * alive.
+     */
     private static final long NANOS_MAX = 900_000_000;
 
-    /** A busy machine can delay a thread's exit, but not on every attempt. */
+    /** How often to repeat the measurement. A heavily loaded host can delay a thread's exit, but not every time. */
     private static final int ATTEMPTS_MAX = 10;
 
     @Test

@@ -171,7 +171,10 @@ class UnknownOutcomeIT extends RecipeSuite {
         }
     }
 
-    /** The arrival is conditional on the znode's version, so a new version keeps it from being counted later. */
+    /**
+     * Withdrawing from a barrier must increment its znode's version, so that a conditional write of the arrival that is
+     * still in flight fails.
+     */
     @ParameterizedTest
     @OnBackEnds(slow = true, simulated = false)
     void withdrawingAnArrivalThatIsStillOnItsWayInvalidatesIt(BackEnd kind) throws Exception {

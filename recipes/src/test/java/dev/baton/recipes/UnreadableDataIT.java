@@ -92,7 +92,10 @@ class UnreadableDataIT extends RecipeSuite {
         assertThat(get(view.ready()).members()).hasSize(1);
     }
 
-    /** The server sends no events for these znodes, so only the new credentials can make the copies read them again. */
+    /**
+     * Caches and views must read again when credentials are added, because the server sent no events for znodes that
+     * the client could not read.
+     */
     @ParameterizedTest
     @OnBackEnds(simulated = false)
     void allCopiesFindWhatWasCreatedBeforeTheClientHadCredentials(BackEnd on) throws Exception {
@@ -195,7 +198,7 @@ class UnreadableDataIT extends RecipeSuite {
         client.addAuth(AuthInfo.digest("other", "secret")); // makes the semaphore read its limit again
         client.sync(path);
         var permit = semaphore.acquireAsync(LIMIT);
-        for (int i = 0; i < 20; i++) { // wait for more round trips than an acquisition takes
+        for (int i = 0; i < 20; i++) { // allow enough round trips for an acquisition to have completed
             client.sync(path);
         }
 

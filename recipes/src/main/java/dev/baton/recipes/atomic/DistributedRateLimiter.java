@@ -172,7 +172,7 @@ public final class DistributedRateLimiter {
             waiters.add(waiter);
             serve();
             endIfExpired(waiter);
-            // Defer to a separate task, because serve() and its callers complete waiters while iterating over them.
+            // Remove the waiter in a separate task, because waiters are completed while the list is being iterated.
             waiter.result().whenComplete((done, error) -> context.execute(() -> waiters.remove(waiter)));
             return waiter.result();
         });
@@ -242,8 +242,8 @@ public final class DistributedRateLimiter {
             states.close();
             if (result.isCancelled()) {
                 context.execute(() -> {
-                    // Reuse the cancelled call's permit only within the same batch. Adding it to a later batch would
-                    // exceed the burst.
+                    // Reuse the cancelled call's permit only while its batch of reserved permits is current. Adding it
+                    // to a later batch would exceed the burst.
                     if (validFromMicros == batch && !requesting) {
                         permits++;
                         serve();
@@ -271,7 +271,8 @@ public final class DistributedRateLimiter {
         NodeUpdate.Change take = new NodeUpdate.Change() {
             @Override
             public byte @Nullable [] apply(NodeSnapshot snapshot) {
-                // If every call has been cancelled or has timed out, a batch would only hold up other clients.
+                // If every call has been cancelled or has timed out, reserving more permits would only hold up other
+                // clients.
                 unwanted[0] = waiters.isEmpty();
                 if (unwanted[0]) {
                     return null;
@@ -281,7 +282,8 @@ public final class DistributedRateLimiter {
 
             @Override
             public boolean noOpHoldsForLaterStates() {
-                return true; // a newer state can only have fewer permits left, so it is safe to reject without a write
+                // a newer state can only have fewer permits left, so a refusal based on a stale read still holds
+                return true;
             }
 
             @Override
@@ -296,8 +298,9 @@ public final class DistributedRateLimiter {
     }
 
     /**
-     * Keeps the znode alive for a batch that is reserved beyond its TTL, which happens after a long wait or a change of
-     * rate. A TTL cannot be changed, but the server does not remove a znode that has a child.
+     * Creates a child to keep the limiter's znode from expiring while reserved permits are outstanding. A reservation
+     * can outlast the znode's TTL after a long wait or a change of rate. The TTL cannot be changed, but the server does
+     * not remove a znode that has a child.
      */
     private CompletableFuture<BatchedNodeUpdater.Outcome> outlastTtl(BatchedNodeUpdater.Outcome outcome) {
         Duration ttl = Gcra.timeToLiveOf(outcome.node());
@@ -320,7 +323,7 @@ public final class DistributedRateLimiter {
                 });
     }
 
-    /** A snapshot of the limiter's state at the time it requested a batch. */
+    /** A snapshot of the limiter's state at the time it asked the ensemble for a batch of permits. */
     private record BatchRequest(
             boolean learning, boolean unwanted, long latestMicros, long begunMicros, long fromMicros) {}
 
@@ -365,7 +368,8 @@ public final class DistributedRateLimiter {
     }
 
     /**
-     * Deletes the znode on expiry unless a client writes it again, because Apache ZooKeeper disables TTLs by default.
+     * Schedules the deletion of the limiter's znode for when it expires, unless a client writes it again. The client
+     * does this itself because Apache ZooKeeper disables TTL znodes by default.
      */
     private void deleteOnExpiry(NodeSnapshot node) {
         if (Gcra.timeToLiveOf(node) != null) {

@@ -40,8 +40,8 @@ final class Gcra {
     }
 
     /**
-     * Computes the reservation of the next batch, unless its permits would become valid only after the given monotonic
-     * time.
+     * Computes the reservation of the next batch of permits. Nothing is reserved if they would become valid only after
+     * the given monotonic time.
      */
     Step advance(NodeSnapshot snapshot, long latestMicros) {
         if (snapshot.exists()) {
@@ -71,7 +71,10 @@ final class Gcra {
         return (ttl == null ? bytes : bytes.putLong(ttl.toMillis())).array();
     }
 
-    /** Returns the TTL for a new znode, which covers a burst plus a reservation of one more period. */
+    /**
+     * Returns the TTL for a new znode, long enough for a full burst and one more period of reserved permits to be used
+     * up.
+     */
     Duration timeToLive() {
         return cappedTimeToLive(rate.period().multipliedBy(2));
     }
@@ -89,7 +92,10 @@ final class Gcra {
                 : null;
     }
 
-    /** Returns the time after which the znode allows a full burst, and is thus equivalent to a missing znode. */
+    /**
+     * Returns how long it takes until a full burst is available again. From then on, the znode can be deleted without
+     * affecting the limit.
+     */
     Duration timeUntilExpiry(NodeSnapshot snapshot) {
         return Duration.of(Math.max(0, usedUntil(snapshot) - clock.micros()), ChronoUnit.MICROS);
     }

@@ -171,7 +171,10 @@ public final class IdAllocator {
                 }));
     }
 
-    /** Skips the ids that this allocator has already reserved, which would be repeated if the counter went backward. */
+    /**
+     * Returns the counter's value, raised if necessary to skip the ids that this allocator has already reserved. This
+     * prevents duplicates if the counter has gone backward.
+     */
     private long atLeast(long reserved, long number) {
         if (reserved == 0 || number >= reserved) {
             return number;

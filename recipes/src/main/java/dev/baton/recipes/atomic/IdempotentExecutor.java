@@ -268,8 +268,8 @@ public final class IdempotentExecutor {
                         Runnable notStored = () -> storing.stored()
                                 .completeExceptionally(new ResultNotStoredException(context(storing), error));
                         if (storing.mayBeStored()) {
-                            // A write from an earlier session may have arrived since the last lookup, so check once
-                            // more. Now that the lock is gone, no further write can succeed.
+                            // An earlier attempt to store the result may have been applied since the last lookup, so
+                            // check once more. Now that the lock is gone, no further attempt can succeed.
                             lookUp(storing, notStored);
                         } else {
                             notStored.run();
@@ -293,8 +293,8 @@ public final class IdempotentExecutor {
     }
 
     /**
-     * Returns the error from creating the parent if it is permanent, and the original error otherwise, because a
-     * transient failure says nothing about the result.
+     * Chooses the error to report after creating the parent znode has failed: that failure if it is permanent, and the
+     * original error otherwise.
      */
     private static Throwable refusalOr(@Nullable Throwable parentFailure, Throwable otherwise) {
         Throwable cause = parentFailure == null ? otherwise : CallbackFuture.unwrapped(parentFailure);
@@ -313,7 +313,10 @@ public final class IdempotentExecutor {
         }
     }
 
-    /** Deletes the result on expiry if it should have a TTL but was stored without one. */
+    /**
+     * Schedules the deletion of a result that should expire but was stored without a TTL, because the server does not
+     * support TTL znodes.
+     */
     private void deleteOnExpiry(String result, Stat stat, CreateOptions used) {
         Duration ttl = resultOptions.ttl();
         if (ttl != null && used.ttl() == null) {

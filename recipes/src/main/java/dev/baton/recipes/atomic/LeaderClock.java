@@ -19,7 +19,7 @@ final class LeaderClock {
         this.monotonicMicros = monotonicMicros;
     }
 
-    /** Returns the monotonic time of this machine, in microseconds. */
+    /** Returns the local monotonic time, in microseconds. */
     long monotonicMicros() {
         return monotonicMicros.getAsLong();
     }
@@ -35,9 +35,9 @@ final class LeaderClock {
     }
 
     /**
-     * Updates the estimate from a write whose reply has just arrived. The estimate moves only as far as the leader's
-     * timestamp contradicts it, so a slow write does no harm, yet the estimate follows immediately if someone sets the
-     * leader's clock.
+     * Updates the estimate from a write whose reply has just arrived. The leader assigned its timestamp sometime
+     * between the request and the reply, and the estimate is corrected only as far as needed to agree with that. A slow
+     * write therefore does no harm, while a change to the leader's clock is picked up immediately.
      *
      * @param begunMicros the monotonic time at which the client sent the write
      * @param mtimeMillis the timestamp that the leader assigned to the write

@@ -95,7 +95,10 @@ public final class DistributedBarrier {
                         .thenCompose(found -> removal.removeIfSame(view, found.orElse(null), left))));
     }
 
-    /** Deletes the znode that the first attempt found, leaving alone any later znode at the same path. */
+    /**
+     * One call to remove the barrier. Its retries delete only the znode that the first attempt found, never a later one
+     * at the same path.
+     */
     private final class Removal {
         private @Nullable Stat target;
 

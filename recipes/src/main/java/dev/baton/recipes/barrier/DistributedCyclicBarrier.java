@@ -56,8 +56,8 @@ public final class DistributedCyclicBarrier {
     private static final Logger LOG = SafeLogger.of(DistributedCyclicBarrier.class);
 
     /**
-     * Withdrawing an arrival never times out: an arrival outlives its session, and a leftover one would let the other
-     * parties pass.
+     * The timeout for withdrawing an arrival, which is unlimited: an arrival outlives its session, and a leftover one
+     * would let the other parties pass too early.
      */
     private static final Duration REMOVAL_TIMEOUT = ChronoUnit.FOREVER.getDuration();
 
@@ -185,8 +185,7 @@ public final class DistributedCyclicBarrier {
         private boolean certain;
 
         /**
-         * Whether the phase has completed or the client has started to withdraw this arrival. From then on, a phase may
-         * complete without it.
+         * Whether the wait is over, because the phase has completed or the client has started to withdraw this arrival.
          */
         private boolean decided;
 
@@ -209,7 +208,8 @@ public final class DistributedCyclicBarrier {
         void store() {
             long deadline = System.nanoTime() + RecipeContext.nanos(timeout);
             Duration limit = Waits.allowingReplies(client, timeout);
-            // The withdrawal may have to wait for the reply to the arrival, and the client must stay open for both.
+            // Keep a closing client open until a cancelled arrival has been withdrawn, which may first require the
+            // reply to the arrival.
             result.whenComplete((ended, error) -> context.delayCloseUntil(finished));
             // A cancelled call must not arrive late, because that could complete the phase for the others.
             BatonClient view = context.clientUntil(result::isCancelled);
@@ -286,12 +286,12 @@ public final class DistributedCyclicBarrier {
             NodeUpdate.Change removal = snapshot -> {
                 State state = State.of(snapshot);
                 if (!state.arrived().contains(id)) {
-                    // The in-flight arrival may still be written: it may be creating the parent znodes, or belong to a
-                    // session that the client has abandoned but the server has not yet expired. Rewrite the znode so
-                    // that its version check fails.
+                    // The write that records the arrival may still be applied: it may be waiting for the parent znodes,
+                    // or belong to an abandoned session that has not expired yet. Rewrite the znode unchanged, so that
+                    // the version check of that write fails.
                     return stored ? null : state.bytes();
                 }
-                // From here on the arrival may be gone, even if the reply to this removal is lost.
+                // From here on, the znode may no longer record the arrival, even if the reply to this removal is lost.
                 certain = false;
                 return state.without(id).bytes();
             };

@@ -42,7 +42,7 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     private final CompletableFuture<DoubleBarrierEntry> entered = new CompletableFuture<>();
     private final CompletableFuture<Void> left = new CompletableFuture<>();
 
-    /** Completes when this member starts waiting for the others to enter. */
+    /** Completes when this member starts waiting for the other members to enter. */
     private final CompletableFuture<Boolean> awaiting = new CompletableFuture<>();
 
     private EphemeralNode node;
@@ -51,10 +51,13 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     /** The zxid at which this client saw all members present; 0 until then. */
     private long completeZxid;
 
-    /** The chain of this client's attempts to create {@code ready}. The future never fails. */
+    /**
+     * Completes when all of this client's attempts so far to create the {@code ready} znode have finished. It never
+     * fails.
+     */
     private CompletableFuture<@Nullable Void> announcing = CompletableFuture.completedFuture(null);
 
-    /** Whether {@code ready} is known to admit all the members that this client counted. */
+    /** Whether the {@code ready} znode is known to let all the members that this client counted enter. */
     private boolean announced;
 
     @SuppressWarnings("NullAway.Init") // the node field is initialized by enter()
@@ -146,8 +149,8 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     }
 
     /**
-     * Creates {@code ready} if necessary. Every member that has entered is responsible for it, because others may still
-     * be waiting for it.
+     * Creates the {@code ready} znode if necessary. Every member that has entered must make sure that it exists,
+     * because other members may still be waiting for it.
      */
     private void announceReady() {
         if (announced || left.isDone()) {
@@ -164,8 +167,8 @@ public final class DoubleBarrierEntry implements AutoCloseable {
             } else if (certain) {
                 onAnnounced();
             } else {
-                // The announcement may have failed. Wait for another member to create ready, or for the next recount to
-                // retry.
+                // Creating the ready znode may have failed. Wait for another member to create it, or for the next
+                // recount of the members to try again.
                 awaitReady();
             }
             return null;
@@ -194,8 +197,8 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     }
 
     /**
-     * Recounts periodically, because the members that should create {@code ready} may have crashed. Their znodes remain
-     * until their sessions expire, so no watch would report that.
+     * Counts the members again periodically, in case those that should create the {@code ready} znode have crashed. No
+     * watch would report that, because their znodes remain until their sessions expire.
      */
     private void countAgainLater() {
         long period = client.sessionTimeout().toNanos() / COUNTS_PER_SESSION_TIMEOUT;
@@ -254,8 +257,8 @@ public final class DoubleBarrierEntry implements AutoCloseable {
             }
         });
 
-        // Keep waiting in the background after a timeout, so that ready is still removed once the session of a dead
-        // member has expired.
+        // Keep waiting in the background after a timeout, so that the ready znode is still removed once the session of
+        // a dead member has expired.
         result.whenComplete(
                 (done, error) -> context.onTimeout(departure, cleanUpLimit(), () -> departure.cancel(false)));
         return Waits.completesWithin(client, result, blocked, timeout);
@@ -283,8 +286,8 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     }
 
     /**
-     * Waits until the others have left. The member whose name sorts first then removes {@code ready}. If it fails to,
-     * all members try.
+     * Waits until the other members have left. The member whose name sorts first then removes the {@code ready} znode.
+     * If it fails to, all members try.
      */
     private void awaitGone(Set<String> others, CompletableFuture<Remains> departure) {
         if (departure.isDone()) {
@@ -307,7 +310,7 @@ public final class DoubleBarrierEntry implements AutoCloseable {
         return allGone && (cleansUp || !Remains.of(snapshot).onlyReady());
     }
 
-    /** Gives the member whose name sorts first some time to remove {@code ready}. */
+    /** Removes the {@code ready} znode after a delay, in case the member that is responsible for it does not. */
     private void cleanUpLater(NodeSnapshot snapshot, CompletableFuture<Remains> departure) {
         if (Remains.of(snapshot).onlyReady()) {
             var timer = context.schedule(CLEANUP_TIMEOUT, () -> cleanUpIfNecessary(departure));
@@ -316,8 +319,8 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     }
 
     /**
-     * Checks again before removing {@code ready}, because the next round may need it by now. In that case, the watch
-     * will shortly report the change.
+     * Lists the children again, and lets the {@code ready} znode be removed only if no members are present. Otherwise
+     * the next round has begun and may need it.
      */
     private void cleanUpIfNecessary(CompletableFuture<Remains> departure) {
         client.getChildrenAsync(path).whenComplete((children, error) -> {
@@ -347,8 +350,8 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     }
 
     /**
-     * Removes {@code ready} if no members remain. A member that left earlier will have left it in place if this member
-     * was still present.
+     * Removes the {@code ready} znode if no members remain. Members that left earlier did not remove it, because this
+     * member was still present.
      */
     private void cleanUpAfter(CompletableFuture<Void> removal) {
         removal.thenCompose(done -> Requests.retry(
@@ -356,7 +359,8 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     }
 
     /**
-     * Returns how long to keep trying to remove {@code ready}. The znode disappears with its creator's session anyway.
+     * Returns how long to keep trying to remove the {@code ready} znode. Giving up is harmless, because it disappears
+     * with its creator's session.
      */
     private Duration cleanUpLimit() {
         return client.sessionTimeout().multipliedBy(2);
@@ -370,8 +374,8 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     /** Removes this member's znode, first creating {@code ready} if other members may still be waiting for it. */
     private CompletableFuture<Void> removeNode() {
         if (left.isDone() || announced || !entered.isDone() || entered.isCompletedExceptionally()) {
-            // The znode can be deleted immediately. When leaving, the listing of the members has already been sent, and
-            // the server executes it first, so it still shows all members of this round.
+            // No other member depends on us to create the ready znode, so delete our znode immediately. If leave() has
+            // just requested the member list, the server executes that request first, so the list still includes us.
             left.complete(null);
             return node.closeAsync();
         }
@@ -380,8 +384,8 @@ public final class DoubleBarrierEntry implements AutoCloseable {
                     if (!there) {
                         announceReady();
                     }
-                    // Wait for the announcement. It can take several requests, none of which can succeed once our znode
-                    // is gone.
+                    // Wait until the ready znode has been created. That can take several requests, none of which can
+                    // succeed once our own znode is gone.
                     return announcing;
                 })
                 .thenCompose(done -> {

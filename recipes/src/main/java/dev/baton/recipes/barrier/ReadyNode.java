@@ -84,9 +84,9 @@ final class ReadyNode {
     }
 
     /**
-     * Admits all members that arrived up to a zxid at which everyone was present. The transaction checks this member's
-     * znode, because otherwise it could create {@code ready} after the last member has left, and nobody would remove
-     * it.
+     * Creates or updates the {@code ready} znode, so that it admits all members that arrived up to the given zxid. The
+     * transaction checks this member's znode, because otherwise it could create {@code ready} after the last member has
+     * left, and nobody would remove it.
      *
      * @return a future that completes with true if the znode is known to exist; it fails if the server rejects the
      *     request
@@ -100,7 +100,10 @@ final class ReadyNode {
         return client.transaction().check(member);
     }
 
-    /** Commits an announcement. The result is false if a request failed for a transient reason. */
+    /**
+     * Commits the transaction that writes the {@code ready} znode. The result is false if a request failed for a
+     * transient reason.
+     */
     private static CompletableFuture<Boolean> commit(
             Transaction announcement, Supplier<CompletableFuture<Boolean>> onConflict) {
         return announcement.commitAsync().thenApply(done -> true).exceptionallyCompose(wrapped -> {
@@ -115,7 +118,8 @@ final class ReadyNode {
     }
 
     /**
-     * Keeps an existing znode if it admits the members. Otherwise replaces it, unless another announcement intervenes.
+     * Replaces an existing {@code ready} znode that is too old to admit the current members, unless another member
+     * replaces it first.
      */
     private CompletableFuture<Boolean> replace(long completeZxid) {
         var parent = client.existsAsync(barrier);
@@ -140,7 +144,10 @@ final class ReadyNode {
                 .thenCompose(end -> end);
     }
 
-    /** Removes the znode, unless a member has made an announcement since the barrier's znode had this version. */
+    /**
+     * Removes the {@code ready} znode if the barrier's znode still has the given version, that is, if no member has
+     * written {@code ready} since.
+     */
     CompletableFuture<Void> remove(int version) {
         CompletableFuture<Void> result = new CompletableFuture<>();
         client.transaction().check(barrier, version).delete(path).commitAsync().whenComplete((done, wrapped) -> {

@@ -123,14 +123,15 @@ final class ConfigStateUpdater {
         long deadline = System.nanoTime() + RecipeContext.nanos(Arguments.positive(timeout));
         Attempt attempt = new Attempt(change, deadline);
         attempt.result.whenComplete((version, error) -> {
-            // No need to wait for the reply: the server handles the write before any later request of the session.
+            // The undo can start while the write is still in flight, because the server executes a session's requests
+            // in order.
             if (error != null && (attempt.writing || attempt.unresolved != null)) {
                 undo.run();
             }
         });
         attempt(attempt, 1);
-        // Each request has its own timeout. This overall timeout also covers the caller's functions, and may fire first
-        // after a process pause.
+        // Each request has its own timeout. This overall timeout also covers the user's validator and update function,
+        // and may fire first after a process pause.
         context.onTimeout(
                 attempt.result,
                 timeout.plus(FUNCTION_MARGIN),
@@ -155,7 +156,7 @@ final class ConfigStateUpdater {
         @Nullable
         Next unresolved;
 
-        /** The last version number that turned out to be taken. The next attempt picks a higher one. */
+        /** The last version number that turned out to be in use already. The next attempt picks a higher one. */
         long taken;
 
         Attempt(Function<ConfigState, Next> change, long deadline) {
@@ -193,8 +194,9 @@ final class ConfigStateUpdater {
         if (attempt.result.isDone()) {
             return;
         }
-        // While the number of an unresolved version is still free, a retry competes with it for that number, so only
-        // one of them can succeed.
+        // An earlier write of this version has an unknown outcome. Retrying is safe as long as its version number is
+        // still free, because both writes claim that number and only one can succeed. Otherwise, find out who took the
+        // number.
         Next lost = attempt.unresolved;
         if (lost != null && lost.isNew() && now.last() >= lost.version().number()) {
             findOut(
@@ -208,7 +210,8 @@ final class ConfigStateUpdater {
             return;
         }
         ConfigState state = now.after(attempt.taken);
-        // Instances keep a staged version when the znode is deleted, so restore the znode even if nothing else changes.
+        // If the znode has been deleted, restore it even if nothing else changes. Otherwise instances would keep using
+        // a version that was staged before the deletion.
         boolean restore = snapshot.bytes().length == 0 && now.last() > 0;
         // Run the change off the event loop, because it calls the user's validator and update function.
         context.offload(() -> attempt.change.apply(state), attempt.result)

@@ -86,7 +86,7 @@ public final class ConfigSubscriber implements AutoCloseable {
         }
         byte[] json = ConfigStateJson.writeAcknowledgement(answer);
         view.context().execute(() -> {
-            // The result can be ignored, because the node logs a warning if the server rejects the write.
+            // The result can be ignored, because a rejected write is already logged as a warning.
             var unused = node.updateAsync(json);
         });
     }

@@ -35,10 +35,10 @@ final class RolloutDriver implements RolloutMachine.Commands {
     private Timer timer = Timer.NONE;
     private Timer soakTimer = Timer.NONE;
 
-    /** The incarnation of each instance at the start of the soak period, used to detect restarts. */
+    /** Identifies the process of each instance at the start of the soak period, so that restarts can be detected. */
     private Map<String, Long> soaking = Map.of();
 
-    /** Whether the step has timed out, in which case its soak period cannot restart. */
+    /** Whether the current rollout step has timed out, in which case its soak period cannot restart. */
     private boolean overdue;
 
     private @Nullable RolloutMonitor monitor;
@@ -97,7 +97,10 @@ final class RolloutDriver implements RolloutMachine.Commands {
                 }));
     }
 
-    /** Fails a step that has timed out. A step that is soaking may finish its current soak time, but not restart it. */
+    /**
+     * Fails a rollout step that has timed out. If the step is in its soak period, it may finish that period but not
+     * restart it.
+     */
     private void timedOut(int step) {
         if (machine.isOver() || step != machine.step()) {
             return;
@@ -200,7 +203,10 @@ final class RolloutDriver implements RolloutMachine.Commands {
         return before != null && !before.equals(report.incarnations().get(id));
     }
 
-    /** Fails the step, because an acknowledgement that the publisher cannot read may report a failure. */
+    /**
+     * Fails the rollout step because the publisher is not permitted to read an acknowledgement, which might report a
+     * failure.
+     */
     private void failUnreadable(String path) {
         fail("the publisher has no permission to read " + path + "; add credentials or change the ACL");
     }
@@ -222,7 +228,7 @@ final class RolloutDriver implements RolloutMachine.Commands {
     private void end(CompletableFuture<ConfigVersion> last, boolean promoted) {
         timer.cancel();
         soakTimer.cancel();
-        context.delayCloseUntil(last); // a version that stays staged blocks all publishers
+        context.delayCloseUntil(last); // a version left staged would block all publishers
         last.whenComplete((done, error) -> {
             if (error == null) {
                 result.complete(new RolloutResult(promoted, version, promoted ? "" : reason, acknowledgements));

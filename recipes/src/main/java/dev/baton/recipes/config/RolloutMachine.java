@@ -10,11 +10,11 @@ package dev.baton.recipes.config;
  *      \----------- a failed instance, timeout, ended by another client ---> ROLL_BACK
  * </pre>
  *
- * <p>The machine does no I/O and handles one event at a time. Its last command is {@link Commands#promote} or
+ * <p>The state machine does no I/O and handles one event at a time. Its last command is {@link Commands#promote} or
  * {@link Commands#rollBack}.
  */
 final class RolloutMachine {
-    /** The commands that the machine issues. */
+    /** The commands that the state machine issues to its driver. */
     interface Commands {
         /**
          * Stages the version for the audience of a step. The driver responds by calling {@link RolloutMachine#staged}.
@@ -22,8 +22,8 @@ final class RolloutMachine {
         void stage(int step);
 
         /**
-         * Starts the soak timer. When it fires, the driver calls {@link RolloutMachine#soaked} with the same ticket and
-         * then reports a new count.
+         * Starts the timer for a step's soak time. When it fires, the driver calls {@link RolloutMachine#soaked} with
+         * the same ticket, and then reports the current instance counts.
          */
         void soak(int ticket);
 
@@ -52,7 +52,7 @@ final class RolloutMachine {
     private boolean over;
 
     /**
-     * Creates a machine before the first step.
+     * Creates the state machine for a rollout that has not started yet.
      *
      * @param steps the number of audiences; each includes the one before
      * @param appliedFraction the fraction of an audience that must have applied the version, 0 to 1

@@ -123,7 +123,8 @@ final class RolloutMonitor implements AutoCloseable {
     }
 
     /**
-     * Notifies the listener again: immediately if the monitor is up to date, and otherwise as soon as it has caught up.
+     * Sends the listener a fresh progress report: immediately if the monitor is up to date, and otherwise as soon as it
+     * has caught up.
      */
     void reportAgain() {
         updater.context().execute(this::report);

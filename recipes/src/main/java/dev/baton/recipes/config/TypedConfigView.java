@@ -85,7 +85,7 @@ public final class TypedConfigView<T> implements AutoCloseable {
     @CheckReturnValue
     public CompletableFuture<Optional<T>> ready() {
         RecipeContext context = view.context();
-        // Go through the worker, so that it has converted the version by the time the future completes.
+        // Complete the future on the conversion worker, behind the task that converts this version.
         return context.call(() -> Futures.composed(
                 CallbackFuture.awaited(view.ready()),
                 read -> CompletableFuture.supplyAsync(this::value, worker)

@@ -125,8 +125,8 @@ final class VersionHistory {
      * Prunes the oldest versions if there are more than {@code max}. Never removes the active or the staged version.
      */
     void prune(int max, ConfigStateUpdater updater) {
-        // Read the numbers before the state. A version that becomes active afterwards is then either already staged, or
-        // newer than all the numbers we have read.
+        // Read the version numbers before the current state. That way, a version that becomes active in the meantime is
+        // never pruned: it is either staged in the state we read, or newer than all the numbers we read.
         numbers()
                 .thenCompose(numbers -> numbers.size() <= max
                         ? CompletableFuture.completedFuture(null)

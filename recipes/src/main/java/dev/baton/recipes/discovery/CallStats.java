@@ -5,7 +5,10 @@ final class CallStats {
     /** The weight of the latest call in the moving average of the latency. */
     private static final double NEWEST_WEIGHT = 0.2;
 
-    /** How long statistics remain valid. Without expiry, a slow instance would never get another call. */
+    /**
+     * How long an instance's statistics remain valid. If they never expired, an instance that was once slow would never
+     * be chosen again.
+     */
     private static final long VALID_NANOS = 10_000_000_000L;
 
     private static final int FAILURES_COUNTED_MAX = 10;
@@ -34,8 +37,8 @@ final class CallStats {
     }
 
     /**
-     * Records a failed call. Its duration affects the average only if it was longer, because failing quickly does not
-     * make an instance fast.
+     * Records a failed call. Its duration counts toward the average latency only if it is above the average, because
+     * failing quickly does not make an instance fast.
      *
      * <p>A call that began before the last ejection is ignored. Otherwise each call that was in flight would extend the
      * ejection.

@@ -11,8 +11,8 @@ import java.util.TreeMap;
 
 /**
  * Retains a service's instances for a while if many of them vanish within a short time, because that suggests a
- * registry failure rather than a failure of the instances. Such instances are called suspects. An instance that
- * vanishes on its own is removed immediately.
+ * registry failure rather than a failure of the instances. Such retained instances are called suspects. An instance
+ * that vanishes on its own is removed immediately.
  *
  * <p>An instance that was closed or drained never becomes a suspect, nor does any instance of a service with fewer than
  * three instances. Does no I/O; not thread-safe.
@@ -67,8 +67,8 @@ final class MassExpiryGuard {
             vanished.poll();
         }
         int before = present.size() + vanished.size();
-        // Check only when an additional instance has vanished unexpectedly. A closed instance also raises the fraction,
-        // by shrinking the total, but does not indicate a registry failure.
+        // Check for a mass expiry only when another instance has vanished unexpectedly. An instance that was closed
+        // also raises the vanished fraction, by shrinking the total, but does not indicate a registry failure.
         if (moreVanished && before >= INSTANCES_MIN && vanished.size() > expiryFraction * before) {
             for (Vanished one : vanished) {
                 suspects.putIfAbsent(one.instance().id(), one);
@@ -77,12 +77,12 @@ final class MassExpiryGuard {
         expire(nowNanos);
     }
 
-    /** Removes the suspects that have expired. Returns whether there were any. */
+    /** Removes the vanished instances whose retention time has expired. Returns whether there were any. */
     boolean expire(long nowNanos) {
         return suspects.values().removeIf(suspect -> nowNanos - suspect.sinceNanos() >= suspectNanos);
     }
 
-    /** Returns the nanoseconds until the next suspect expires, or -1 if there are no suspects. */
+    /** Returns the nanoseconds until the next retained instance expires, or -1 if there is none. */
     long nextExpiryNanos(long nowNanos) {
         long next = -1;
         for (Vanished suspect : suspects.values()) {
@@ -92,14 +92,14 @@ final class MassExpiryGuard {
         return next;
     }
 
-    /** Returns the registered instances and the suspects, sorted by id. */
+    /** Returns the registered instances and the vanished ones that are being retained, sorted by id. */
     List<ServiceInstance> all() {
         Map<String, ServiceInstance> all = new TreeMap<>(present);
         suspects.forEach((id, suspect) -> all.put(id, suspect.instance()));
         return new ArrayList<>(all.values());
     }
 
-    /** Returns the ids of the suspects, in order. */
+    /** Returns the sorted ids of the vanished instances that are being retained. */
     List<String> suspectIds() {
         return new ArrayList<>(suspects.keySet());
     }

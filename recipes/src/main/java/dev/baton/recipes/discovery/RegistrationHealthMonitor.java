@@ -62,7 +62,7 @@ final class RegistrationHealthMonitor {
     }
 
     /**
-     * Updates the registration from the current health status, and schedules the next review. Reviews continue while
+     * Updates the registration from the current health status, and schedules the next update. Updates continue while
      * the instance is unhealthy, because the server may have rejected the write that marked it as such.
      */
     private void review() {

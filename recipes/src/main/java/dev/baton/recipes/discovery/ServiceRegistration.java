@@ -190,8 +190,8 @@ public final class ServiceRegistration implements AutoCloseable {
     }
 
     /**
-     * Returns the data to write. If an operator's edit arrived after the update was queued, the two have been merged,
-     * and writing the original update would undo the edit.
+     * Returns the data to write for a queued update. If an operator has edited the znode since the update was queued,
+     * this is the merged result, because the update's original data would undo the edit.
      */
     private synchronized byte[] unlessEdited(byte[] json, int editsBefore) {
         return edits == editsBefore ? json : InstanceJson.write(entry);
@@ -272,7 +272,7 @@ public final class ServiceRegistration implements AutoCloseable {
                 entry = InstanceJson.readEntry(kept);
             } catch (IOException e) {
                 throw new UncheckedIOException(
-                        "cannot parse the instance data that this client wrote", e); // cannot happen
+                        "cannot parse the instance data that this client wrote", e); // cannot happen for our own JSON
             }
         }
     }
@@ -284,8 +284,8 @@ public final class ServiceRegistration implements AutoCloseable {
     }
 
     /**
-     * Handles data written by another client, either an operator or this process's previous run. From a previous run,
-     * only the {@code enabled} field is adopted.
+     * Handles instance data that this registration did not write. An operator's edit is adopted. From data left by this
+     * process's previous run, only the {@code enabled} field is adopted.
      */
     private synchronized byte[] onEdit(byte @Nullable [] own, byte[] found, Consumer<byte[]> agreed) {
         try {

@@ -111,7 +111,7 @@ public final class ServiceView implements AutoCloseable {
      */
     @CheckReturnValue
     public CompletableFuture<ServiceSnapshot> ready() {
-        // Go through the worker, so that it has processed the snapshot by the time the future completes.
+        // Complete the future on the view's worker, behind the task that processes the snapshot.
         return context.call(() -> Futures.composed(
                 children.ready(),
                 read -> CompletableFuture.supplyAsync(() -> latest, worker)
@@ -239,8 +239,9 @@ public final class ServiceView implements AutoCloseable {
     }
 
     /**
-     * Returns the ids of the instances whose disappearance does not suggest a registry failure. This includes all
-     * Curator instances, or callers would keep using the stopped instances of a rolling deployment for minutes.
+     * Returns the ids of the instances whose disappearance does not suggest a registry failure: those that were closed,
+     * and all Curator instances. Curator does not signal a deliberate close, so its stopped instances would otherwise
+     * stay in use for minutes during a rolling deployment.
      */
     private Set<String> idsThatMayLeave(Set<String> closedNames) {
         Set<String> ids = new HashSet<>();

@@ -76,7 +76,7 @@ public final class PartitionAssigner implements AutoCloseable {
     private final PartitionListener listener;
     private final FailureLog claimFailures;
 
-    /** Leaves the group and the election, and closes the watch. */
+    /** The shutdown action that leaves the group and the election, and closes the assignment watch. */
     private Runnable leave = () -> {};
 
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -87,7 +87,7 @@ public final class PartitionAssigner implements AutoCloseable {
     private boolean heldIsOutdated;
     private int failures;
 
-    /** The number of claims that are still being released. */
+    /** The number of partition locks that are still being released. */
     private int releasing;
 
     /** The partitions that this member is working on. {@link #held} is a snapshot of this set. */
@@ -210,8 +210,8 @@ public final class PartitionAssigner implements AutoCloseable {
     }
 
     /**
-     * Warns if the members disagree about the partitions. The leader assigns those in its own list, and a member claims
-     * only those that are also in its list.
+     * Warns if the members disagree about the list of partitions. The leader assigns those in its own list, and a
+     * member claims only those that it knows too.
      */
     private void warnIfPartitionsDiffer(Set<String> assigned) {
         // The assignment is empty until the leader has seen a member.
@@ -227,7 +227,7 @@ public final class PartitionAssigner implements AutoCloseable {
                 assigned.stream().filter(name -> !partitions.contains(name)).toList());
     }
 
-    /** Queues an event for the machine, behind any pending events. */
+    /** Queues an event for the state machine, behind any pending events. */
     private void post(Runnable event) {
         context.execute(() -> {
             event.run();
@@ -270,7 +270,7 @@ public final class PartitionAssigner implements AutoCloseable {
         context.scheduleNanos(Requests.backoffNanos(failures), () -> post(() -> machine.refused(partition, ticket)));
     }
 
-    /** Executes the commands of the machine. */
+    /** Executes the commands of the state machine. */
     private final class Commands implements PartitionMachine.Commands {
         @Override
         public void claim(String partition, int ticket) {

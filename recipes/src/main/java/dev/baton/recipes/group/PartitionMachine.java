@@ -18,21 +18,21 @@ import java.util.TreeSet;
  *
  * <p>Only one member can hold a claim, so the next member starts only after this one has released the claim or its
  * session has expired, and it gets a larger fencing token. A member never runs two jobs for the same partition
- * concurrently, even after a loss. The machine does no I/O and handles one event at a time.
+ * concurrently, even after a loss. The state machine does no I/O and handles one event at a time.
  */
 final class PartitionMachine {
     /**
-     * The commands that the machine issues. A ticket identifies one claim. The driver reports each result
+     * The commands that the state machine issues. A ticket identifies one claim. The driver reports each result
      * asynchronously, never from within the call.
      */
     interface Commands {
         /**
          * Claims a partition. The driver responds with {@link PartitionMachine#granted} or
-         * {@link PartitionMachine#refused}, unless the machine drops the claim first.
+         * {@link PartitionMachine#refused}, unless the state machine drops the claim first.
          */
         void claim(String partition, int ticket);
 
-        /** Cancels or releases a claim. The machine does this once for each claim that has not failed. */
+        /** Cancels or releases a claim. Called once for each claim that has not failed. */
         void drop(String partition, int ticket);
 
         /** Starts the work on a partition. */
@@ -74,7 +74,10 @@ final class PartitionMachine {
         }
     }
 
-    /** Reports that the member holds a claim. If the ticket is outdated, the machine drops the claim. */
+    /**
+     * Reports that the member has acquired its claim on a partition. If the ticket is outdated, the claim is released
+     * again.
+     */
     void granted(String partition, int ticket) {
         if (isIn(State.CLAIMING, partition, ticket)) {
             entries.put(partition, new Entry(State.WORKING, ticket));

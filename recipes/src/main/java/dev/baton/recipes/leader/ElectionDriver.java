@@ -113,7 +113,8 @@ final class ElectionDriver implements ElectionMachine.Commands {
             gone.whenComplete((done, error) -> checker.stop());
         }
         ListenerRegistration closeStep = context.beforeClose(() -> {
-            post(() -> {}); // An empty event is enough, because posting any event checks whether the client is closing.
+            // An empty event is enough: after every event, the driver checks whether the client is closing.
+            post(() -> {});
             return CompletableFuture.completedFuture(null);
         });
         gone.whenComplete((done, error) -> closeStep.close());
@@ -133,8 +134,8 @@ final class ElectionDriver implements ElectionMachine.Commands {
     }
 
     CompletableFuture<Leadership> elected() {
-        // Go through the event loop unless the leadership is held: if its lease has run out, only the loop can tell
-        // whether it is over.
+        // Return a held leadership immediately. Otherwise ask the event loop, because only it can tell whether a
+        // leadership whose lease has run out is over.
         return leadership()
                 .filter(Leadership::isHeld)
                 .map(CompletableFuture::completedFuture)
@@ -189,12 +190,12 @@ final class ElectionDriver implements ElectionMachine.Commands {
         post(() -> machine.stop(EndReason.CLOSED));
     }
 
-    /** Queues an event for the machine, behind any pending events. */
+    /** Queues an event for the state machine, behind any pending events. */
     private void post(Runnable event) {
         context.execute(() -> {
             event.run();
-            // Stop the machine if the client is closing. An active participant detects that itself, but there is none
-            // during a cooldown or while the health check is failing.
+            // Stop the state machine if the client is closing. A participant in the election would detect that itself,
+            // but there is none during a cooldown or while the health check is failing.
             if (run == null && (context.isClosing() || client.state().isFinal())) {
                 machine.stop(EndReason.CLIENT_CLOSED);
             }
@@ -218,8 +219,9 @@ final class ElectionDriver implements ElectionMachine.Commands {
 
     private ContentionSpec spec() {
         byte[] data = options.id().getBytes(StandardCharsets.UTF_8);
-        // Use the writer rule: unlike a mutex, it lists the participants again before admission. That is needed here
-        // because the predecessor may have stepped down for a participant with another layout.
+        // Use the admission rule for writers, which lists the participants again before admitting one. The election
+        // needs that listing because the previous leader may have stepped down when a participant from an incompatible
+        // client library joined.
         return ContentionSpec.of(path, options.layout().label(), AdmissionRule.WRITER, true, FOREVER)
                 .withData(() -> data);
     }
@@ -257,7 +259,7 @@ final class ElectionDriver implements ElectionMachine.Commands {
         /** Whether the znode was deleted while the leader's task was still running. */
         private boolean releasedDuringTask;
 
-        /** Passes an event to the machine, unless this run is over by then. */
+        /** Passes an event to the state machine, unless this candidacy is over by then. */
         void postIfCurrent(Runnable event) {
             post(() -> {
                 if (run == this) {
@@ -272,7 +274,7 @@ final class ElectionDriver implements ElectionMachine.Commands {
             held.lost().thenAccept(loss -> postIfCurrent(() -> machine.lost(reasonOf(loss))));
             postIfCurrent(() -> {
                 node = held;
-                // Subscribe only after admission. Before that, there is no leadership to revoke.
+                // Listen for revocation requests only after admission. Before that, there is no leadership to revoke.
                 held.revocation().thenRun(() -> postIfCurrent(machine::revocationRequested));
                 machine.admitted();
             });
@@ -294,12 +296,12 @@ final class ElectionDriver implements ElectionMachine.Commands {
 
         @Override
         public void lost(LostReason reason) {
-            // Nothing to do: the machine is notified when this run finishes.
+            // Nothing to do: the state machine is notified when this candidacy finishes.
         }
 
         /**
-         * Finishes the run once the leader's task has returned. Finishing earlier would let this participant be
-         * re-elected while it cannot start a new task.
+         * Finishes this candidacy once the leader's task has returned. Otherwise the participant could be re-elected
+         * while its previous task is still running.
          */
         void finish() {
             if (leadership == null || leadership.taskReturned().isDone()) {
@@ -343,7 +345,7 @@ final class ElectionDriver implements ElectionMachine.Commands {
         current.leadership = elected;
         LOG.info("elected path={} id={} {}", path, options.id(), held);
         if (closed) {
-            elected.renounce(); // close() ran too early to see this leadership
+            elected.renounce(); // close() was called just before this leadership began, so end it here
         }
         events.elected(elected);
         var unused = held.addListener(Runnable::run, state -> events.leaseChanged(elected, state));

@@ -5,15 +5,16 @@ package dev.baton.recipes.leader;
  * process is unhealthy, during the cooldown after a resignation, and after {@link #stop}. A run is one candidacy; the
  * next run begins once the previous run's znode is deleted.
  *
- * <p>The machine ends each announced leadership exactly once, before its znode is removed. It does no I/O, handles one
- * event at a time, and ignores stale events that do not match its current phase.
+ * <p>The state machine ends each announced leadership exactly once, before its znode is removed. It does no I/O,
+ * handles one event at a time, and ignores stale events that do not match its current phase.
  */
 final class ElectionMachine {
     /**
-     * The commands that the machine issues. The driver reports each result asynchronously, never from within the call.
+     * The commands that the state machine issues. The driver reports each result asynchronously, never from within the
+     * call.
      */
     interface Commands {
-        /** Starts a new run by joining the election. */
+        /** Joins the election with a new znode. */
         void contend();
 
         /** Announces that this participant has become the leader. */
@@ -22,7 +23,7 @@ final class ElectionMachine {
         /** Ends the leadership. */
         void end(EndReason reason);
 
-        /** Withdraws from the election and deletes this run's znode. */
+        /** Withdraws from the election and deletes the participant's znode. */
         void withdraw();
 
         /** Calls {@link ElectionMachine#backoffElapsed} after a backoff. */
@@ -70,7 +71,10 @@ final class ElectionMachine {
         }
     }
 
-    /** Ends the leadership, if there is one. The next run then waits for {@link #cooledDown}. */
+    /**
+     * Ends the leadership, if there is one. The participant then stays out of the election until {@link #cooledDown} is
+     * called.
+     */
     void resign(EndReason reason) {
         if (phase == Phase.LEADING) {
             cooling = true;
@@ -107,7 +111,7 @@ final class ElectionMachine {
         }
     }
 
-    /** Reports that the run is over and its znode has been deleted. */
+    /** Reports that the participant has left the election and its znode has been deleted. */
     void finished() {
         if (phase == Phase.LEAVING || phase == Phase.CONTENDING) {
             phase = Phase.IDLE;
@@ -115,13 +119,14 @@ final class ElectionMachine {
         }
     }
 
-    /** Reports that the run is over because the server rejected a request. */
+    /** Reports that the participant has dropped out of the election because the server rejected a request. */
     void refused() {
         if (phase == Phase.CONTENDING) {
             phase = Phase.PAUSING;
             commands.pause();
         } else {
-            // The run was withdrawn before the rejection arrived, and no other event will report that it has finished.
+            // The participant had already withdrawn when the rejection arrived, and no other event will report that it
+            // has finished.
             finished();
         }
     }
@@ -141,7 +146,7 @@ final class ElectionMachine {
         }
     }
 
-    /** Ends the current run, if there is one. */
+    /** Withdraws the current candidacy, if there is one. */
     private void leave(EndReason reason) {
         boolean wasLeading = phase == Phase.LEADING;
         if (wasLeading || phase == Phase.CONTENDING) {

@@ -113,7 +113,7 @@ final class LeaderTaskRunner implements LeaderListener {
                 pause = PAUSE_AFTER_FAILURE;
             } finally {
                 thread.leave();
-                Thread.interrupted(); // the task may have set the flag, which is not meant for the executor's next task
+                Thread.interrupted(); // clear the interrupt flag, so that it does not affect the executor's next task
                 replace(Phase.RUNNING, Phase.OVER);
                 end(pause);
             }

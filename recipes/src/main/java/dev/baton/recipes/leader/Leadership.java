@@ -189,7 +189,7 @@ public final class Leadership implements FencedLease {
     @SuppressWarnings("NullAway") // a CompletableFuture<Void> completes with null
     void endTask() {
         held.context().runOnLoop(() -> {
-            // Complete this first, because completing nodeRemovable triggers the removal of the znode.
+            // Complete taskReturned first, because completing nodeRemovable triggers the removal of the znode.
             taskReturned.complete(null);
             nodeRemovable.complete(null);
         });

@@ -51,8 +51,8 @@ final class Acquisition<T> implements ContentionDriver.Listener {
     }
 
     /**
-     * Acquires a lock if it becomes free before the timeout. If {@code spec} does not wait for other participants, its
-     * timeout only limits the wait for a server, and exceeding it is an error.
+     * Acquires a lock if it becomes free before the timeout. If {@code spec} says not to wait for other participants,
+     * the timeout only limits the wait for a server, and the call fails if it expires.
      */
     static CompletableFuture<Optional<LockHandle>> tryAcquire(
             SessionMonitor monitor, ContentionSpec spec, LockOptions options) {

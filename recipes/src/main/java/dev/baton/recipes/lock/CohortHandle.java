@@ -88,8 +88,8 @@ final class CohortHandle extends DerivedHandle {
     @Override
     public Transaction fence(Transaction transaction) {
         Transaction fenced = shared.fence(transaction);
-        // The znode outlives this member's turn, so once the member has released the lock, add a check that always
-        // fails: an ephemeral znode cannot have children.
+        // Fenced transactions must fail once this member has released the lock, but the shared znode may still exist.
+        // So add a check that always fails: an ephemeral znode cannot have children.
         return released.get() ? fenced.check(path() + "/released") : fenced;
     }
 

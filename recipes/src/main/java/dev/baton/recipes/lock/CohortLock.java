@@ -43,10 +43,9 @@ public final class CohortLock implements FencedLock {
     private final RecipeContext context;
 
     /**
-     * Serializes access to the machine and the fields below. They are not confined to the event loop, because fast
-     * local hand-overs are the point of this class, and a detour through the loop makes them a third slower. If the
-     * application implements the shared lock, the steps run on a worker, because the caller may be a client's event
-     * loop.
+     * Serializes access to the state machine and the fields below. It is not the event loop, because a detour through
+     * the loop would make local hand-overs a third slower. If the application implements the shared lock, this executor
+     * uses a worker thread, so that user code never runs on a client's event loop.
      */
     private final Executor steps;
 
@@ -58,7 +57,7 @@ public final class CohortLock implements FencedLock {
     private long acquiredNanos;
     private boolean cancelled;
 
-    /** Completes with the result of the non-waiting attempt, if the current acquisition began with one. */
+    /** Completes with the result of the initial non-blocking attempt to acquire the shared lock, if one was made. */
     private CompletableFuture<Boolean> probed = CompletableFuture.completedFuture(true);
 
     /**
@@ -191,8 +190,8 @@ public final class CohortLock implements FencedLock {
      */
     private static boolean isRevoked(LockHandle handle) {
         CompletableFuture<Void> requested = handle.revocationRequested();
-        // Complete our copy of the future to detach it from the handle, which would otherwise retain one copy per
-        // hand-over.
+        // Test the future by trying to complete it. That also detaches it from the handle, which would otherwise retain
+        // one future per hand-over.
         return requested instanceof CallbackFuture
                 ? !CallbackFuture.awaited(requested).complete(null)
                 : requested.isDone();
@@ -244,7 +243,7 @@ public final class CohortLock implements FencedLock {
         }
     }
 
-    /** Executes the commands of the machine, and passes each result to it in a later task. */
+    /** Executes the commands of the state machine, and reports each result in a later task. */
     private final class Commands implements CohortMachine.Commands<Member> {
         @Override
         public void acquire(Member first) {
@@ -257,8 +256,8 @@ public final class CohortLock implements FencedLock {
         }
 
         /**
-         * Tries the lock without waiting first, because a waiting acquisition does not reveal whether the lock is
-         * contended.
+         * Tries to acquire the shared lock without waiting. Unlike a waiting acquisition, this reveals whether the lock
+         * is contended.
          */
         private void probe(Member first) {
             CompletableFuture<Boolean> answered = new CompletableFuture<>();

@@ -6,15 +6,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Shares one remote lock among the members of a process. The holder hands the lock to the next waiting member without
- * contacting the ensemble. The process releases the remote lock after the maximum number of hand-overs, when it is
- * recalled, or when no member is waiting. At most one member holds the lock at a time. The machine does no I/O and
- * handles one event at a time.
+ * contacting the ensemble. The process releases the remote lock after the maximum number of hand-overs, when asked to,
+ * or when no member is waiting. At most one member holds the lock at a time. The state machine does no I/O and handles
+ * one event at a time.
  *
  * @param <M> the type of the members
  */
 final class CohortMachine<M> {
     /**
-     * The commands that the machine issues. The driver reports each result asynchronously, never from within the call.
+     * The commands that the state machine issues. The driver reports each result asynchronously, never from within the
+     * call.
      */
     interface Commands<M> {
         /**
@@ -54,7 +55,7 @@ final class CohortMachine<M> {
     private boolean recalled;
 
     /**
-     * Creates a machine without members.
+     * Creates a state machine without members.
      *
      * @param maxHandOvers how many times the process hands the lock over before releasing the remote lock
      */

@@ -15,7 +15,11 @@ abstract sealed class DerivedHandle implements LockHandle permits CohortHandle, 
     final Listeners<LockState> states = new Listeners<>(LockState.HELD);
     final RecipeContext context;
 
-    /** @param source the handle whose client provides the callback thread */
+    /**
+     * Creates a handle whose listeners run on the callback thread of another handle's client.
+     *
+     * @param source the handle whose client provides the callback thread
+     */
     DerivedHandle(LockHandle source) {
         context = contextOf(source);
     }

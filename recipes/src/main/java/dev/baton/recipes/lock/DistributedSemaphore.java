@@ -368,7 +368,7 @@ public final class DistributedSemaphore implements AutoCloseable {
         return queue.with(LockOptions.DEFAULT.forCaller(owner, null));
     }
 
-    /** Returns whether this client has not used the semaphore's path recently. */
+    /** Returns whether this client has not used the semaphore recently, in which case it is probably uncontended. */
     boolean isNewName() {
         return ContentionDriver.isNewName(context, queue.path());
     }

@@ -62,7 +62,10 @@ public final class JavaLock implements Lock {
             return wasLost;
         }
 
-        /** Gives up the znode, which may still exist and would then block this thread's next acquisition. */
+        /**
+         * Gives up the znode of a lock that counts as lost. The znode may still exist, and would then block this
+         * thread's next acquisition.
+         */
         void giveUp() {
             wasLost = true;
             if (handle instanceof NodeHandle node) {

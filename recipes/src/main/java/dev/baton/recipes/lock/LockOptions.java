@@ -45,7 +45,8 @@ public final class LockOptions {
         }
 
         /**
-         * Returns whether the other library tolerates the lock's parent znode disappearing with the last participant.
+         * Returns whether the lock's parent znode may be a container, that is, whether the other client library
+         * tolerates it disappearing with the last participant.
          */
         boolean hasContainer() {
             return container;
@@ -67,7 +68,7 @@ public final class LockOptions {
         private @Nullable Supplier<@Nullable String> trace;
         private @Nullable LockListener listener;
 
-        /** Whether the owner has already been filled in with the caller of a specific acquisition. */
+        /** Whether these options belong to one acquisition, so that the owner already describes the calling thread. */
         private boolean ofCaller;
 
         /** The thread that will hold the lock, used to detect a thread waiting for itself; null if unknown. */

@@ -82,8 +82,8 @@ final class MultiHandle extends DerivedHandle {
     }
 
     /**
-     * Returns the largest token of the parts. The permit znodes of one acquisition are created with no other
-     * participant in between, so one token is valid for all of them.
+     * Returns the largest fencing token of the parts. For semaphore permits, one token is valid for all of them,
+     * because no other participant's znode is created in between.
      */
     @Override
     public long fencingToken() {

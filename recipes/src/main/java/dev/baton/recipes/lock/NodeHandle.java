@@ -33,7 +33,8 @@ final class NodeHandle implements LockHandle {
                 node.revocation().thenRun(() -> part.giveUpAfter(grace, LostReason.REVOKED));
             }
             if (parts.isEmpty()) {
-                part.limitHold(options); // limit only the first part, because losing one part loses all of them
+                // apply the time limits to the first part only, because losing one part loses all of them
+                part.limitHold(options);
             }
             parts.add(part);
         }

@@ -120,8 +120,8 @@ final class PermitAcquisition {
                 take(place.get());
             } else if (System.nanoTime() - startNanos
                     < Waits.replyTimeout(semaphore.client()).toNanos()) {
-                // A very short timeout can expire behind callers that are only passing through the queue. Permits may
-                // well be free, so try once without waiting.
+                // A very short timeout can expire while other callers briefly occupy the queue, even though permits are
+                // free. So try once more, bypassing the queue.
                 take(null);
             } else {
                 returnPermits();
@@ -134,8 +134,10 @@ final class PermitAcquisition {
     }
 
     /**
-     * Creates the permit znodes. If {@code place}, the handle for the head of the queue, is null, the acquisition gives
-     * up instead of waiting for permits.
+     * Creates the permit znodes.
+     *
+     * @param place the handle that keeps this acquisition at the head of the queue, or null to give up instead of
+     *     waiting for permits
      */
     private void take(@Nullable LockHandle place) {
         take(place, false);
@@ -170,7 +172,7 @@ final class PermitAcquisition {
         }
     }
 
-    /** Ends the current turn, if there is one, without leaving the queue. */
+    /** Gives up the permit znodes created so far, without leaving the queue. */
     private void returnPermits() {
         Turn last = turn;
         turn = null;
@@ -187,7 +189,8 @@ final class PermitAcquisition {
         }
         ContentionDriver waiter = turn != null ? turn.drivers.get(0) : semaphore.headOfQueue();
         leave();
-        // Run after the tasks that leave() has queued, so that the report does not count this acquisition as a holder.
+        // Build the timeout report only after the tasks that leave() has queued, so that it does not count this
+        // acquisition as a holder.
         semaphore
                 .monitor()
                 .context()
@@ -199,7 +202,7 @@ final class PermitAcquisition {
                                         new LockTimeoutException(context(), timeout, situation + "; " + holders))));
     }
 
-    /** One turn at the head of the queue, with one participant per permit. */
+    /** One attempt to obtain all the permits, with one participant per permit. */
     private final class Turn implements ContentionDriver.Listener {
         /** Whether the permits were created before the acquisition had reached the head of the queue. */
         private final boolean early;
@@ -224,8 +227,8 @@ final class PermitAcquisition {
                 return false;
             }
             if (early && place == null) {
-                // The permits belong to acquisitions ahead of us in the queue, which would wait forever if we kept
-                // them.
+                // The permits were created before we reached the head of the queue. Return them, or the acquisitions
+                // ahead of us would wait forever.
                 returnPermits();
                 return false;
             }
@@ -234,8 +237,8 @@ final class PermitAcquisition {
                 permit.lost().thenAccept(this::lost);
                 return true;
             }
-            // Clear the turn first: completing the outcome calls leave(), which would otherwise release the permits
-            // that now belong to the caller.
+            // Detach the permits first: completing the outcome calls leave(), which would otherwise release them
+            // although they now belong to the caller.
             turn = null;
             leaveQueue();
             held.sort(Comparator.comparingLong(HeldNode::fencingToken));
@@ -249,7 +252,7 @@ final class PermitAcquisition {
                 return;
             }
             if (early && place == null) {
-                returnPermits(); // keep waiting in the queue, which reports any persistent problem
+                returnPermits(); // keep waiting in the queue; a persistent error will surface there too
             } else if (early && reason == NotAdmittedReason.BUSY) {
                 take(place);
             } else if (reason == NotAdmittedReason.BUSY && !waits) {
@@ -269,7 +272,7 @@ final class PermitAcquisition {
             }
             leave();
             switch (reason) {
-                // if the client is closed, rejoining the queue reports that
+                // If the client is closed, the attempt to rejoin the queue fails with the appropriate error.
                 case SESSION_LOST, NODE_DELETED, CLIENT_CLOSED -> joinQueue();
                 case NODE_REPLACED, UNVERIFIABLE, REVOKED, HELD_TOO_LONG, UNHEALTHY ->
                     fail(new LockLostException(context(), "lost while it was being acquired: " + reason));

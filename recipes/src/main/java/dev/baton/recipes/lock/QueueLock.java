@@ -24,7 +24,11 @@ sealed class QueueLock implements FencedLock permits Mutex {
     private final String label;
     private final AdmissionRule rule;
 
-    /** @param label the part of a znode's name before the number */
+    /**
+     * Creates a lock whose participants are admitted by the given rule.
+     *
+     * @param label the part of a znode's name before the sequence number
+     */
     QueueLock(SessionMonitor monitor, String path, String label, AdmissionRule rule, LockOptions options) {
         this.monitor = monitor;
         this.path = path;

@@ -42,7 +42,8 @@ final class TimeoutReport {
      */
     static CompletableFuture<String> ofLock(
             BatonClient client, String path, ContentionDriver waiter, @Nullable Object thread) {
-        // A waiter clears its znode name when it gives up, and a cohort's waiter may not have one yet.
+        // Read the waiter's znode name now, because it is cleared when the waiter gives up. A waiter in a cohort lock
+        // may not have a name yet.
         String nameAtTimeout = waiter.ownName();
         return describe(
                 client,
@@ -83,8 +84,8 @@ final class TimeoutReport {
         QueueLock lock = locks.get(0);
         BatonClient client = lock.monitor.client();
         RecipeContext context = RecipeContext.of(client);
-        // Wait for a timer, which fires after the tasks already queued, so that an acquisition that has only just begun
-        // sends its requests first.
+        // Start from a zero-delay timer, which fires after the tasks already queued, so that an acquisition that has
+        // only just begun sends its requests first.
         CompletableFuture<Boolean> begun = new CompletableFuture<>();
         CompletableFuture<String> report = begun.thenCompose(unused -> {
             ContentionDriver waiter = ContentionDriver.longestWaiting(context, lock.path());

@@ -64,7 +64,10 @@ public final class NodeValue<T> implements AutoCloseable {
     private final DataCodec<T> codec;
     private final RecipeContext context;
 
-    /** Runs the codec for {@link #cached}. Events for listeners pass through it too, so that they never overtake the cache. */
+    /**
+     * The executor that decodes values for {@link #cached}. Listener events pass through it too, so that a listener
+     * never sees a newer value than {@link #cached} returns.
+     */
     private final Executor decoder;
 
     private final Set<ListenerRegistration> watches = new HashSet<>();

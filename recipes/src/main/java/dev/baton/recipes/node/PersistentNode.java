@@ -220,7 +220,8 @@ public final class PersistentNode implements AutoCloseable {
     }
 
     /**
-     * Notifies the listeners of a new znode. The machine also reports data changes this way, which are filtered out.
+     * Notifies the listeners that the znode is present. The state machine also calls this method after a data change,
+     * which listeners are not told about.
      */
     private void onPresent(long token) {
         if (!ended && (!reportedPresent || token != reportedToken)) {

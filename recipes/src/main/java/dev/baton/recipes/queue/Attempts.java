@@ -7,7 +7,7 @@ import java.util.Arrays;
  * An item's attempt history. It is written by the claim transaction, so an attempt counts even if it kills the process.
  * An unfinished attempt on an unclaimed item means that its consumer crashed.
  *
- * @param count the number of attempts, excluding those that were given back by a release
+ * @param count the number of attempts, excluding those in which the item was released
  * @param forgiven the number of attempts that crashed while the consumer also held other items, any of which may have
  *     been the cause
  * @param error the last error, or an empty string
@@ -52,7 +52,8 @@ record Attempts(int count, int forgiven, Phase phase, String error) {
         return maxAttempts != Integer.MAX_VALUE
                 && switch (phase) {
                     case FINISHED -> count - forgiven >= maxAttempts;
-                    // The item has now crashed a consumer on its own, so the earlier crashes count against it too.
+                    // The item was the only one in progress when its consumer crashed, so it is the likely cause of the
+                    // earlier crashes too, and all attempts count.
                     case ALONE -> count >= maxAttempts;
                     case SHARED -> false;
                 };

@@ -39,7 +39,7 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
     private static final Logger LOG = SafeLogger.of(ClaimAttempt.class);
     private static final Duration LOOKUP_TIMEOUT = Duration.ofMinutes(5);
 
-    /** How often a call that is blocked by an isolated item checks whether it can proceed. */
+    /** How often a call checks whether it can proceed while it is blocked by an item that must be processed alone. */
     private static final Duration RECHECK = Duration.ofMillis(250);
 
     // operation indexes in the claim transaction
@@ -51,7 +51,7 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
         /** Returns an empty result if no item is available, instead of waiting. */
         POLL,
         WAIT,
-        /** Waits for an item on behalf of a {@link WorkQueueConsumer}. */
+        /** Like {@code WAIT}, but on behalf of a {@link WorkQueueConsumer}. */
         HANDLER
     }
 
@@ -90,7 +90,10 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
         new Offer(name).prepare();
     }
 
-    /** The steps for one item: read its attempt history if it has one, wait for admission, claim it, and read it. */
+    /**
+     * The steps to take one item: read its attempt history if it has one, wait until the client may hold it, claim it,
+     * and read its data.
+     */
     private final class Offer {
         private final String name;
         private final String itemPath;
@@ -106,7 +109,10 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
         private @Nullable Stat attemptsStat;
         private List<ItemNote> delays = List.of();
 
-        /** The item's slot, or null if the item has no attempts left and is claimed only to be dead-lettered. */
+        /**
+         * The item's entry in {@code HeldItems}, or null if the item has no attempts left and is claimed only to be
+         * dead-lettered.
+         */
         private HeldItems.@Nullable Slot slot;
 
         private boolean awaitsAdmission;
@@ -151,7 +157,8 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
 
         private Isolation isolation() {
             int maxAttempts = queue.options.maxAttempts();
-            // Isolation matters only if the previous attempt crashed and a crash can make the item a dead letter.
+            // The item needs to be processed alone only if its previous attempt crashed and the number of attempts is
+            // limited.
             if (!before.isUnfinished() || maxAttempts == Integer.MAX_VALUE) {
                 return Isolation.NONE;
             }
@@ -167,8 +174,8 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
                 return;
             }
             recheck.cancel();
-            // Watch events arrive before replies, so by now the index knows of any delay that was written together with
-            // the attempts we have just read. Check again that the item is still claimable.
+            // Check again that the item is still claimable. Watch events arrive before replies, so the index now
+            // reflects any retry delay that was written together with the attempt history we have just read.
             if (hasEnded() || !reader.isCurrent(index) || !index.isClaimable(name)) {
                 leave();
                 reader.offerAgain(name, ClaimAttempt.this);
@@ -216,8 +223,8 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
         private CompletableFuture<Void> claim() {
             Attempts attempts = slot == null ? before : before.begin(slot.isAlone());
             Transaction claim = client.transaction().check(itemPath).create(holderPath(), null, WorkQueue.CLAIM);
-            // Create or update the attempts note. Either operation fails if another consumer has recorded an attempt in
-            // the meantime.
+            // Create or update the znode that records the attempts. Either operation fails if another consumer has
+            // recorded an attempt in the meantime.
             claim = attemptsStat == null
                     ? claim.create(attemptsPath, attempts.encode())
                     : claim.setData(attemptsPath, attempts.encode(), attemptsStat.version());
@@ -225,8 +232,8 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
             for (ItemNote delay : delays) {
                 claim = claim.delete(layout.pathOf(delay));
             }
-            // The holder znode comes first and the claim last, because other consumers use their events to recognize
-            // the start and end of this transaction.
+            // Create the holder znode first and the claim znode last, because other consumers use their watch events to
+            // recognize the start and the end of this transaction.
             claim = reader.line()
                     .redeem(name, claim)
                     .create(claimPath, id.getBytes(StandardCharsets.US_ASCII), WorkQueue.CLAIM);
@@ -275,7 +282,8 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
                 return;
             }
             if (generation != reader.generation()) {
-                giveUp(claim, null); // the name may now belong to a different item with different notes
+                // the queue may have been recreated, so the name may now belong to a different item
+                giveUp(claim, null);
                 return;
             }
             byte[] data = node.data();
@@ -312,7 +320,7 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
             }
             slot.hold(item);
             queue.leaseRenewer.add(item);
-            // A closing client has already released the items it held, so nobody else would release this one.
+            // A closing client has already released the items it held, so release this one here; nobody else would.
             if (queue.context.isClosing()) {
                 item.release();
                 reader.next(ClaimAttempt.this);
@@ -357,17 +365,19 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
                     error instanceof ServerErrorException rejected ? rejected.opIndex() : ServerErrorException.NO_INDEX;
             boolean missing = error instanceof NoNodeException;
             if (slot != null && operation >= ownOperations) {
-                // The transaction failed while marking this client's other item as shared. That item's znodes are gone,
-                // so retry without marking it.
+                // The transaction failed while recording that this client's other item no longer runs alone. That
+                // item's znodes are gone, so retry without this step.
                 slot.neighborIsMarked();
                 startOver();
             } else if (missing
                     && (operation == CREATE_HOLDER || (operation == COUNT_ATTEMPT && attemptsStat == null))) {
-                // A create failed because the parent of the claims or of the notes was deleted. Recreate it and retry.
+                // A create failed because one of the queue's parent znodes for claims or item metadata was deleted.
+                // Recreate it and retry.
                 layout.parentIsMissing();
                 startOver();
             } else if (missing && !delays.equals(index.delaysOf(name))) {
-                // The item's delay notes have changed, because the producer has replaced its marker with a note.
+                // The znode that records the item's delay is gone, because the producer has replaced its temporary
+                // marker with the permanent record.
                 startOver();
             } else if (missing || error instanceof NodeExistsException || error instanceof BadVersionException) {
                 // Another consumer claimed or removed the item first.
@@ -391,7 +401,7 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
                         if (error != null) {
                             tryAgain(CallbackFuture.unwrapped(error));
                         } else if (holder.isPresent()) {
-                            // The claim succeeded. Undo it, which also refunds the attempt, and start over.
+                            // The claim succeeded. Undo it, so that the attempt does not count, and start over.
                             giveUp(claimOf(holder.get()), null);
                         } else {
                             leave();

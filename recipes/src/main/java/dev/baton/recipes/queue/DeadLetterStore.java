@@ -95,7 +95,10 @@ final class DeadLetterStore<T> {
         this.path = queue.layout.deadPath;
     }
 
-    /** Returns the number of bytes to reserve in a frame, so that an item can still be dead-lettered and requeued. */
+    /**
+     * Returns how many bytes of the frame limit an item must leave unused, so that the transactions that dead-letter
+     * and requeue it still fit.
+     */
     static int reserveBytes(QueueLayout layout) {
         return OPERATIONS * (layout.parentBytes() + OPERATION_BYTES) + ACL_BYTES + ERROR_BYTES_MIN;
     }
@@ -154,7 +157,7 @@ final class DeadLetterStore<T> {
         }
     }
 
-    /** Requeues the dead letters with the given id, or all of them if it is null, and returns their number. */
+    /** Requeues the dead letters with the given id, or all of them if it is null, and returns how many there were. */
     CompletableFuture<Integer> requeue(BatonClient view, @Nullable String id) {
         return forEach(
                 view,
@@ -170,7 +173,7 @@ final class DeadLetterStore<T> {
                 }));
     }
 
-    /** Deletes the dead letters with the given id, or all of them if it is null, and returns their number. */
+    /** Deletes the dead letters with the given id, or all of them if it is null, and returns how many there were. */
     CompletableFuture<Integer> purge(BatonClient view, @Nullable String id) {
         return forEach(view, id, name -> view.deleteAsync(pathOf(name)));
     }

@@ -13,17 +13,18 @@ import java.util.concurrent.ThreadLocalRandom;
 /**
  * Adds items whose delay is not part of their name. Confined to the event loop.
  *
- * <p>The delay must exist as soon as the item does, but the item's name is known only from the reply. The transaction
- * therefore creates a marker, which belongs to the item with the same czxid, and the producer then replaces the marker
- * with a note named after the item. While there are markers, consumers compare czxids before claiming an item, and
- * complete the replacement if the producer has crashed.
+ * <p>The delay is stored in a separate znode, an {@code ItemNote}, which is named after the item. It must exist as soon
+ * as the item does, but the item's name is known only from the reply. The transaction therefore creates a temporary
+ * marker znode, which belongs to the item with the same czxid, and the producer then replaces the marker with the note.
+ * While there are markers, consumers compare czxids before claiming an item, and complete the replacement if the
+ * producer has crashed.
  */
 final class DelayedPuts {
     private static final Duration PRODUCERS_TURN = Duration.ofSeconds(1);
 
     /**
-     * The number of puts between sweeps for orphaned notes. Producers sweep too, because all consumers may be Curator
-     * clients, which never do.
+     * The number of puts between cleanups of metadata znodes whose items are gone. Producers clean up too, because all
+     * consumers may be Curator clients, which never do.
      */
     private static final int PUTS_PER_SWEEP = 256;
 
@@ -52,12 +53,13 @@ final class DelayedPuts {
                                     && parent.get().czxid() < created.stat().czxid()
                             ? replace(view, marker, item, parent.get().czxid())
                             : view.deleteAsync(layout.pathOf(marker)))
-                    .handle((done, error) -> item); // on failure, the marker still delays the item
+                    // if this fails, the temporary marker znode stays and still delays the item
+                    .handle((done, error) -> item);
         });
     }
 
     private CompletableFuture<CreateResult> create(BatonClient view, QueueWriter.Entry entry, ItemNote marker) {
-        // The marker comes first, so that consumers get its event before that of the item.
+        // Create the delay marker before the item, so that consumers learn of the delay before they see the item.
         return queue.writer
                 .putAfter(view.transaction().create(layout.pathOf(marker), null), view, entry)
                 .exceptionallyCompose(error -> {
@@ -84,7 +86,10 @@ final class DelayedPuts {
                                 : CompletableFuture.failedFuture(error));
     }
 
-    /** Finds out whether one of the markers belongs to an item, and if so, tells the index. */
+    /**
+     * Finds out whether one of the temporary delay markers belongs to an item, and if so, records the delay in the
+     * index.
+     */
     CompletableFuture<Void> matchMarkers(String item, QueueIndex index) {
         if (!index.hasUnmatchedMarkers()) {
             return CompletableFuture.completedFuture(null);

@@ -27,7 +27,7 @@ final class DueTimeCheck {
         this.clock = new ClockCheck(SafeLogger.of(WorkQueue.class), path, "items may become due too early or too late");
     }
 
-    /** Returns a check for a queue without due times, which sends no requests. */
+    /** Returns a no-op check for a queue without due times. */
     static DueTimeCheck none(BatonClient client, String path) {
         return new DueTimeCheck(client, path, false, () -> System.currentTimeMillis());
     }
@@ -49,8 +49,8 @@ final class DueTimeCheck {
     }
 
     /**
-     * Checks a consumer's clock against its claim. The clock matters for every queue order, because it determines when
-     * failed items are retried.
+     * Compares a consumer's clock with the creation time of its claim znode. The clock matters in every kind of queue,
+     * because it determines when failed items are retried.
      */
     void compareWithClaim(String node, Stat created, long beforeMillis) {
         if (created.ctime() == 0) {
@@ -60,7 +60,10 @@ final class DueTimeCheck {
         }
     }
 
-    /** Compares the clocks regardless of the queue's order, because one of its items has a delay. */
+    /**
+     * Compares this instance's clock with a znode's creation time even in a queue without due times, because one of its
+     * items has a delay.
+     */
     void compareForDelay(String node, long beforeMillis) {
         long now = System.nanoTime();
         if (now - nextCheckNanos >= 0) {

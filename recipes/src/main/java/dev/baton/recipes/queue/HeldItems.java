@@ -22,16 +22,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class HeldItems {
     /**
-     * How long a previously crashed item may block the client's other items so that it can run alone. The limit applies
-     * once to the wait and once to the attempt. It does not apply to an item's last attempt.
+     * How long an item whose consumer has crashed before may block the client's other items in order to be processed
+     * alone. The limit applies separately to waiting for the others and to processing the item. It does not apply to an
+     * item's last attempt.
      */
     private static final long ISOLATION_TIMEOUT_NANOS = Duration.ofSeconds(10).toNanos();
 
     enum Isolation {
         NONE,
         /**
-         * The item should run alone, so that another crash does not abort other items. Only handlers wait for this,
-         * because a caller of {@code take} may itself hold items and would deadlock.
+         * The item should be processed alone, so that another crash does not abort other items. Only a consumer's
+         * handlers wait for that, because a caller of {@code take} may itself hold other items and would deadlock.
          */
         PREFERRED,
         /** The item must run alone, because this attempt decides whether it becomes a dead letter. */
@@ -40,7 +41,7 @@ final class HeldItems {
 
     enum Admission {
         GRANTED,
-        /** A request is in flight; try again after its reply. */
+        /** The item cannot be claimed while another request is in flight; try again after its reply. */
         SOON,
         /** The item cannot be claimed until another item has been processed. */
         BLOCKED
@@ -52,7 +53,10 @@ final class HeldItems {
     private final Set<Slot> active = new LinkedHashSet<>();
     private final CompletableFuture<Void> emptyAfterClose = new CompletableFuture<>();
 
-    /** The slot of the item that the ensemble may have recorded as the only one held by this client. */
+    /**
+     * The item that the ensemble may have recorded as the only one held by this client, or null. That record must be
+     * updated before the client claims a second item.
+     */
     private @Nullable Slot sole;
 
     private long session;
@@ -96,17 +100,17 @@ final class HeldItems {
     }
 
     /**
-     * Returns how long a shutdown waits for an item to be released. Refunding an attempt is not worth waiting for a
-     * connection.
+     * Returns how long a shutdown waits for an item to be released. This is zero while disconnected: the only benefit
+     * of the release is that the attempt does not count.
      */
     static Duration releaseTimeout(BatonClient client) {
         return client.state() == ConnectionState.CONNECTED ? Duration.ofSeconds(5) : Duration.ZERO;
     }
 
     /**
-     * Forgets the items taken in earlier sessions, which the application may never finish. A handler keeps its slot
-     * until it returns, because it can still kill the process, and the items running alongside it must not be blamed
-     * for that.
+     * Forgets the items that the application took in earlier sessions and may never finish. An item in a handler still
+     * counts as held until the handler returns, because it could still crash the process, and other items must not be
+     * blamed for that.
      */
     private void dropLostItems() {
         if (session != client.sessionId()) {
@@ -141,7 +145,10 @@ final class HeldItems {
         private @Nullable WorkItem<?> item;
         private boolean ending;
 
-        /** The slot of the client's only other item, which this slot's claim transaction marks as shared. */
+        /**
+         * The client's only other item, if any. This item's claim transaction records that the other one no longer runs
+         * alone.
+         */
         private @Nullable Slot neighbor;
 
         private Slot(Isolation isolation, boolean forHandler, Runnable onChange) {
@@ -153,9 +160,9 @@ final class HeldItems {
         /** Checks whether the item may be claimed now. If so, the claim must be sent in the same event loop task. */
         Admission enter() {
             dropLostItems();
-            // Claim nothing while closing, because closing the session would look like a crash. Also wait while the
-            // sole item is being claimed or finished, because a transaction that refers to its znodes would probably
-            // fail.
+            // Claim nothing while the client is closing, because the closed session would look like a crash. Also wait
+            // while the client's only item is being claimed or finished: the new claim has to update that item's
+            // znodes, and would probably fail.
             if (context.isClosing() || (sole != null && (sole.item == null || sole.ending))) {
                 return Admission.SOON;
             }
@@ -183,7 +190,7 @@ final class HeldItems {
             return isIsolated() && (isolation == Isolation.REQUIRED || other.forHandler);
         }
 
-        /** Returns whether the slot has kept other items waiting for an unusually long time. */
+        /** Returns whether this item has kept other items waiting for an unusually long time. */
         boolean isOverdue() {
             return isolation == Isolation.REQUIRED && System.nanoTime() - sinceNanos > ISOLATION_TIMEOUT_NANOS;
         }
@@ -192,14 +199,19 @@ final class HeldItems {
             return sole == this;
         }
 
-        /** Appends the operations that mark the client's only other item as shared, if there is one. */
+        /**
+         * Appends the operations that record that the client's only other item, if there is one, no longer runs alone.
+         */
         Transaction markNeighbor(Transaction claim) {
             return neighbor == null || neighbor.item == null
                     ? claim
                     : neighbor.item.markShared().prepend(claim);
         }
 
-        /** Reports that the neighbor has been marked as shared, or that its znodes no longer exist. */
+        /**
+         * Reports that the client's other item has been recorded as no longer running alone, or that its znodes no
+         * longer exist.
+         */
         void neighborIsMarked() {
             if (neighbor != null && sole == neighbor) {
                 sole = null;
@@ -210,7 +222,7 @@ final class HeldItems {
 
         void hold(WorkItem<?> claimed) {
             item = claimed;
-            session = claimed.session(); // if that session has already expired, the next check drops the item
+            session = claimed.session(); // if that session has already expired, dropLostItems() removes the item later
             changed();
         }
 

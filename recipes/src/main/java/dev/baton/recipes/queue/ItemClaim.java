@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param token the zxid of the transaction
  * @param session the session that owns the znodes
  * @param incarnation the czxid of the queue's znode
- * @param attemptsPath the path of the note that records the attempt count
- * @param before the previous contents of that note
+ * @param attemptsPath the path of the znode that records the attempt count
+ * @param before the previous contents of that znode
  */
 record ItemClaim(
         String path,
@@ -70,7 +70,7 @@ record ItemClaim(
                         : CompletableFuture.failedFuture(error));
     }
 
-    /** Removes the claim and refunds its attempt. The future never fails. */
+    /** Removes the claim and restores the item's previous attempt count. The future never fails. */
     CompletableFuture<Void> releaseAsync(BatonClient client) {
         return removeAsync(client, /* giveBack= */ true);
     }
@@ -99,7 +99,8 @@ record ItemClaim(
             return CompletableFuture.completedFuture(null);
         }
         Transaction none = client.transaction();
-        // Keep the note even if it is empty again. A recreated note would reuse version numbers, which claims rely on.
+        // Keep the znode that records the attempts even if the count is back to zero. Recreating it would reuse version
+        // numbers, which claims rely on to detect concurrent attempts.
         Transaction changes = giveBack ? none.setData(attemptsPath, before.encode()) : none;
         return client.existsAsync(path)
                 .thenCompose(stat -> stat.isPresent() && stat.get().czxid() == token

@@ -4,11 +4,11 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A znode that Baton keeps alongside an item, holding either its {@link Attempts} or its due time. Everything but the
- * attempts is encoded in the name, so listings and watch events tell a consumer which items are delayed without further
- * reads.
+ * A metadata znode that Baton keeps alongside a queue item, holding either its {@link Attempts} or its due time.
+ * Everything but the attempts is encoded in the name, so listings and watch events tell a consumer which items are
+ * delayed without further reads.
  *
- * @param item the name of the item; for a marker, a unique name
+ * @param item the name of the item; for a temporary marker (see {@link DelayedPuts}), a unique name
  * @param incarnation the czxid of the queue's znode, because item names repeat after that znode is recreated; 0 for a
  *     marker
  * @param dueMillis the due time in milliseconds since the epoch; 0 for the znode that holds the attempts
@@ -22,7 +22,7 @@ record ItemNote(String item, long incarnation, long dueMillis) {
         return new ItemNote(item, incarnation, 0);
     }
 
-    /** Returns the delay note for an item whose name is not yet known. See {@link DelayedPuts}. */
+    /** Returns a marker: a temporary note that delays an item whose name is not yet known. See {@link DelayedPuts}. */
     static ItemNote marker(long dueMillis) {
         return new ItemNote(
                 "put-" + Long.toUnsignedString(UUID.randomUUID().getLeastSignificantBits(), RADIX), 0, dueMillis);

@@ -46,12 +46,12 @@ final class ItemRemoval {
     CompletableFuture<Boolean> start() {
         String name = ZnodePath.name(item);
         CompletableFuture<Boolean> removal = remove();
-        // List the notes without waiting for the removal, so that none of them can belong to a later item with the same
-        // name.
+        // List the item's metadata znodes without waiting for the removal, so that the list cannot include those of a
+        // later item with the same name.
         CompletableFuture<List<ItemNote>> notes = layout.listNotes(layout.shardOf(name))
                 .thenApply(all ->
                         all.stream().filter(note -> note.item().equals(name)).toList());
-        // Ignore a failure to delete the notes, because a later sweep removes them.
+        // Ignore a failure to delete the item's metadata znodes, because a later cleanup removes them.
         return Futures.unwrapFailures(removal.thenCompose(removed -> removed
                 ? notes.thenCompose(layout::delete).handle((done, error) -> true)
                 : CompletableFuture.completedFuture(false)));
@@ -61,7 +61,8 @@ final class ItemRemoval {
         long session = client.sessionId();
         return Futures.unwrapFailures(Requests.retry(client, TIMEOUT, this::attempt)
                 .handle((outcome, error) -> {
-                    // A request from an earlier session may still arrive after the claim has been released.
+                    // After a lost reply, finding the item claimed settles the outcome only within the same session. A
+                    // removal sent in an earlier session may still arrive after the claim has been released.
                     boolean settled =
                             outcome == Outcome.REMOVED || (outcome == Outcome.CLAIMED && client.sessionId() == session);
                     if (outcomeUnknown && !settled) {
@@ -97,8 +98,8 @@ final class ItemRemoval {
     }
 
     /**
-     * Finds out why an attempt failed. If the claims' parent is missing because no consumer has ever taken an item,
-     * creates it.
+     * Finds out why a removal failed. If the parent znode for claims is missing because no consumer has ever taken an
+     * item, creates it.
      */
     private CompletableFuture<Outcome> lookUp(boolean claimed) {
         return client.existsAsync(item).thenCompose(stat -> {

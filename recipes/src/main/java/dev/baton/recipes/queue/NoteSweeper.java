@@ -12,8 +12,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /**
- * Deletes the notes of items that no longer exist. Baton's consumers delete them together with the item, but Curator's
- * consumers and operators do not. Confined to the event loop.
+ * Deletes the {@code ItemNote} znodes, which store attempts and delays, of items that no longer exist. Baton's
+ * consumers delete them together with the item, but Curator's consumers and operators do not. Confined to the event
+ * loop.
  */
 final class NoteSweeper {
     private final BatonClient client;
@@ -32,8 +33,8 @@ final class NoteSweeper {
     /** Starts a sweep, unless one is running. The result indicates whether it succeeded. */
     CompletableFuture<Boolean> sweep() {
         if (running.isDone()) {
-            // List the notes before the items. A note is never older than its item, so an item that is missing
-            // afterwards is gone for good.
+            // List the notes before the items. A note is never created before its item, so if the item is missing from
+            // the later listing, it has been deleted.
             running = layout.listNotes()
                     .thenCompose(notes -> QueueLayout.list(client, layout.path)
                             .thenCompose(items -> layout.delete(orphans(notes, items))));

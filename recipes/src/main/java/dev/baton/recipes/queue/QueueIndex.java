@@ -42,10 +42,13 @@ final class QueueIndex {
     private final Map<String, Scheduled> scheduledByItem = new HashMap<>();
     private final Map<String, List<ItemNote>> notesByItem = new HashMap<>();
 
-    /** Notes left over from an earlier queue at this path. */
+    /** The metadata znodes left over from an earlier queue at this path. */
     private final Set<ItemNote> outdatedNotes = new HashSet<>();
 
-    /** The delay markers that have not been matched to an item yet, with their czxids. */
+    /**
+     * The temporary delay markers that have not been matched to an item yet, each with the czxid that it shares with
+     * its item.
+     */
     private final Map<ItemNote, Long> unmatchedMarkers = new LinkedHashMap<>();
 
     private final Map<ItemNote, String> matchedMarkers = new HashMap<>();
@@ -72,7 +75,7 @@ final class QueueIndex {
         listedItems.forEach(this::update);
     }
 
-    /** Carries over this client's local state from the index being replaced. */
+    /** Copies the items that this client has reserved or deferred from the index being replaced. */
     void inherit(QueueIndex former) {
         former.reserved.forEach(name -> setReserved(name, true));
         former.deferred.forEach(this::defer);
@@ -118,7 +121,7 @@ final class QueueIndex {
         return reserved.contains(name);
     }
 
-    /** Returns whether an item exists, is due and is unclaimed, regardless of this client's local state for it. */
+    /** Returns whether an item exists, is due and is unclaimed, even if this client has reserved or deferred it. */
     boolean isClaimable(String name) {
         return items.contains(name) && !claims.contains(name) && dueMillis(name) <= nowMillis;
     }
@@ -234,8 +237,8 @@ final class QueueIndex {
     }
 
     /**
-     * Finds the marker with the item's czxid, records it as that item's delay and returns it. Returns null if there is
-     * none.
+     * Finds the temporary delay marker that has the same czxid as an item, records it as that item's delay, and returns
+     * it. Returns null if there is none.
      */
     @Nullable
     ItemNote matchMarker(String item, long czxid) {
@@ -251,7 +254,7 @@ final class QueueIndex {
         return null;
     }
 
-    /** Returns whether there are notes for an item that no longer exists. */
+    /** Returns whether any metadata znodes remain for an item that no longer exists. */
     boolean isOrphaned(String item) {
         return notesByItem.containsKey(item) && !items.contains(item);
     }

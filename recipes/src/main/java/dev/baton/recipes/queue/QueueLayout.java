@@ -46,8 +46,8 @@ final class QueueLayout {
     static final CreateOptions PARENT = CreateOptions.DEFAULT.withParents();
 
     /**
-     * The number of hash bits that select a shard. Notes are sharded because an item's notes total up to four times the
-     * length of its name, and each listing must fit into one reply.
+     * The number of hash bits that select the shard for an item's metadata znodes. They are sharded because their names
+     * total up to four times the length of the item's name, and each listing must fit into one reply.
      */
     private static final int SHARD_BITS = 3;
 
@@ -81,7 +81,7 @@ final class QueueLayout {
         return statePath + "/" + SHARDS.get((item.hashCode() * 0x9E37_79B9) >>> (Integer.SIZE - SHARD_BITS));
     }
 
-    /** Returns the note at a path, or null if the path belongs to something else. */
+    /** Returns the {@code ItemNote} at a path, or null if the path belongs to something else. */
     @Nullable
     ItemNote noteAt(String node) {
         ItemNote note = ItemNote.parse(ZnodePath.name(node));
@@ -103,7 +103,7 @@ final class QueueLayout {
                         .toList());
     }
 
-    /** Deletes notes, ignoring those that another client has already deleted. */
+    /** Deletes the znodes of the given {@code ItemNote}s, ignoring those that another client has already deleted. */
     CompletableFuture<Void> delete(List<ItemNote> notes) {
         return Batches.forEach(
                 notes,
@@ -124,7 +124,7 @@ final class QueueLayout {
                 .thenApply(found -> found.map(NodeChildren::names).orElse(List.of()));
     }
 
-    /** Creates the parent znodes for claims, notes and tickets, unless they are known to exist. */
+    /** Creates the parent znodes for claims, item metadata and waiting consumers, unless they are known to exist. */
     CompletableFuture<Void> ensureParents() {
         if (created == null || created.isCompletedExceptionally()) {
             created = createMissing(client);
@@ -174,7 +174,10 @@ final class QueueLayout {
         return error instanceof NodeExistsException ? createMissing(view) : CompletableFuture.failedFuture(error);
     }
 
-    /** Returns the data of the state znode, from which tools learn the claim path. */
+    /**
+     * Returns the data for the queue's state znode: the queue's path and the path of its claims, which tools look up
+     * there.
+     */
     private byte[] describe() {
         return (path + "\n" + claimPath).getBytes(StandardCharsets.UTF_8);
     }
@@ -192,7 +195,10 @@ final class QueueLayout {
                 });
     }
 
-    /** Returns the claim path that a state znode describes, for a client whose chroot may differ from the writer's. */
+    /**
+     * Returns the path of the queue's claims from the data of its state znode, adjusting for a writer that had a
+     * different chroot.
+     */
     private static String claimPathOf(String queue, String description) {
         String[] paths = description.split("\n", -1);
         if (paths.length == 2 && ZnodePath.defectOf(paths[1]) == null) {

@@ -86,7 +86,10 @@ public final class QueueOrder<T> {
         };
     }
 
-    /** Returns the usual length of {@link #nameOfRank}. Due times have eleven hexadecimal digits until the year 2527. */
+    /**
+     * Returns the usual length of the result of {@link #nameOfRank}. A due time takes eleven hexadecimal digits until
+     * the year 2527.
+     */
     int rankLength() {
         return nameOfRank(0xFFF_FFFF_FFFFL).length();
     }

@@ -51,7 +51,10 @@ final class QueueReader {
     /** The maximum time that waiting calls rely on watches and the local clock before the reader checks again. */
     private static final Duration RECHECK = Duration.ofMinutes(1);
 
-    /** The delay before a sweep. It is randomized, so that one consumer usually does the sweep for all. */
+    /**
+     * The delay before deleting the metadata of items that no longer exist. It is randomized, so that usually only one
+     * consumer does the work.
+     */
     private static final ExponentialBackoff SWEEP_BACKOFF =
             new ExponentialBackoff(Duration.ofSeconds(2), Duration.ofMinutes(5));
 
@@ -73,7 +76,7 @@ final class QueueReader {
     private QueueIndex index;
     private final Deque<Taker> takers = new ArrayDeque<>();
 
-    /** The takers that do not wait or have timed out, each with the action that completes it if no item is free. */
+    /** The calls that do not wait or have timed out, each with the action that completes it if no item is free. */
     private final Map<Taker, Runnable> expiring = new LinkedHashMap<>();
 
     /** The paths that had an event while the current listing was in flight, each mapped to whether it now exists. */
@@ -149,7 +152,7 @@ final class QueueReader {
     }
 
     /**
-     * Offers an item to a taker that does not wait. It syncs first, because the reply arrives after the events for all
+     * Offers an item to a call that does not wait. Syncs first, so that the reader has received the events for all
      * items put before this call.
      *
      * @param giveUp completes the call without an item
@@ -200,7 +203,7 @@ final class QueueReader {
         return Objects.requireNonNull(line);
     }
 
-    /** Deletes the notes of items that no longer exist. The result indicates whether that succeeded. */
+    /** Deletes the metadata znodes of items that no longer exist. The result indicates whether that succeeded. */
     CompletableFuture<Boolean> sweep() {
         return Objects.requireNonNull(sweeper).sweep();
     }
@@ -269,7 +272,7 @@ final class QueueReader {
     void putBackAndOfferAnother(String name, Taker taker) {
         context.execute(() -> {
             unreserve(name);
-            dirty = true; // force a new listing, which backs off while requests fail; another offer would spin
+            dirty = true; // list the queue again, with backoff; offering the item again would be a busy loop
             enqueue(taker, takers::addFirst);
         });
     }
@@ -389,8 +392,8 @@ final class QueueReader {
             }
             takers.remove().offer(name);
         }
-        // Let calls give up only if no item is free. A remaining free item is reserved for another client's turn, but
-        // that client may have crashed, in which case the item will come to us.
+        // Let calls time out only if no item is free. If one is, another client is ahead of us in the waiting line; but
+        // that client may have crashed, in which case we will get the item.
         if (index.freeAt(0) == null) {
             expireTakers();
         }
@@ -409,7 +412,7 @@ final class QueueReader {
 
     private void expireTakers() {
         expiring.entrySet().removeIf(call -> {
-            // if it is not in the list, it is already trying to take an offered item
+            // A taker that is not in the list is already trying to take an offered item, so let it finish.
             boolean waiting = takers.remove(call.getKey());
             if (waiting) {
                 call.getValue().run();
@@ -421,7 +424,7 @@ final class QueueReader {
     private void scheduleRechecks() {
         String first = index.firstScheduled();
         if (first != null && index.dueMillis(first) != timerDueMillis) {
-            // The item may only appear not to be due because our clock is slow, so compare it with the server's.
+            // The next item is not due yet by our clock, so check that clock against the server's.
             dueTimeCheck.compareForDelay(ZnodePath.child(path, first), 0);
             timerDueMillis = index.dueMillis(first);
             long wait = Math.min(RECHECK.toMillis(), Math.max(1, timerDueMillis - dueTimeCheck.nowMillis()));
@@ -461,8 +464,8 @@ final class QueueReader {
             credentials = context.addAuthListener(this::refresh);
             states = context.addStateListener(change -> {
                 generation++;
-                // Stop offering known names. A request would wait for the next connection, by which time the name may
-                // belong to a different item.
+                // Offer no more items until the queue has been listed again. A request would wait for the next
+                // connection, by which time the name may belong to a different item.
                 dirty = true;
                 if (change.state().isFinal()) {
                     cancelTimers(); // do not let a timer outlive the client
@@ -564,7 +567,8 @@ final class QueueReader {
         if (!created && event.type() != WatchEventType.NODE_DELETED) {
             return;
         }
-        // Notes refer to the czxid of the queue's znode, which we learn only from a listing.
+        // List the queue again if its znode was created or deleted. Item metadata refers to that znode's czxid, which
+        // we learn only from a listing.
         dirty |= layout != null && event.path().equals(path);
         if (listing) {
             changedWhileListing.put(event.path(), created);

@@ -29,7 +29,10 @@ final class QueueWriter {
     private static final int CHUNK_ITEMS_MAX = 500;
     private static final int CHUNK_BYTES_MAX = 256 * 1024;
     private static final int PUTS_PER_CHECK_MAX = 50;
-    /** The sequence numbers left unused, as a margin for the items that writers add between their checks. */
+    /**
+     * How many sequence numbers to leave unused before reporting the counter as exhausted. This is a safety margin for
+     * the items that producers add between two checks.
+     */
     private static final int SEQUENCE_RESERVE = 1_000_000;
 
     /** The bytes per name in a listing, besides the prefix: the length field and the sequence number. */
@@ -50,8 +53,8 @@ final class QueueWriter {
     private long admitted;
 
     /**
-     * The number of admitted items that have been sent or abandoned. The remaining admitted items are not yet reflected
-     * in the size on the server.
+     * How many of the items that passed the size check have been sent or abandoned. The others are not yet included in
+     * the queue size that the server reports.
      */
     private long sent;
 
@@ -233,8 +236,8 @@ final class QueueWriter {
     }
 
     /**
-     * Creates znodes that a put needs, with retries. A failure never has an unknown outcome, which would leave the
-     * caller in doubt about items that were never sent.
+     * Creates the parent znodes that a put needs, with retries. A failure is never reported as an unknown outcome,
+     * because no item has been sent yet.
      */
     <T> CompletableFuture<T> createParents(Supplier<CompletableFuture<T>> creation) {
         return Requests.retry(client, PARENT_TIMEOUT, creation).exceptionallyCompose(error -> {
@@ -265,14 +268,16 @@ final class QueueWriter {
     private CompletableFuture<Void> checkSize(int items, boolean confirmed) {
         long sentBefore = sent;
         return (confirmed ? confirmedSize() : sizeBeforePut(items)).thenCompose(stored -> {
-            // Simultaneous calls all read the same size, so each must also count those that passed before it.
+            // Concurrent puts all read the same queue size, so each must also count the items that passed the check
+            // before it.
             long size = stored + admitted - sentBefore;
             if (size + items <= maxItems) {
                 admitted += items;
                 putsUntilCheck = (int) Math.min(PUTS_PER_CHECK_MAX, (maxItems - size) / 4) - items;
                 return CompletableFuture.completedFuture(null);
             }
-            // The server may lag behind and count items that consumers have removed.
+            // Before reporting a full queue, confirm its size: a lagging server may still count items that consumers
+            // have removed.
             return confirmed
                     ? CompletableFuture.failedFuture(
                             new QueueFullException(Failures.context("put", path, client), (int) size, maxItems))

@@ -206,7 +206,8 @@ public final class SimpleQueue<T> implements AutoCloseable {
         Take take = newTake(timeout);
         context.execute(() -> start(take, timeout));
         try {
-            // The interrupt only cancels a copy: the call itself must survive if it is removing an item.
+            // Wait on a copy of the future, so that an interrupt does not cancel a call that is already removing an
+            // item.
             return Futures.await(take.result.copy()).map(this::decode);
         } catch (InterruptedException e) {
             context.execute(() -> take.stop(null));
@@ -316,7 +317,8 @@ public final class SimpleQueue<T> implements AutoCloseable {
         return Requests.retry(
                         client,
                         RESTORE_TIMEOUT,
-                        // After a lost reply, another client may already have taken the item: never write it twice.
+                        // If the reply to an earlier attempt was lost, only check that the item exists. Another client
+                        // may already have taken it, so writing it again could duplicate it.
                         () -> maybeWritten[0]
                                 ? client.syncAsync(node)
                                         .thenCompose(done -> client.getDataAsync(node))
@@ -399,9 +401,7 @@ public final class SimpleQueue<T> implements AutoCloseable {
             }
         }
 
-        /**
-         * Returns whether this call may still remove an item, which it must not do once it has reported an empty queue.
-         */
+        /** Returns whether this call may still remove an item. It must not once it has timed out or completed. */
         private boolean mayDelete() {
             deleting = !late && !result.isDone();
             return deleting;
@@ -492,7 +492,8 @@ public final class SimpleQueue<T> implements AutoCloseable {
             var error = new ItemOutcomeUnknownException(
                     Failures.context("take", ZnodePath.child(path, name), client), item);
             if (!result.completeExceptionally(error)) {
-                // Another client may have taken the item instead, so putting it back could deliver it twice.
+                // The call was cancelled, so just log a warning. Putting the item back could deliver it twice, because
+                // another client may be the one that took it.
                 LOG.warn("a cancelled call may have removed an item from the queue path={} name={}", path, name, error);
             }
         }
@@ -500,8 +501,8 @@ public final class SimpleQueue<T> implements AutoCloseable {
         /** Looks for an item after the reply to its removal was lost. If it still exists, the removal is retried. */
         private void lookUp(String name, NodeData item, long session, Throwable error) {
             if (!Failures.isOutcomeUnknown(error)) {
-                // Only this item is the problem, so defer it. Other rejections, such as a missing permission, apply to
-                // all items and must not reorder them.
+                // A znode with children cannot be deleted, so move this item behind the others. Other errors, such as a
+                // missing permission, apply to all items and must not reorder them.
                 if (error instanceof NotEmptyException) {
                     reader.defer(name);
                 }

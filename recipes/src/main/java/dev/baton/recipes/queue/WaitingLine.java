@@ -44,20 +44,26 @@ final class WaitingLine {
     private static final int LOST_RACES_MAX = 3;
     private static final Duration CLEANUP_TIMEOUT = Duration.ofMinutes(5);
 
-    /** How long a free item is reserved for the client whose turn it is. */
+    /** How long a free item is reserved for the client that is first in line for it. */
     private static final long TURN_NANOS = Duration.ofMillis(500).toNanos();
 
-    /** How long an unused ticket is kept, so that polling with short timeouts does not cause writes on every call. */
+    /**
+     * How long an unused ticket znode, which holds a consumer's place in line, is kept. This way, polling with short
+     * timeouts does not cause writes on every call.
+     */
     private static final long LINGER_NANOS = Duration.ofMillis(100).toNanos();
 
-    /** How long after another client's claim this client keeps using tickets, even when items are free. */
+    /**
+     * How long after seeing another client claim an item this client keeps waiting in line for items, even when some
+     * are free.
+     */
     private static final long CONTENTION_NANOS = Duration.ofSeconds(5).toNanos();
 
     private static final class Ticket {
         final String name;
         final boolean own;
 
-        /** The item that this client is claiming with the ticket. */
+        /** The item that this client is claiming with this place in line. */
         @Nullable
         String item;
 
@@ -105,7 +111,11 @@ final class WaitingLine {
     private Timer timer = Timer.NONE;
     private long timerNanos;
 
-    /** @param serve a callback that makes the reader offer items and call {@link #adjust} */
+    /**
+     * Creates the waiting line of one queue object.
+     *
+     * @param serve a callback that makes the reader offer items and call {@link #adjust}
+     */
     WaitingLine(RecipeContext context, QueueLayout layout, Runnable serve) {
         this.context = context;
         this.client = context.client();
@@ -135,14 +145,14 @@ final class WaitingLine {
     }
 
     /**
-     * Records that a ticket was deleted.
+     * Records that a consumer's ticket znode was deleted, so that it has left the line.
      *
      * @param claims the number of claimed items
      */
     void remove(String name, int claims) {
         if (tickets.remove(name) != null && isInFuture(claimEventsUntil)) {
-            // In a busy queue, a stalled client's item would fall far behind before its turn times out. So also ignore
-            // a ticket once it has been overtaken more often than there are consumers.
+            // In a busy queue, the item reserved for a stalled client would fall far behind before the reservation
+            // times out. So also skip a waiting client once it has been overtaken more often than there are consumers.
             int consumers = tickets.size() + claims + 1;
             for (Ticket earlier : tickets.headMap(name).values()) {
                 earlier.ignored |= !earlier.own && ++earlier.overtaken > consumers + 2;
@@ -151,8 +161,8 @@ final class WaitingLine {
     }
 
     /**
-     * Reports the first watch event of a claim transaction. Until the last one arrives, the ticket may be gone while
-     * the item still looks free, which would shift the pairing of all later tickets and items.
+     * Reports the first watch event of a transaction that claims an item. Until the last one arrives, the consumer may
+     * have left the line while its item still looks free, which would pair all later consumers with the wrong items.
      */
     void claimBegins() {
         claimEventsUntil = System.nanoTime() + TURN_NANOS;
@@ -178,21 +188,25 @@ final class WaitingLine {
             if (ticket.isIdle()) {
                 return ahead;
             }
-            // Our other tickets do not count, because the items we are claiming with them no longer count as free.
+            // Do not count our own busy tickets as ahead of us, because the items we are claiming with them no longer
+            // count as free.
             ahead += ticket.own || ticket.ignored ? 0 : 1;
         }
-        // We have no idle ticket. Without competition, or while tickets cannot be created, take the first item without
-        // one.
+        // We have no unused ticket, and so no place in line. Take the first item anyway if there is no competition, or
+        // while tickets cannot be created.
         boolean needsTicket = ahead > 0 || creating > 0 || isInFuture(contendedUntil);
         return needsTicket && !isInFuture(disabledUntil) ? NOT_YET : 0;
     }
 
-    /** Assigns the first idle ticket, if there is one, to the item at {@link #position}. */
+    /** Assigns this client's first unused ticket, if there is one, to the item at {@link #position}. */
     void reserve(String item) {
         tickets.values().stream().filter(Ticket::isIdle).findFirst().ifPresent(ticket -> ticket.item = item);
     }
 
-    /** Appends the deletion of an item's ticket, if it has one, to the transaction that claims the item. */
+    /**
+     * Appends the deletion of the ticket znode that was used for an item, if there is one, to the transaction that
+     * claims the item.
+     */
     Transaction redeem(String item, Transaction claim) {
         Ticket ticket = ticketOf(item);
         return ticket == null ? claim : claim.delete(ZnodePath.child(layout.waitersPath, ticket.name));
@@ -205,8 +219,8 @@ final class WaitingLine {
         Ticket ticket = ticketOf(item);
         if (ticket != null) {
             ticket.item = null;
-            // The other clients are probably ignoring this ticket, so it would race for every item from now on. Replace
-            // it.
+            // This ticket keeps losing its item to other clients, which probably skip it because it once missed its
+            // turn. Replace it with a new one.
             if (lostRace && ++ticket.lostRaces >= LOST_RACES_MAX) {
                 delete(ticket);
             }
@@ -223,7 +237,8 @@ final class WaitingLine {
     // ---- this client's tickets ----
 
     /**
-     * Creates and deletes tickets so that each waiting call has one, and ignores clients that miss their turn.
+     * Creates and deletes ticket znodes so that each waiting call has a place in line, and skips clients that miss
+     * their turn.
      *
      * @param current whether the reader's view is up to date
      * @param firstFree the first item that is free and due
@@ -328,14 +343,14 @@ final class WaitingLine {
     }
 
     /**
-     * Returns the path for a new ticket. The counter keeps names unique even after the sequence number reaches its
-     * limit.
+     * Returns the path for a new ticket znode. It includes a local counter, which keeps names unique even after the
+     * server's sequence number reaches its limit.
      */
     private String nextPath() {
         return layout.waitersPath + "/" + owner + ticketsRequested++ + "-";
     }
 
-    /** Returns whether a call that begins now would have to create a ticket. */
+    /** Returns whether a call that begins now would have to create a ticket znode to wait in line. */
     boolean needsTicket(boolean itemsAreFree) {
         return !closed && !isInFuture(disabledUntil) && (!itemsAreFree || isInFuture(contendedUntil));
     }
@@ -353,7 +368,10 @@ final class WaitingLine {
         context.execute(serve);
     }
 
-    /** Looks for a ticket whose creation had an unknown outcome, so that it gets used or deleted. */
+    /**
+     * Looks for a ticket znode whose creation had an unknown outcome, so that it gets used or deleted rather than
+     * blocking the line.
+     */
     void recoverAfter(Throwable error) {
         if (!(error instanceof BatonException known) || known.applied() != Applied.UNKNOWN) {
             return;

@@ -59,7 +59,10 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
     private final NodeData node;
     private final ItemCodec.Content content;
 
-    /** The {@linkplain QueueReader#generation generation} in which the item was read. */
+    /**
+     * The reader's {@linkplain QueueReader#generation generation} when the item was read. If it has changed since, the
+     * name may refer to a different item.
+     */
     private final long generation;
 
     private final AtomicBoolean ended = new AtomicBoolean();
@@ -215,8 +218,8 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
     /**
      * Acknowledges the item.
      *
-     * @param takesNext whether the caller will immediately take another item, in which case its ticket is created in
-     *     the same transaction
+     * @param takesNext whether the caller will immediately take another item, in which case the same transaction puts
+     *     it in the waiting line
      */
     CompletableFuture<Void> ackAsync(boolean takesNext) {
         return finish(() -> new Settlement(removal(client.transaction(), true), removal(client.transaction(), false))
@@ -291,7 +294,10 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
                 .start();
     }
 
-    /** Returns the operations that mark this attempt as shared, meaning that the client also holds another item. */
+    /**
+     * Returns the operations that record that the client holds another item during this attempt, so that a crash is not
+     * blamed on this item alone.
+     */
     Transaction markShared() {
         return client.transaction()
                 .check(claim.holderPath())
@@ -335,7 +341,8 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
 
     /** Returns the operations that delete the item, followed by {@code more}. */
     private Transaction removal(Transaction more, boolean withAttempts) {
-        // Delete the note first, so that other consumers do not mistake it for an orphan.
+        // Delete the znode that records the attempts before the item, so that other consumers do not mistake it for an
+        // orphan.
         Transaction first = withAttempts ? client.transaction().delete(claim.attemptsPath()) : client.transaction();
         return more.prepend(first.delete(path));
     }
@@ -357,8 +364,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
                 result.complete(null);
             } else {
                 // The caller can no longer release the item, so remove the claim, which would otherwise last as long as
-                // the session. The attempt counts; if it did not, an item that cannot be acknowledged would be
-                // redelivered forever.
+                // the session. Count the attempt, or an item that cannot be acknowledged would be redelivered forever.
                 claim.abandonAsync(client).thenRun(() -> {
                     leaveSlot();
                     queue.reader.putBack(id());
@@ -384,8 +390,8 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
     }
 
     /**
-     * Commits the transaction that settles the item and removes its claim, and determines the outcome if the reply is
-     * lost.
+     * Commits the transaction that acknowledges, fails or postpones the item and removes its claim. Determines the
+     * outcome if the reply is lost.
      */
     private final class Settlement {
         private final Transaction whole;
@@ -395,7 +401,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
         private boolean keepsItem;
         private boolean joinsLine;
 
-        /** Creates a settlement. See {@link ItemClaim#commit} for the parameters. */
+        /** Prepares the transaction. See {@link ItemClaim#commit} for the parameters. */
         Settlement(Transaction changes, Transaction essentialChanges) {
             this.whole = claim.endWith(client, changes);
             this.essential = claim.endWith(client, essentialChanges);
@@ -418,7 +424,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
         }
 
         private void verifyAndCommit() {
-            // The claim is ephemeral, so it did not survive a change of session.
+            // The claim znode is ephemeral, so it was lost with the previous session.
             if (client.sessionId() != claim.session()) {
                 claimLost();
                 return;
@@ -443,8 +449,8 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
         private void commit() {
             WaitingLine line = queue.reader.line();
             boolean withTicket = joinsLine;
-            // Create the ticket for the next item only in the first attempt. If that attempt's outcome is unknown,
-            // recoverAfter looks for the ticket.
+            // Join the waiting line for the next item only in the first attempt. If that attempt's outcome is unknown,
+            // recoverAfter() finds out whether we have joined.
             joinsLine = false;
             ItemClaim.commit(withTicket ? line.join(whole) : whole, essential).whenComplete((done, wrapped) -> {
                 if (wrapped == null) {
@@ -477,8 +483,8 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
 
         private void failed(Throwable error) {
             outcomeUnknown |= Failures.isOutcomeUnknown(error);
-            // If the holder, the item or the claim is missing, the claim is lost. Any other missing znode is the parent
-            // of a note or of a dead letter.
+            // The claim is lost if the holder znode, the item or the claim znode is missing. Any other missing znode is
+            // merely the parent for item metadata or dead letters.
             if (error instanceof NoNodeException missing
                     && (missing.opIndex() <= (keepsItem ? 0 : 1) || missing.opIndex() == essential.size() - 1)) {
                 claimLost();

@@ -89,8 +89,8 @@ public final class WorkQueue<T> implements AutoCloseable {
         this.options = options;
         this.codec = codec;
         this.order = options.order();
-        // Give the reader its own clock check. It can only detect a slow clock, so it must not use up the once-a-minute
-        // check that puts and claims share.
+        // Give the reader its own check for clock skew. The reader can only detect a slow clock, so it must not use up
+        // the once-a-minute check that puts and claims share.
         DueTimeCheck whileWaiting = new DueTimeCheck(this.client, path, order.hasDueTimes(), options.clockMillis());
         this.reader = new QueueReader(
                 this.client, path, layout, name -> name.startsWith(PREFIX), order.comparator(), whileWaiting);
@@ -182,7 +182,7 @@ public final class WorkQueue<T> implements AutoCloseable {
 
     /**
      * Adds a delayed item, which Baton consumers do not receive until the delay has elapsed. Once it is due, it takes
-     * the position determined by the {@link QueueOrder}. The due time is computed from this machine's clock and
+     * the position determined by the {@link QueueOrder}. The due time is computed from the producer's clock and
      * compared with the consumer's.
      *
      * <p>Curator consumers ignore the delay, unless the order is {@link QueueOrder#delay}. With that order, the later
@@ -211,7 +211,10 @@ public final class WorkQueue<T> implements AutoCloseable {
                 view -> writer.isReadable(entry) ? delayedPuts.put(view, entry, dueMillis) : writer.tooLarge(entry));
     }
 
-    /** Returns the due time for a delay, rounding up both the delay and the clock's fraction of a millisecond. */
+    /**
+     * Returns the due time for a delay. Both the delay and the current time are rounded up to whole milliseconds, so
+     * that the item is never early.
+     */
     long dueMillisAfter(Duration delay) {
         return dueTimeCheck.nowMillis() + (RecipeContext.nanos(delay) + 999_999) / 1_000_000 + 1;
     }

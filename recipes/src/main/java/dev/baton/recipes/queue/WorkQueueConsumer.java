@@ -70,7 +70,10 @@ public final class WorkQueueConsumer implements AutoCloseable {
         return consumer;
     }
 
-    /** Stops the handlers while the session still holds their items, so that they do not overlap with the next holder. */
+    /**
+     * Stops the handlers when the client closes. This happens while the session still holds their items, so that no
+     * other consumer processes an item at the same time.
+     */
     private CompletableFuture<Void> stopWithClient() {
         stopTaking();
         abortHandlers();
@@ -79,7 +82,8 @@ public final class WorkQueueConsumer implements AutoCloseable {
 
     private void abortHandlers() {
         aborted = true;
-        // An interrupt can block while it closes a handler's channel, and this thread may be the event loop.
+        // Interrupt the handlers from a worker thread. Thread.interrupt() can block while it closes a channel, and the
+        // caller may be the event loop.
         queue.context.newWorker().execute(() -> threads.forEach(Thread::interrupt));
     }
 
@@ -116,7 +120,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
         takes.add(take);
         try {
             if (isClosed()) {
-                take.cancel(false); // close() may have run before this call was registered
+                take.cancel(false); // close() may have run before it could see and cancel this call
             }
             item = Futures.await(take);
         } catch (RuntimeException e) {
@@ -166,7 +170,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
     private void acknowledge(WorkItem<?> item) {
         boolean unused = Thread.interrupted(); // ignore an interrupt from close(): the item has been processed
         if (item.hasEnded()) {
-            return; // the handler has settled the item
+            return; // the handler has already acknowledged, failed, postponed or released the item
         }
         CallbackFuture.awaited(item.ackAsync(!isClosed()))
                 .exceptionally(error -> {
@@ -187,7 +191,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
         }
         LOG.warn("a queue handler failed item={} attempt={}", item, item.attempt(), error);
         if (item.hasEnded()) {
-            return; // the handler has settled the item
+            return; // the handler has already acknowledged, failed, postponed or released the item
         }
         CallbackFuture.awaited(item.failAsync(error))
                 .exceptionally(failure -> {
@@ -198,8 +202,8 @@ public final class WorkQueueConsumer implements AutoCloseable {
     }
 
     /**
-     * Releases an item and waits if the release can succeed soon, because the attempt would count if the session were
-     * closed first.
+     * Releases an item, and waits for the release if the client is connected. If the session were closed first, the
+     * attempt would count as a crash.
      */
     private void release(WorkItem<?> item) {
         CompletableFuture<Void> released = new CompletableFuture<>();

@@ -77,8 +77,8 @@ final class Cron {
             Arguments.between("the " + name + where, from, min, max);
             Arguments.between("the last " + name + where, to, week ? min : from, max);
             int last = from > to ? to + DAYS.size() : to;
-            // A larger step leaves only the first value, so */90 would silently run every 60 minutes. A step of
-            // exactly one cycle, such as */12 for months, means what it says, except for days: months vary in length.
+            // Reject a step that is larger than the range, since */90 would silently run every 60 minutes. A step of
+            // exactly one cycle, such as */12 for months, is allowed, except for days, because months vary in length.
             boolean cycle = from == min && to == max && !week && max != DAY_OF_MONTH_MAX;
             Arguments.between("the " + name + " step" + where, step, 1, Math.max(1, last - from + (cycle ? 1 : 0)));
             for (int value = from; value <= last; value += step) {

@@ -33,6 +33,8 @@ final class JobControl {
     private final boolean scheduledHere;
 
     /**
+     * Creates the control for one job.
+     *
      * @param scheduledHere whether this process has scheduled the job, so that it is known to exist even if its first
      *     write is still in flight
      */
@@ -67,8 +69,8 @@ final class JobControl {
             }
 
             /**
-             * Finding a different mode is inconclusive: an operator may have reverted this change, and a retry would
-             * undo that.
+             * Returns true if the job is already paused or resumed as requested, and null otherwise. In that case the
+             * outcome is unknown: the change may have been applied and then reverted by another operator.
              */
             @Override
             public @Nullable Boolean isAppliedIn(NodeSnapshot later) {
@@ -111,7 +113,7 @@ final class JobControl {
     private final class RunRequest implements NodeUpdate.Change {
         private final String id = UUID.randomUUID().toString();
 
-        /** The request ids in the state on which the last write was based. */
+        /** The ids of the manual run requests that the job's state contained before our last write. */
         private List<String> earlier = List.of();
 
         @Override
@@ -132,8 +134,8 @@ final class JobControl {
             if (ids.contains(id)) {
                 return true;
             }
-            // The list keeps only the latest ids. A missing id proves that our write failed only if the list still
-            // reaches back to before that write.
+            // The state keeps only the latest request ids. If ours is missing, that proves that our write failed only
+            // if no id has been dropped since the write.
             boolean complete = earlier.isEmpty() ? ids.size() < JobState.REQUEST_IDS_MAX : ids.contains(earlier.get(0));
             return complete ? Boolean.FALSE : null;
         }

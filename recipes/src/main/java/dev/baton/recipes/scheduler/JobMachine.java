@@ -23,17 +23,18 @@ import org.jspecify.annotations.Nullable;
  * If an instance loses the lock during a run, the next holder records the run as abandoned.
  *
  * <p>A cursor in the future stalls the job on all instances, so no single clock is trusted to advance it. While it
- * holds the lock, the machine also knows the server's time; see {@link #trustedOffset}.
+ * holds the lock, the state machine also knows the server's time; see {@link #trustedOffset}.
  *
  * <p>A manual run takes the same path as a scheduled one, and takes priority. It does not advance the cursor.
  *
  * <p>The state names the schedule in effect, and only instances with that schedule start scheduled runs. An instance
- * installs its own schedule once when it joins, and again whenever no live instance has the one in effect. The machine
- * does no I/O and handles one event at a time.
+ * installs its own schedule once when it joins, and again whenever no live instance has the one in effect. The state
+ * machine does no I/O and handles one event at a time.
  */
 final class JobMachine {
     /**
-     * The commands that the machine issues. The driver reports each result asynchronously, never from within the call.
+     * The commands that the state machine issues. The driver reports each result asynchronously, never from within the
+     * call.
      */
     interface Commands {
         /** Reads the job's state. The driver responds with {@link JobMachine#seen} or {@link JobMachine#failed}. */
@@ -64,7 +65,9 @@ final class JobMachine {
         /** Schedules a call to {@link JobMachine#tick} after a short backoff. */
         void backOff();
 
-        /** Reports that the cursor is far in the future and is about to be reset. */
+        /**
+         * Reports that the job's last handled time lies far in the future and is about to be reset to the current time.
+         */
         void rewinding(Instant from, Instant to);
 
         /** Reports that the job is closed. This is the last command. */
@@ -92,7 +95,7 @@ final class JobMachine {
     private static final long STANDBY_MILLIS = 5_000;
 
     /**
-     * How far ahead of a clock the stored state must be to count as being in the future. Ordinary clock skew and
+     * How far the job's last run must be ahead of a clock to count as being in the future. Ordinary clock skew and
      * latency are far smaller.
      */
     private static final long FUTURE_MILLIS = 60_000;
@@ -116,15 +119,18 @@ final class JobMachine {
     private boolean delayed;
 
     /**
-     * Whether this instance's registration is visible to other instances. Until it is, they would revert its schedule
-     * change.
+     * Whether this instance's registration is visible to other instances. It must not change the job's schedule before
+     * that, or they would change it back.
      */
     private boolean registered;
 
     /** Whether this instance's schedule has been in effect at some point since it registered. */
     private boolean joined;
 
-    /** Whether this instance has checked that its schedule yields the next scheduled time that is stored in the state. */
+    /**
+     * Whether this instance has confirmed that its own schedule agrees with the next scheduled time stored in the job's
+     * state.
+     */
     private boolean verified;
 
     /** Whether the last write includes the next scheduled time, as computed by this instance. */
@@ -142,7 +148,7 @@ final class JobMachine {
     private @Nullable JobRun ended;
 
     /**
-     * Creates a machine that knows nothing about the job yet. The first {@link #tick} starts it.
+     * Creates a state machine that knows nothing about the job yet. The first {@link #tick} starts it.
      *
      * @param lateMillis the delay after which {@link MisfirePolicy#SKIP} skips a scheduled time
      */
@@ -199,8 +205,8 @@ final class JobMachine {
         } else if (phase == Phase.READING) {
             plan(state, nowMillis);
         } else if (phase == Phase.REVIEWING && state == null) {
-            // With no history to tell which clock is right, use the earlier one, which cannot put the cursor in the
-            // future.
+            // A new job has no history that shows whether our clock or the server's is right. Start from the earlier
+            // one, so that the job cannot be stalled by a start time in the future.
             initialize(nowMillis + Math.min(0, serverOffsetMillis));
         } else if (phase == Phase.REVIEWING && state != null) {
             offsetMillis = trustedOffset(state, nowMillis);
@@ -244,7 +250,8 @@ final class JobMachine {
             return false;
         }
         if (!hasOwnSchedule(state)) {
-            // Take over even while paused, so that resuming does not bring back the schedule of an earlier deployment.
+            // Put our schedule into effect even while the job is paused, so that resuming does not bring back the
+            // schedule of an earlier deployment.
             return !scheduleInUse || (registered && !joined);
         }
         return state.control().mode() == Mode.STARTING || (!verified && hasAnotherNextTime(state));
@@ -269,8 +276,8 @@ final class JobMachine {
     }
 
     /**
-     * Returns whether exactly one scheduled time is pending and both the old and the new schedule include it. A
-     * deployment at that moment must not drop that run.
+     * Returns whether exactly one run is due and both the old and the new schedule include its time. A schedule change
+     * at that moment must not drop that run.
      */
     private boolean isPendingInBothSchedules(JobState state, long nowMillis) {
         long next = state.plan().nextMillis();
@@ -310,8 +317,8 @@ final class JobMachine {
     }
 
     /**
-     * Goes back to waiting if clearly no run is due. Any other decision is made under the lock, using the server's
-     * time.
+     * Goes back to waiting if it is clear that no run is due. Otherwise takes the job's lock, so that the decision can
+     * be checked against the server's time.
      */
     private void plan(@Nullable JobState state, long nowMillis) {
         long idle = state == null || needsAttention(state, nowMillis) ? 0 : idleMillis(state, nowMillis);
@@ -354,8 +361,8 @@ final class JobMachine {
         }
         ended = null;
         if (done != null && done.fencingToken() == token) {
-            // Our write that recorded the end of the run succeeded after all. The next run must reacquire the lock to
-            // get a larger token.
+            // The write that recorded the end of our run succeeded after all. Release the lock, so that the next run
+            // acquires it again and gets a larger fencing token.
             unlock();
             read(Phase.READING);
         } else if (running != null && running.fencingToken() == token) {
@@ -378,8 +385,9 @@ final class JobMachine {
     }
 
     /**
-     * Returns whether the state is in the future according to both clocks, so that the cursor must be reset. If only
-     * the next scheduled time has run early, nothing is blocked, and rewinding would run it twice.
+     * Returns whether the job's last handled time lies in the future by both the local and the server's clock, and must
+     * be reset. That is not the case if just the next occurrence has run early: the job is not stalled then, and a
+     * reset would run it twice.
      */
     private boolean mustRewind(JobState state, long nowMillis) {
         return isInFuture(state, nowMillis)
@@ -389,7 +397,7 @@ final class JobMachine {
     private void rewind(JobState state, long nowMillis) {
         List<JobRun> history = new ArrayList<>(state.history());
         if (spec.hasFixedDelay() && !history.isEmpty()) {
-            // A fixed delay counts from the end of the last run, so move that back to the current time too.
+            // A fixed delay counts from the end of the last run, so reset that end time to now as well.
             JobRun last = history.get(0);
             history.set(0, ended(last, last.outcome(), nowMillis, last.message()));
         }
@@ -404,7 +412,8 @@ final class JobMachine {
             waitIdle(idle);
             return;
         }
-        // Do not evaluate the schedule again: its function could fail this time and yield a time that is not due.
+        // Derive the due time from the value computed above. Calling the schedule function again could fail and yield a
+        // time that is not due.
         long next = nowMillis + idle;
         long latest = spec.misfire() == MisfirePolicy.RUN_ALL || spec.hasFixedDelay()
                 ? next
@@ -465,7 +474,8 @@ final class JobMachine {
             unlock();
             finish();
         } else if (phase != Phase.LOCKING) {
-            // The lock is no longer needed, because an earlier request failed late and a retry is already scheduled.
+            // Release the lock, which is no longer needed: an earlier request has failed in the meantime, and a retry
+            // is already scheduled.
             unlock();
         } else {
             // Read again under the lock, because another instance may have run the job since the last read.
@@ -490,8 +500,8 @@ final class JobMachine {
     }
 
     /**
-     * Reports that the server has permanently rejected a request, for example because of an ACL or a quota. The machine
-     * releases the lock before it retries, because another instance may be permitted to run the job.
+     * Reports that the server has permanently rejected a request, for example because of an ACL or a quota. This
+     * instance releases the lock before it retries, because another instance may be permitted to run the job.
      */
     void refused() {
         if (phase != Phase.WAITING && phase != Phase.RUNNING && phase != Phase.OVER) {
@@ -502,8 +512,8 @@ final class JobMachine {
 
     /** Reports that the state was written. */
     void committed() {
-        // Once we have stored our own next time, stop comparing against it. Otherwise a nondeterministic schedule
-        // function would restart the schedule forever.
+        // Once we have stored our own next scheduled time, stop comparing our schedule against it. Otherwise a
+        // nondeterministic schedule function would look like an endless series of schedule changes.
         verified |= writesNextTime;
         switch (phase) {
             case BEGINNING -> run(Objects.requireNonNull(currentRun));
@@ -554,8 +564,8 @@ final class JobMachine {
     }
 
     /**
-     * Closes the job. No further run starts, and the machine waits for the current one. It does not wait for a pending
-     * read, which can take a long time while disconnected.
+     * Closes the job. No further run starts, and the state machine waits for the current one. It does not wait for a
+     * pending read, which can take a long time while disconnected.
      */
     void stop() {
         stopping = true;
@@ -578,7 +588,7 @@ final class JobMachine {
 
     private void write(Phase next, JobState state, long nowMillis) {
         phase = next;
-        // Do not overwrite the stored next time until our schedule has been verified against it, because a mismatch is
+        // Do not overwrite the stored next scheduled time until we have compared it with our own, because a mismatch is
         // the only sign that a schedule function has changed.
         writesNextTime = hasOwnSchedule(state) && (verified || state.plan().nextMillis() == 0);
         JobState planned = writesNextTime ? withNextTime(state) : state;

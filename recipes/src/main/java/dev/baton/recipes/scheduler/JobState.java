@@ -35,8 +35,9 @@ record JobState(
         ACTIVE,
         PAUSED,
         /**
-         * The job is new or has been resumed, and the next instance moves the cursor to the current time. An operator
-         * cannot do that, because only a lock holder compares its clock with the server's.
+         * The job is new or has just been resumed, and the next instance to take its lock starts the schedule from the
+         * current time. An operator's tool cannot do that itself, because only a lock holder checks its clock against
+         * the server's.
          */
         STARTING
     }
@@ -67,7 +68,7 @@ record JobState(
      * The data needed for monitoring. It is kept separately from the history, which drops a success after 50 failures.
      *
      * @param createdMillis when an instance first wrote the state, or 0
-     * @param unmetMillis the first handled time that has not been followed by a successful run, or 0
+     * @param unmetMillis the first past scheduled time that has not been followed by a successful run, or 0
      */
     record Progress(long createdMillis, @Nullable JobRun lastSuccess, long unmetMillis) {}
 
@@ -75,7 +76,7 @@ record JobState(
         history = List.copyOf(history);
     }
 
-    /** Creates the state of an active job from just a cursor and its runs. */
+    /** Creates the state of an active job from just its last handled time and its runs. */
     JobState(long cursorMillis, @Nullable JobRun running, List<JobRun> history) {
         this(
                 cursorMillis,
@@ -160,8 +161,8 @@ record JobState(
         return switch (control.mode()) {
             case ACTIVE -> progress.unmetMillis() != 0 ? progress.unmetMillis() : nextMillis;
             case PAUSED -> 0;
-            // The schedule restarts only after the current run, so count from its start. Otherwise a hung run would
-            // never be overdue.
+            // A job that was resumed during a run gets its next scheduled time only after that run, so count from the
+            // run's start. Otherwise a hung run would never be overdue.
             case STARTING -> running == null ? 0 : running.started().toEpochMilli();
         };
     }

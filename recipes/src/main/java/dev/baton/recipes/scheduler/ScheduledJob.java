@@ -152,7 +152,7 @@ public final class ScheduledJob implements AutoCloseable {
 
                 @Override
                 public void onAbsent(AbsentReason reason) {
-                    // The client recreates the znode, and logs any rejection.
+                    // Nothing to do: the client recreates the znode, and logs any rejection.
                 }
             });
             registration.start();
@@ -166,8 +166,8 @@ public final class ScheduledJob implements AutoCloseable {
     }
 
     /**
-     * Reads the application's clock, guarding against exceptions, which would stop the machine while it may be holding
-     * the job's lock.
+     * Reads the application's clock and catches its exceptions, which would otherwise stop the state machine while it
+     * may be holding the job's lock.
      */
     private long nowMillis() {
         try {
@@ -184,11 +184,11 @@ public final class ScheduledJob implements AutoCloseable {
         try {
             now = JobJson.read(snapshot.bytes());
         } catch (IOException e) {
-            now = null; // the machine creates a missing state, and reports and replaces a malformed one
+            now = null; // the state machine takes care of a missing or malformed state
         }
         observed = now;
-        // Wake the machine only if the operator controls or the schedule have changed. Otherwise every run would make
-        // all instances try the lock again.
+        // Wake the state machine only if the job was paused, resumed, triggered or rescheduled. Otherwise every run
+        // would make all instances try the lock again.
         if (before == null
                 || now == null
                 || !before.control().equals(now.control())
@@ -280,7 +280,8 @@ public final class ScheduledJob implements AutoCloseable {
      *     or if the server rejected this instance's last read of it
      */
     public Optional<JobStatus> lastKnownStatus() {
-        // A stale status can look healthy forever, for example that of a job that has been resumed since.
+        // Return no status if it may be out of date, since it could look healthy forever. For example, a job last seen
+        // as paused never counts as overdue.
         ConnectionState connection = client.state();
         boolean following = !readRefused && (connection.isConnected() || connection == ConnectionState.SUSPENDED);
         return Optional.ofNullable(following ? observed : null).map(known -> known.toStatus(path));
@@ -332,7 +333,7 @@ public final class ScheduledJob implements AutoCloseable {
         try {
             finished.get(RecipeContext.nanos(timeout), TimeUnit.NANOSECONDS);
         } catch (TimeoutException | ExecutionException e) {
-            cancelRun(); // the timer set by stop() might fire only after we return
+            cancelRun(); // interrupt the run now; the timer set by stop() might fire only after we return
         } catch (InterruptedException e) {
             interrupted = true;
         }
@@ -384,15 +385,15 @@ public final class ScheduledJob implements AutoCloseable {
             initialDelay.cancel();
             registration.close();
             machine.stop();
-            // Cut short any backoff, so that the machine stops promptly.
+            // Cut short any backoff, so that the job stops promptly.
             machine.tick();
         });
     }
 
     private void cancelRun() {
         boolean first = !cancelled;
-        // Set the flag before reading worker. runTask uses the opposite order, so one of the two always interrupts the
-        // task.
+        // Set the flag before reading the worker field. runTask() uses the opposite order, so one of the two always
+        // interrupts the task.
         cancelled = true;
         Thread thread = worker;
         if (thread != null && first) {
@@ -418,7 +419,7 @@ public final class ScheduledJob implements AutoCloseable {
         }
     }
 
-    /** Executes the commands of the machine, and passes each result to it through the worker. */
+    /** Executes the commands of the state machine, and passes each result back to it on the worker. */
     private final class Commands implements JobMachine.Commands {
         @Override
         public void read() {
@@ -444,8 +445,8 @@ public final class ScheduledJob implements AutoCloseable {
         }
 
         /**
-         * Drops the reply to a read that the machine has abandoned, which it would mistake for the reply to the next
-         * one.
+         * Drops the reply to a read that the state machine has abandoned, which it would otherwise mistake for the
+         * reply to the next read.
          */
         private void ifLatest(long number, @Nullable Throwable error, Runnable success) {
             steps.execute(() -> {
@@ -610,7 +611,7 @@ public final class ScheduledJob implements AutoCloseable {
     }
 
     private void tickAfter(Duration time) {
-        timer.cancel(); // a state change may have cut the previous wait short
+        timer.cancel(); // the previous timer is still pending if a state change cut the wait short
         if (client.state().isFinal()) {
             initialDelay.cancel();
             finish();

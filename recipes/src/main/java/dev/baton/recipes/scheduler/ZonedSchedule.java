@@ -42,7 +42,8 @@ record ZonedSchedule(String job, Function<LocalDateTime, @Nullable LocalDateTime
         LocalDateTime local = LocalDateTime.ofInstant(after, offset);
         ZoneOffsetTransition repeated = rules.getTransition(local);
         if (repeated != null && !after.isBefore(repeated.getInstant()) && !hasEveryHour(local.toLocalDate())) {
-            local = repeated.getDateTimeBefore().minusSeconds(1); // this hour's times have already run
+            // skip the hour that repeats when DST ends; its times have already run
+            local = repeated.getDateTimeBefore().minusSeconds(1);
         }
         ZoneOffsetTransition change = rules.nextTransition(after);
         // Bound the search: the function is called again at each transition, so one that adds a year to its argument
@@ -61,7 +62,8 @@ record ZonedSchedule(String job, Function<LocalDateTime, @Nullable LocalDateTime
             if (change.isGap() && !everyHour && next.isBefore(behind)) {
                 return change.getInstant().toEpochMilli();
             }
-            // The repeated hour's times have already run, so skip it unless the job runs in every hour.
+            // The clocks go back, so an hour repeats. Skip it, because its times have already run, unless the job runs
+            // in every hour.
             local = (change.isGap() || everyHour ? behind : before).minusSeconds(1);
             offset = change.getOffsetAfter();
             change = rules.nextTransition(change.getInstant());

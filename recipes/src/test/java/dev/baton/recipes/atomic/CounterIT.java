@@ -208,7 +208,7 @@ class CounterIT extends RecipeSuite {
         assertThat(get(executor.getResultAsync("payment-17"))).isEmpty();
     }
 
-    /** The session expires during the task. The ensemble rejects the late result and stores the next client's. */
+    /** If the session expires during the task, the ensemble must reject the late result and store the next client's. */
     @ParameterizedTest
     @OnBackEnds
     void aClientThatLostTheLockStoresNoResult(BackEnd kind) throws Exception {
@@ -252,8 +252,8 @@ class CounterIT extends RecipeSuite {
         for (CompletableFuture<Void> permit : permits) {
             get(permit);
         }
-        // 64 permits: at most a burst of 20 and a batch of 2 per process are available immediately; the rest follow at
-        // 50 per second
+        // Of the 64 permits, only a burst of 20 and a batch of 2 per process are available immediately. The rest follow
+        // at 50 per second.
         assertThat(Duration.ofNanos(System.nanoTime() - begun)).isGreaterThan(Duration.ofMillis(750));
         long greedyFrom = System.nanoTime();
         List<CompletableFuture<Void>> greedy = new ArrayList<>();
@@ -270,8 +270,8 @@ class CounterIT extends RecipeSuite {
                 assertThat(e.getCause()).isInstanceOfAny(RateExceededException.class, DeadlineExceededException.class);
             }
         }
-        // At most a burst and one batch per process are available immediately. A slow machine gains another 50 per
-        // second.
+        // At most a burst and one batch per process are available immediately, plus 50 permits for each second that the
+        // test took.
         double seconds = (System.nanoTime() - greedyFrom) / 1e9;
         assertThat(granted).isLessThan((int) (25 + 50 * seconds));
     }

@@ -21,7 +21,7 @@ class GcraTest {
     private static final DistributedRateLimiter.Rate RATE =
             DistributedRateLimiter.Rate.of(BURST, Duration.ofMillis(100L * BURST));
 
-    /** The leader's wall clock is this value plus the offset. */
+    /** The true time. The leader's wall clock is this value plus its offset. */
     private long nowMicros = 1_700_000_000 * SECOND;
 
     private long aheadMicros;
@@ -54,7 +54,7 @@ class GcraTest {
             return step.fromMicros() - begun;
         }
 
-        /** Writes the znode. Its mtime lies in the middle of the write. */
+        /** Simulates a write to the znode, with the mtime halfway between the request and the reply. */
         private void write(byte[] bytes) {
             nowMicros += 1_500;
             node = new NodeSnapshot(
@@ -87,7 +87,10 @@ class GcraTest {
         }
     }
 
-    /** The writer used a stale clock reading, so the stored state claims that all permits are used up for an hour. */
+    /**
+     * Readers must correct a state whose writer used a stale clock reading, and which therefore claims that all permits
+     * are used up for an hour.
+     */
     @Test
     void dataOfAWriterWithAnOldTimeAreCorrected() {
         Process old = new Process(0);

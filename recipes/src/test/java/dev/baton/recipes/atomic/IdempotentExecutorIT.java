@@ -34,8 +34,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class IdempotentExecutorIT extends RecipeSuite {
     /**
-     * The task sends a request and waits for the reply. That would deadlock on the callback thread, which delivers
-     * replies.
+     * A task must be able to send a request and wait for the reply. That would deadlock if it ran on the callback
+     * thread, which delivers replies.
      */
     @ParameterizedTest
     @OnBackEnds
@@ -62,7 +62,8 @@ class IdempotentExecutorIT extends RecipeSuite {
     }
 
     /**
-     * The call times out before the client reconnects. Nothing was sent, so it reports that the result is not stored.
+     * If the call times out before the client reconnects, nothing was sent, so it must report that the result was not
+     * stored.
      */
     @ParameterizedTest
     @OnBackEnds
@@ -82,10 +83,7 @@ class IdempotentExecutorIT extends RecipeSuite {
         assertThat(get(IdempotentExecutor.on(client, path).getResultAsync("k"))).isEmpty();
     }
 
-    /**
-     * Storing the first result needs a parent znode, and the call times out before the client learns that the parent
-     * exists.
-     */
+    /** The call must report a timeout if the parent znode for the first result cannot be created in time. */
     @ParameterizedTest
     @OnBackEnds
     void aResultWithoutAPlaceInTimeIsLate(BackEnd kind) throws Exception {
@@ -99,7 +97,7 @@ class IdempotentExecutorIT extends RecipeSuite {
         assertThat(get(IdempotentExecutor.on(client, path).getResultAsync("k"))).isEmpty();
     }
 
-    /** The call times out before the reply arrives, but the ensemble has stored the result. */
+    /** If the call times out before the reply arrives, it must not claim that the result was not stored. */
     @ParameterizedTest
     @OnBackEnds
     void aResultThatMayBeStoredIsNotSaidToBeLost(BackEnd kind) throws Exception {
@@ -133,7 +131,7 @@ class IdempotentExecutorIT extends RecipeSuite {
         assertThat(executor.run("k", LIMIT, task).replayed()).isFalse();
     }
 
-    /** Apache's server disables TTL znodes by default. */
+    /** Results must still be stored if TTL znodes are disabled, as they are by default in Apache ZooKeeper. */
     @ParameterizedTest
     @MethodSource("dev.baton.testing.harness.ServerProduct#tested")
     void resultsStayWhereTheServerCannotForget(ServerProduct kind) throws Exception {

@@ -67,8 +67,8 @@ class BarrierIT extends RecipeSuite {
     }
 
     /**
-     * The connection breaks at each byte of the reply to the removal, and another client immediately sets the barrier
-     * again.
+     * A barrier that another client sets again right after its removal must stay set, at whichever byte the reply to
+     * the removal is cut off.
      */
     @ParameterizedTest
     @OnBackEnds
@@ -112,7 +112,10 @@ class BarrierIT extends RecipeSuite {
         assertThat(get(other)).isZero();
     }
 
-    /** The call times out before the arrival is acknowledged, so the participant does not know that it has arrived. */
+    /**
+     * If the reply to an arrival is lost, the participant must still withdraw after its timeout, although it does not
+     * know that it has arrived.
+     */
     @ParameterizedTest
     @OnBackEnds(calm = true)
     void anArrivalWhoseReplyIsLostIsRemovedAfterTheTimeout(BackEnd kind) throws Exception {
@@ -123,7 +126,7 @@ class BarrierIT extends RecipeSuite {
         long begun = System.nanoTime();
         CompletableFuture<Long> call =
                 DistributedCyclicBarrier.on(client, path, 2).awaitAsync(SHORT);
-        // The server has replied to the read of the znode. The arrival follows immediately.
+        // Hold back replies once the barrier's read has been answered, so that the next one, to the arrival, is lost.
         get(client.existsAsync(path).thenRun(() -> link.hold(Direction.TO_CLIENT)));
         awaitWrites(kind, 2);
         await().atMost(LIMIT).until(() -> System.nanoTime() - begun > 2 * SHORT.toNanos());
@@ -134,8 +137,8 @@ class BarrierIT extends RecipeSuite {
     }
 
     /**
-     * The client creates the missing parents first, one after the other. The participant gives up before the client
-     * sends the arrival.
+     * The participant gives up while the client is still creating the missing parents. Its arrival must not be recorded
+     * afterwards.
      */
     @ParameterizedTest
     @OnBackEnds(calm = true)
@@ -296,8 +299,8 @@ class BarrierIT extends RecipeSuite {
     }
 
     /**
-     * Some members see all the others while the rest wait for the ready znode, and no member stays long enough to
-     * create it.
+     * Members that are waiting for the ready znode must be able to enter, even if those that saw everyone present leave
+     * immediately.
      */
     @ParameterizedTest
     @OnBackEnds
@@ -319,7 +322,7 @@ class BarrierIT extends RecipeSuite {
         }
     }
 
-    /** A try-with-resources block closes the entry in the same way. */
+    /** Closing an entry while it is leaving, as a try-with-resources block does, must leave no znode behind. */
     @ParameterizedTest
     @OnBackEnds
     void closeDuringLeaveLeavesNoZnode(BackEnd kind) throws Exception {
@@ -375,7 +378,10 @@ class BarrierIT extends RecipeSuite {
         get(first);
     }
 
-    /** All members that should create the ready znode have failed, but their znodes still exist. */
+    /**
+     * A waiting member must count the members again if all those that should create the ready znode have crashed while
+     * their znodes still exist.
+     */
     @ParameterizedTest
     @OnBackEnds
     @Tag("extended")
@@ -396,8 +402,8 @@ class BarrierIT extends RecipeSuite {
     }
 
     /**
-     * The last member's create of the ready znode takes longer than the request timeout, and no other member can create
-     * it instead.
+     * The last member must enter even if creating the ready znode takes longer than the request timeout and no other
+     * member can create it instead.
      */
     @ParameterizedTest
     @OnBackEnds(slow = true)
@@ -533,7 +539,8 @@ class BarrierIT extends RecipeSuite {
     }
 
     /**
-     * A member's znode can be missing when another member leaves, and reappear later, when no other member is waiting.
+     * The last member to close must remove the ready znode, even if its own znode was missing when the others left and
+     * has been recreated since.
      */
     @ParameterizedTest
     @OnBackEnds

@@ -41,7 +41,7 @@ class ConfigTypeTest {
                         + "\"number\":\"1.50\",\"text\":\"a\\\"b\"}");
     }
 
-    /** A string that looks like a JSON list is still a string. */
+    /** A string value that looks like JSON must still be a string after it is written and read back. */
     @Test
     void stringsStayStrings() {
         for (String string : new String[] {"[1]", "{}", "\"x\"", "[", "{a}", "\"", "[1] 2", " []", "null", "true"}) {

@@ -179,8 +179,8 @@ class ConfigurationIT extends RecipeSuite {
     }
 
     /**
-     * A write of a session that the client has given up can arrive after the client has looked for it. The test drops
-     * the write, and applies it by hand during the retry.
+     * A publication must not be duplicated if a write from an abandoned session arrives late. The test drops the write,
+     * and applies it manually during the retry.
      */
     @ParameterizedTest
     @OnBackEnds(simulated = false)
@@ -221,7 +221,10 @@ class ConfigurationIT extends RecipeSuite {
         assertThat(get(faster.currentAsync()).values()).doesNotContainKey("a");
     }
 
-    /** A codec might, for example, quote its whole input in an exception message. */
+    /**
+     * An instance's failure must be reported even if the message is too large for a znode, as when a codec quotes its
+     * whole input.
+     */
     @ParameterizedTest
     @OnBackEnds
     void anErrorWithALongMessageIsReported(BackEnd kind) throws Exception {

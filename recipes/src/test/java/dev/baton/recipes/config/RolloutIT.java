@@ -112,7 +112,7 @@ class RolloutIT extends RecipeSuite {
         ConfigVersion first = store.publish(update("one"));
         assertThat(get(store.awaitAppliedAsync(first.number(), 1, LIMIT)).isApplied(1))
                 .isTrue();
-        // With so few instances, a percentage sometimes selects none.
+        // Allow empty audiences, because with so few instances a percentage sometimes selects none.
         RolloutPlan plan = RolloutPlan.percentages(LIMIT, 30, 60, 100)
                 .withEmptyAudienceAllowed(true)
                 .withSoakTime(Duration.ofMillis(20));
@@ -148,7 +148,7 @@ class RolloutIT extends RecipeSuite {
         assertThat(get(store.currentAsync())).isEqualTo(good.version());
     }
 
-    /** The new version crashes the first instance that applies it. */
+    /** A version that crashes the first instance that applies it must be rolled back. */
     @ParameterizedTest
     @OnBackEnds
     void aVersionThatKillsItsInstancesIsRolledBack(BackEnd kind) throws Exception {
@@ -174,7 +174,7 @@ class RolloutIT extends RecipeSuite {
         assertThat(other.applied()).isEqualTo(first);
     }
 
-    /** The label is misspelled, so no instance sees the version. */
+    /** A step whose audience is empty, here because of a misspelled label, succeeds only if the plan allows that. */
     @ParameterizedTest
     @OnBackEnds
     void aStepWithoutInstancesSucceedsOnlyIfThePlanAllowsIt(BackEnd kind) throws Exception {
@@ -247,7 +247,7 @@ class RolloutIT extends RecipeSuite {
 
         var result = store.rollOutAsync(update("deadly"), RolloutPlan.percentages(Duration.ofSeconds(1), 100));
         awaitAppliedOrEnded(store, first.number() + 1, result);
-        // The instance lives on for a moment, long enough for a roll-out that does not soak to finish.
+        // Keep the instance alive for a moment, long enough for a rollout without a soak time to finish.
         catchThrowable(() -> result.get(500, TimeUnit.MILLISECONDS));
         victim.close();
 
@@ -256,8 +256,8 @@ class RolloutIT extends RecipeSuite {
     }
 
     /**
-     * The version makes an instance restart. The instance never vanishes, because each new process replaces its
-     * predecessor's acknowledgement.
+     * A version that makes an instance restart must not be promoted, even though the instance never vanishes: each new
+     * process replaces its predecessor's acknowledgement.
      */
     @ParameterizedTest
     @OnBackEnds(calm = true, slow = true)

@@ -90,7 +90,10 @@ class RolloutProgressTest {
         assertThat(acts).containsExactly(Act.STAGE, Act.ROLL_BACK);
     }
 
-    /** Instances randomly apply the version, fail, vanish and return. */
+    /**
+     * A rollout step must count every instance that was ever in its audience, while instances randomly apply the
+     * version, fail, vanish and return.
+     */
     @Test
     void aStepNeedsEnoughOfAllInstancesThatWereEverInTheAudience() {
         int promoted = 0;

@@ -246,7 +246,9 @@ class DiscoveryIT extends RecipeSuite {
         assertThat(children(kind, service())).isEmpty();
     }
 
-    /** The connection breaks at different bytes of the reply to the create. */
+    /**
+     * Closing a registration must leave no znode behind, at whichever byte of the create's reply the connection breaks.
+     */
     @ParameterizedTest
     @OnBackEnds
     void aRegistrationWithAnUnknownOutcomeLeavesNoZnodeAfterClose(BackEnd kind) throws Exception {
@@ -322,7 +324,7 @@ class DiscoveryIT extends RecipeSuite {
         FaultProxy dead = link(kind);
         dead.refuse();
         ServiceDiscovery unreachable = ServiceDiscovery.on(client(dead, LONG_SESSION), path);
-        // the view writes the file with all suspects a moment later
+        // Poll, because the view writes its snapshot file asynchronously.
         await().atMost(LIMIT).until(() -> {
             try (ServiceView cold = unreachable.view("orders", ServiceViewOptions.DEFAULT.withSnapshotFile(file))) {
                 return cold.snapshot().instances().size() == 4
@@ -338,7 +340,10 @@ class DiscoveryIT extends RecipeSuite {
         assertThat(late.snapshot().suspectIds()).containsExactly("a", "c", "d");
     }
 
-    /** Curator only deletes the znode, so a rolling deployment looks the same as a failure of the registry. */
+    /**
+     * Curator instances must be removed from the view as soon as they vanish. Curator does not signal a deliberate
+     * close, so a rolling deployment would otherwise look like a registry failure.
+     */
     @ParameterizedTest
     @OnBackEnds
     void instancesOfCuratorDoNotBecomeSuspects(BackEnd kind) throws Exception {
@@ -364,7 +369,10 @@ class DiscoveryIT extends RecipeSuite {
         awaitUp(view, "new");
     }
 
-    /** With the default options, losing one of four instances would not make it a suspect. */
+    /**
+     * With a lower mass expiry threshold, the view retains even one vanished instance of four, which it would not by
+     * default.
+     */
     @ParameterizedTest
     @OnBackEnds
     void theOptionsDecideWhenInstancesBecomeSuspects(BackEnd kind) throws Exception {
@@ -392,8 +400,8 @@ class DiscoveryIT extends RecipeSuite {
     }
 
     /**
-     * A closed instance never becomes a suspect, whether or not it was draining, and whether or not its owner waits for
-     * the close to finish.
+     * The view must never retain a closed instance as a suspected mass expiry, whether or not it was draining, and
+     * whether or not its owner waits for the close to finish.
      */
     @ParameterizedTest
     @OnBackEnds
@@ -457,7 +465,7 @@ class DiscoveryIT extends RecipeSuite {
                 .payload("their payload")
                 .uriSpec(new UriSpec("{scheme}://{address}:{port}"))
                 .build());
-        // Curator registers again when its connection begins, so the instance can be missing for a moment.
+        // Curator registers the instance again when it connects, so the instance can be missing for a moment.
         ServiceInstance seen = await().atMost(LIMIT)
                 .until(() -> view.snapshot().up(), up -> !up.isEmpty())
                 .get(0);
@@ -533,7 +541,10 @@ class DiscoveryIT extends RecipeSuite {
         assertThat(get(discovery.queryForNamesAsync())).containsExactly("orders");
     }
 
-    /** A client that registers an existing id deletes the znode and creates it again, in one transaction. */
+    /**
+     * A view must never be empty while a client replaces an instance with the same id, which it does in one
+     * transaction.
+     */
     @ParameterizedTest
     @OnBackEnds
     void aViewIsNeverEmptyWhileAnInstanceIsReplaced(BackEnd kind) throws Exception {

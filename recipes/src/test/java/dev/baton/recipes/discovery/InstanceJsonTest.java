@@ -38,7 +38,7 @@ class InstanceJsonTest {
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
-    /** The JSON follows Curator's documented format, plus a field from a later version. */
+    /** Parses JSON in Curator's documented format, with an extra field that a later version might add. */
     @Test
     void readsCuratorsForm() throws IOException {
         ServiceInstance read = InstanceJson.read(
@@ -67,7 +67,10 @@ class InstanceJsonTest {
                 .isEqualTo(InstanceState.DRAINING);
     }
 
-    /** An operator and the owner change the same znode at the same time. */
+    /**
+     * When an operator and the owner change an instance concurrently, the operator's edit must override only the fields
+     * that it changed.
+     */
     @Test
     void anEditChangesOnlyItsOwnMembers() throws IOException {
         ServiceInstance up = FULL.withState(InstanceState.UP);

@@ -231,7 +231,10 @@ class LoadBalancerTest {
         assertThat(calls(balancer, 10)).containsOnlyKeys("i2", "i3");
     }
 
-    /** The ejection was within the limit at the time, but exceeds it once other instances have left. */
+    /**
+     * An ejected instance must receive calls again once the other instances have left, because the maximum ejected
+     * fraction is then exceeded.
+     */
     @Test
     void anEjectedInstanceGetsCallsWhenNoOtherIsLeft() {
         for (double fraction : new double[] {0.5, 1}) {
@@ -300,7 +303,7 @@ class LoadBalancerTest {
         LoadBalancer balancer = balancer(LoadBalancingPolicy.sticky("k"), OutlierOptions.DEFAULT);
         for (int i = 0; i < 5; i++) {
             CompletableFuture<String> result = balancer.callAsync(instance -> new CompletableFuture<String>());
-            result.completeExceptionally(new TimeoutException()); // the same as CompletableFuture.orTimeout does
+            result.completeExceptionally(new TimeoutException()); // this is how orTimeout fails a future
         }
         assertThat(balancer.ejectedIds()).hasSize(1);
     }
@@ -366,7 +369,8 @@ class LoadBalancerTest {
     }
 
     /**
-     * When an instance dies, all its calls in flight fail. That counts as one failure, not as many consecutive ones.
+     * When an instance dies, all its calls in flight fail. Those that began before its ejection must not extend the
+     * ejection.
      */
     @Test
     void callsThatBeganBeforeAnEjectionDoNotExtendIt() {

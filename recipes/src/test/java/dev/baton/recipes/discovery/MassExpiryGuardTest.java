@@ -66,7 +66,10 @@ class MassExpiryGuardTest {
         assertThat(guard.all()).isEmpty();
     }
 
-    /** Three of six instances have died and were removed. Then one of the others is closed. */
+    /**
+     * Closing an instance must not bring back, as victims of a mass expiry, instances that died earlier and were
+     * already removed.
+     */
     @Test
     void aClosedInstanceDoesNotTurnRemovedOnesIntoSuspects() {
         List<ServiceInstance> six = instances(6);
@@ -77,7 +80,7 @@ class MassExpiryGuardTest {
         assertThat(guard.all()).hasSize(2);
     }
 
-    /** An operator closes three of five instances. */
+    /** Closing three of five instances is not a mass expiry, but losing them is. */
     @Test
     void closedInstancesDoNotBecomeSuspectsButVanishedOnesDo() {
         List<ServiceInstance> five = instances(5);

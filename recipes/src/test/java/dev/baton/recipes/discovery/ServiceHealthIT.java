@@ -59,7 +59,10 @@ class ServiceHealthIT extends RecipeSuite {
         assertThatThrownBy(mine::passing).isInstanceOf(IllegalStateException.class);
     }
 
-    /** The last successful check expires, and a check that succeeds too late does not count. */
+    /**
+     * An instance whose health check hangs must stop being up once its last successful check expires, even if the check
+     * eventually succeeds.
+     */
     @ParameterizedTest
     @OnBackEnds
     void anInstanceWhoseCheckHangsIsNotUp(BackEnd kind) throws Exception {

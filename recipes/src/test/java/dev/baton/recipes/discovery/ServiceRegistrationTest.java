@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class ServiceRegistrationTest {
-    /** No process listens on this port. */
+    /** An address at which no server listens. */
     private static final String NO_SERVER = "127.0.0.1:1";
 
     private static String payloadSeenElsewhere(ServiceRegistration registration) {
@@ -28,7 +28,10 @@ class ServiceRegistrationTest {
         }
     }
 
-    /** The callback thread also reads the instance when another client edits its znode. */
+    /**
+     * A running update function must not block readers of the instance, such as the callback thread when another client
+     * edits the znode.
+     */
     @Test
     void otherThreadsCanReadTheInstanceWhileAnUpdateFunctionRuns() {
         try (BatonClient client = BatonClient.connect(NO_SERVER);

@@ -26,7 +26,7 @@ class UriTemplateTest {
         assertThat(instance.withUriTemplate(null).uri()).hasToString("http://10.0.0.1:80");
     }
 
-    /** The JSON is in the format that Curator writes, including fields that Baton does not know. */
+    /** Expands a template in the JSON format that Curator writes, including fields that Baton does not know. */
     @Test
     void curatorsTemplatesWork() throws IOException {
         String json =

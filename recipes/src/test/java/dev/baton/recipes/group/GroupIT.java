@@ -123,7 +123,10 @@ class GroupIT extends RecipeSuite {
                         .equals("changed"));
     }
 
-    /** Curator overwrites the data of an existing znode. After the deletion of that znode, it creates a new one. */
+    /**
+     * Curator's {@code PersistentNode} overwrites the data of an existing znode with its name, and creates its own
+     * znode once that one is deleted.
+     */
     @ParameterizedTest
     @OnBackEnds(simulated = false)
     void curatorsPersistentNodeAndAMemberWithTheSameNameTakeTurns(BackEnd kind) throws Exception {
@@ -206,7 +209,10 @@ class GroupIT extends RecipeSuite {
         assertThatThrownBy(() -> store.rollback(9, "ann", "back")).isInstanceOf(ConfigRefusedException.class);
     }
 
-    /** Two clients publish at the same time, and their connections break in the middle of replies. */
+    /**
+     * Each publication must yield exactly one version, even if two clients publish concurrently and their connections
+     * break in the middle of replies.
+     */
     @ParameterizedTest
     @OnBackEnds
     void eachPublicationIsExactlyOneVersionWhileConnectionsBreak(BackEnd kind) throws Exception {

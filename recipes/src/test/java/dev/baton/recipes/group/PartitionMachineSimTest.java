@@ -59,7 +59,7 @@ class PartitionMachineSimTest {
         final SortedMap<Integer, Long> tokens = new TreeMap<>();
         boolean there = true;
 
-        /** The ids of the claims that the machine must eventually drop. */
+        /** The ids of the claims that the state machine must eventually release. */
         final SortedSet<Integer> claims = new TreeSet<>();
 
         Member(String name) {

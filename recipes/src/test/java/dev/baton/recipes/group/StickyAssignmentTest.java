@@ -66,8 +66,8 @@ class StickyAssignmentTest {
     }
 
     /**
-     * The minimum number of moves is determined by the unassigned partitions, the excess over the largest share, and
-     * the shortfall below the smallest share.
+     * Compares the number of moved partitions with the theoretical minimum, which follows from the unassigned
+     * partitions and from how far members are above or below their share.
      */
     @Test
     void noMorePartitionsMoveThanNecessary() {

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ElectionMachineTest {
-    /** The events of the machine as values, so that a test can enumerate their orders. */
+    /** The events of the state machine as values, so that a test can enumerate their orders. */
     private enum Input {
         START,
         STOP,
@@ -37,7 +37,7 @@ class ElectionMachineTest {
         PAUSE
     }
 
-    /** A machine that records its commands in a list. */
+    /** A state machine that records its commands in a list. */
     private static final class Recorder implements ElectionMachine.Commands {
         private final ElectionMachine machine = new ElectionMachine(this);
         private final List<Output> out = new ArrayList<>();
@@ -164,8 +164,8 @@ class ElectionMachineTest {
     }
 
     /**
-     * The rejection was already in flight when the attempt was withdrawn, and no other input reports that the attempt
-     * is over.
+     * A participant must rejoin after a rejection that arrives once it has already withdrawn, although no other input
+     * reports that the attempt is over.
      */
     @Test
     void takesPartAgainAfterALateRejection() {

@@ -15,7 +15,7 @@ class LeaderMetadataTest {
         assertThat(new String(new LeaderMetadata(0x1f, "host").encode(), UTF_8)).isEqualTo("#leader=0x1f\nhost");
     }
 
-    /** The znode may contain data written by Curator or by an application. */
+    /** Data in another format, as written by Curator or an application, must not be taken for a leader's value. */
     @ParameterizedTest
     @ValueSource(
             strings = {"", "10.0.0.7", "#leader=0x1f", "#leader=0x\nhost", "#leader=0xyz\nhost", "x #leader=0x1f\nhost"

@@ -266,7 +266,10 @@ class LeaderTaskIT extends RecipeSuite {
         assertThat(work.begun).isNotDone();
     }
 
-    /** Otherwise a briefly saturated executor would leave a leader that never runs its task. */
+    /**
+     * A task that the executor rejects must end the leadership. Otherwise a briefly saturated executor would leave a
+     * leader that never runs its task.
+     */
     @ParameterizedTest
     @OnBackEnds(slow = true)
     void aRejectedTaskEndsTheLeadershipAndRunsLater(BackEnd kind) throws Exception {

@@ -120,7 +120,7 @@ class LeadershipIT extends RecipeSuite {
         assertThat(get(second.elected()).isHeld()).isTrue();
     }
 
-    /** The leader resigns a second time during the first cooldown, while a listener is running. */
+    /** If the leader resigns again during a cooldown, here from a listener, the longer cooldown applies. */
     @ParameterizedTest
     @OnBackEnds(slow = true)
     void theLongerOfTwoCooldownsCounts(BackEnd kind) {

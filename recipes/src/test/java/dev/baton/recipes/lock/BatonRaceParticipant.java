@@ -13,7 +13,7 @@ import java.util.function.Function;
 
 /** Baton's participants for each layout that a race can use. */
 final class BatonRaceParticipant implements RaceParticipant {
-    /** A reader takes the write lock once in this many turns. */
+    /** Users of a read-write lock take the write lock once in this many acquisitions, and the read lock otherwise. */
     static final int TURNS_PER_WRITE = 3;
 
     private final BatonClient client;

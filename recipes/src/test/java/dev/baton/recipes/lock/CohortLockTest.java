@@ -38,7 +38,9 @@ class CohortLockTest {
         }
     };
 
-    /** The timer's delay must be capped, or such a member would never enter the queue. */
+    /**
+     * A member with a practically infinite timeout must still join the queue, which requires capping its timer's delay.
+     */
     @Test
     void aMemberWithoutATimeoutEntersTheQueue() {
         CompletableFuture<LockHandle> patient =
@@ -50,7 +52,8 @@ class CohortLockTest {
     }
 
     /**
-     * The trace is user code and may throw. The other members must not keep waiting for an acquisition that has failed.
+     * An acquisition can throw, for example from the user's trace id supplier. The other members must not keep waiting
+     * for it.
      */
     @Test
     void theNextMemberTriesAgainAfterALockThatThrows() {
@@ -67,7 +70,10 @@ class CohortLockTest {
         }
     }
 
-    /** The acquisition may be started on any member's thread, but must use the trace of the member that it is for. */
+    /**
+     * The shared lock may be acquired on any member's thread, but must carry the trace id of the member that it is
+     * acquired for.
+     */
     @Test
     void eachMemberHasTheTraceOfItsOwnCall() throws IOException {
         List<String> tracedOn = new CopyOnWriteArrayList<>();

@@ -75,7 +75,7 @@ final class CuratorRaceParticipant implements RaceParticipant {
 
     /**
      * Returns participants in kazoo's layout. Only the connection is Curator's, since kazoo and Curator do not
-     * recognise each other's znodes.
+     * recognize each other's znodes.
      */
     static Entry kazoosLock(String path) {
         return of(KAZOO, path, client -> {

@@ -20,7 +20,8 @@ class DistributedSemaphoreTest {
     }
 
     /**
-     * The trace must be captured by the call itself, since the acquisition can enter the queue later and on any thread.
+     * The trace id must be captured when the method is called, since the acquisition can join the queue later and on
+     * any thread.
      */
     @Test
     void anAcquisitionReadsItsTraceOnce() throws IOException {

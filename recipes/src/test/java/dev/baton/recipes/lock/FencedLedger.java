@@ -45,7 +45,11 @@ final class FencedLedger {
     private Entry newestAlone = NOBODY;
     private int insideMax;
 
-    /** @param limit the maximum number of concurrent holders */
+    /**
+     * Creates an empty ledger.
+     *
+     * @param limit the maximum number of concurrent holders
+     */
     FencedLedger(int limit) {
         this.limit = limit;
     }

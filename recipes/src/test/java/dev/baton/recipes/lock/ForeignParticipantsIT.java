@@ -78,7 +78,7 @@ class ForeignParticipantsIT extends RecipeSuite {
         lock.writeLock().acquire(LIMIT).release();
     }
 
-    /** A sequential znode of another program is not a participant, and its owner may never delete it. */
+    /** A sequential znode of another program must not block the lock, since its owner may never delete it. */
     @ParameterizedTest
     @OnBackEnds
     void aSequentialZnodeOfAnotherProgramBlocksNoLock(BackEnd kind) throws Exception {

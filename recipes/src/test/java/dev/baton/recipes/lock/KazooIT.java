@@ -64,7 +64,10 @@ class KazooIT extends RecipeSuite {
         return Long.parseLong(answer.substring("held ".length()));
     }
 
-    /** Each holder creates the same file, which fails if another holder's file still exists. */
+    /**
+     * Checks mutual exclusion by having each holder create the same file, which fails if another holder's file still
+     * exists.
+     */
     @ParameterizedTest
     @OnBackEnds(simulated = false)
     void theyAreNeverInTogether(BackEnd kind) throws Exception {

@@ -34,7 +34,7 @@ final class KazooLock {
             List<String> line = prefix.isEmpty() ? List.of() : line();
             String own = only(line, prefix);
             if (own.isEmpty()) {
-                // The znode was not created yet, or was deleted with its session.
+                // Create the znode, either for the first time or because it was deleted with its session.
                 prefix = UUID.randomUUID().toString().replace("-", "") + "__lock__";
                 client.create()
                         .creatingParentContainersIfNeeded()

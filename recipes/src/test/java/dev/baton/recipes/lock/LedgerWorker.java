@@ -24,7 +24,10 @@ final class LedgerWorker {
         private final List<Long> tokens = new ArrayList<>();
         private int capacity;
 
-        /** Rejects entries beyond this number, so that the worker cannot finish before a fault. */
+        /**
+         * Makes the ledger reject entries beyond this number, so that the worker cannot finish before the test injects
+         * a fault.
+         */
         synchronized void setCapacity(int entries) {
             capacity = entries;
         }

@@ -56,7 +56,7 @@ class LocalParticipantsIT extends RecipeSuite {
         assertThat(of(asked, "getData")).doesNotHaveDuplicates();
     }
 
-    /** Participants alternate between two clients, and two of them leave before they are admitted. */
+    /** Participants of two clients must be admitted in queue order, even if some of them leave before their turn. */
     @ParameterizedTest
     @OnBackEnds(ensembles = true)
     void participantsOfTwoClientsGetTheirTurnsInOrder(BackEnd kind) throws Exception {

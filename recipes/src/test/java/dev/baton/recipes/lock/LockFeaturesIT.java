@@ -101,7 +101,10 @@ class LockFeaturesIT extends RecipeSuite {
         return isNew;
     }
 
-    /** An application can create a lock object for each use, also through different views of a client. */
+    /**
+     * A thread must not wait for itself if it uses a new lock object for each use, even through different views of a
+     * client.
+     */
     @ParameterizedTest
     @OnBackEnds
     void aThreadDoesNotWaitForItselfAtASecondLockObject(BackEnd kind) throws Exception {
@@ -231,7 +234,7 @@ class LockFeaturesIT extends RecipeSuite {
         assertThat(brief.lost()).isNotDone();
     }
 
-    /** The session is still alive, but the process's health check fails. */
+    /** A holder whose health check fails must stop its task and lose the lock, although its session is still alive. */
     @ParameterizedTest
     @OnBackEnds
     void anUnhealthyHolderStopsItsTaskAndLosesTheLock(BackEnd kind) throws Exception {

@@ -118,7 +118,10 @@ class LockInspectorIT extends RecipeSuite {
                 .containsExactly(143, 143, 143, 143, 143, 143, 142);
     }
 
-    /** The exception is not wrapped, as for any other request, so that callers can tell failures apart. */
+    /**
+     * As for any other request, futures fail with the original exception rather than a wrapper, so that callers can
+     * tell failures apart.
+     */
     @ParameterizedTest
     @OnBackEnds
     void futuresFailWithTheOriginalException(BackEnd kind) throws Exception {

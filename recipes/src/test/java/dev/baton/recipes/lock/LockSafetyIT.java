@@ -84,7 +84,10 @@ class LockSafetyIT extends RecipeSuite {
         assertThat(interrupted).isTrue();
     }
 
-    /** Simulates two processors, and an application that blocks the JDK's common pool. */
+    /**
+     * A lock must still be given up in time if the application blocks the JDK's common pool, here on a simulated host
+     * with two processors.
+     */
     @ParameterizedTest
     @OnBackEnds(simulated = false)
     void aLockEndsInTimeWhileTheCommonPoolIsBlocked(BackEnd kind) throws Exception {
@@ -120,7 +123,7 @@ class LockSafetyIT extends RecipeSuite {
         get(first.revocationRequested());
         assertHeld(first); // the holder may ignore a revocation request
         first.release();
-        // no need to wait for the other participant: a handover would reach the next member immediately
+        // Check right away: a hand-over would have reached the next member immediately.
         assertThat(next).isNotDone();
         get(theirs).release();
         assertThat(get(next).fencingToken()).isGreaterThan(get(theirs).fencingToken());
@@ -143,7 +146,8 @@ class LockSafetyIT extends RecipeSuite {
     }
 
     @ParameterizedTest
-    @OnBackEnds(slow = true, simulated = false) // in the simulation this work would take no time, so it would never end
+    // not simulated: the work would take no virtual time, so the time limit would never be reached
+    @OnBackEnds(slow = true, simulated = false)
     void aBusyCohortReleasesTheLockAfterItsTime(BackEnd kind) throws Exception {
         CohortLock cohort = CohortLock.of(Mutex.on(client(kind), path), Integer.MAX_VALUE, SOON);
         AtomicBoolean enough = new AtomicBoolean();

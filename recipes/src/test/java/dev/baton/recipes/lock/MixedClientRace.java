@@ -40,14 +40,14 @@ final class MixedClientRace implements AutoCloseable {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    /** How long a holder waits for a second holder, before and after two holders have overlapped for the first time. */
+    /** How long a holder waits for a second holder to join it, until two holders have overlapped for the first time. */
     private static final Duration FIRST_STAY = Duration.ofSeconds(1);
 
     private static final Duration STAY = Duration.ofMillis(5);
 
     /**
-     * The faults that holders inject, in turn. A client that replaces a closed one later vanishes: the holder's
-     * replacement while it holds the lock, and any other replacement while it waits.
+     * The faults that holders inject, in rotation. After a client is closed, its replacement later vanishes without
+     * closing its session: while holding the lock if it replaced the holder, and otherwise while waiting.
      */
     enum Fault {
         CUT,
@@ -89,7 +89,7 @@ final class MixedClientRace implements AutoCloseable {
         RaceParticipant participant;
 
         /**
-         * Incremented on each fault of the participant. Anything that the participant started in an earlier era is
+         * Incremented whenever a fault hits the participant, so that the results of anything it started earlier can be
          * ignored.
          */
         int era;
@@ -119,6 +119,8 @@ final class MixedClientRace implements AutoCloseable {
     }
 
     /**
+     * Prepares a race.
+     *
      * @param holdersMax the number of holders after which the race ends
      * @param holdersPerFault the number of holders from one fault to the next
      */
@@ -247,8 +249,9 @@ final class MixedClientRace implements AutoCloseable {
     }
 
     /**
-     * Keeps a shared holder inside until it overlaps with another. The first overlap can take a while on a busy
-     * machine. Later holders stay only a few milliseconds, because the next client may have to wait for them to leave.
+     * Keeps a holder of a shared lock from releasing it until it has overlapped with another. The first overlap can
+     * take a while on a loaded host. Later holders wait only a few milliseconds, because the next client may be waiting
+     * for them to leave.
      */
     private void stay(FencedLedger.Entry entry) throws InterruptedException {
         if (ledger.awaitOther(entry, met ? STAY : FIRST_STAY)) {
@@ -313,7 +316,7 @@ final class MixedClientRace implements AutoCloseable {
         return seat.link;
     }
 
-    /** Starts a new era for the participant. The caller must hold the race's monitor. */
+    /** Invalidates everything that the participant started before a fault. The caller must hold the race's monitor. */
     private void beginEra(Seat seat) {
         seat.era++;
         if (seat.held != null) {
@@ -346,7 +349,7 @@ final class MixedClientRace implements AutoCloseable {
     }
 
     /**
-     * Replaces a client with a new one. The old client is closed or vanishes.
+     * Replaces a client with a new one. The old client is either closed, or vanishes without closing its session.
      *
      * <p>The old client vanishes if the new one is to stay. Its connection then breaks, and the servers keep its
      * session and its znodes until the session timeout has passed.

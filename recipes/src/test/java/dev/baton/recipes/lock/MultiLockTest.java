@@ -130,7 +130,10 @@ class MultiLockTest {
         return part;
     }
 
-    /** The trace often belongs to the caller's thread, but any thread can acquire the second lock. */
+    /**
+     * All parts must carry the caller's trace id. It is often thread-local, but the second lock can be acquired on any
+     * thread.
+     */
     @Test
     void allLocksHaveTheTraceOfTheCall() throws IOException {
         List<Thread> tracedOn = new CopyOnWriteArrayList<>();

@@ -126,7 +126,7 @@ class MutexIT extends RecipeSuite {
     }
 
     /**
-     * Recipe requests never wait for room in the window, so a release returns immediately and the event loop never
+     * Recipe requests never wait for the in-flight limit, so a release returns immediately and the event loop never
      * blocks.
      */
     @ParameterizedTest
@@ -269,8 +269,8 @@ class MutexIT extends RecipeSuite {
     }
 
     /**
-     * The holder's connection silently drops all data, so the server expires its session while the socket still looks
-     * healthy.
+     * A holder must stop before the next one is admitted, even if its connection silently drops all data while the
+     * socket still looks healthy.
      */
     @ParameterizedTest
     @OnBackEnds
@@ -290,8 +290,8 @@ class MutexIT extends RecipeSuite {
     }
 
     /**
-     * Waits without writing, so only renewals extend the lease. A stall on a busy machine can expire it, but not on
-     * every attempt.
+     * A holder that does not write must keep its lease through renewals alone. The test retries, because a stall on a
+     * loaded host can expire the lease.
      */
     @ParameterizedTest
     @OnBackEnds(calm = true)

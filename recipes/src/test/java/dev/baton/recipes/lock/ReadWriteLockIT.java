@@ -87,7 +87,8 @@ class ReadWriteLockIT extends RecipeSuite {
     }
 
     /**
-     * Local participants know each other's nodes, but not one that was created through another view of their client.
+     * A downgraded lock must still exclude waiting writers if the downgrade went through another recipe object, whose
+     * znode they do not know about.
      */
     @ParameterizedTest
     @OnBackEnds

@@ -166,8 +166,8 @@ class SemaphoreIT extends RecipeSuite {
     }
 
     /**
-     * Otherwise its permit znodes would interleave with those of the next acquisition, and each could wait for the
-     * other.
+     * An acquisition that loses its place at the head of the queue must queue again. Otherwise its permit znodes would
+     * interleave with those of the next acquisition, and each could wait for the other.
      */
     @ParameterizedTest
     @OnBackEnds
@@ -299,9 +299,9 @@ class SemaphoreIT extends RecipeSuite {
         return name.substring(name.length() - 10);
     }
 
-    /** A timer left running would keep the permits in memory. */
+    /** Releasing permits must cancel their timers, which would otherwise keep them in memory. */
     @ParameterizedTest
-    @OnBackEnds(slow = true, simulated = false) // the simulation keeps each timer until it is due
+    @OnBackEnds(slow = true, simulated = false) // the simulator retains cancelled timers until they are due
     void releasedPermitsLeaveNoTimers(BackEnd kind) throws Exception {
         DistributedSemaphore semaphore =
                 DistributedSemaphore.on(client(kind), path, 2, LockOptions.DEFAULT.withMaxHold(Duration.ofHours(1)));
@@ -353,7 +353,7 @@ class SemaphoreIT extends RecipeSuite {
         AtomicBoolean well = new AtomicBoolean(true);
         LockOptions options = LockOptions.DEFAULT.withHealthCheck(HealthCheck.polling(well::get, SOON));
         LockHandle two = DistributedSemaphore.on(client(kind), path, 2, options).acquire(2, LIMIT);
-        well.set(false); // only now, because acquiring the second permit can take a while
+        well.set(false); // fail the check only now, because acquiring the second permit can take a while
         assertThat(get(two.lost())).isEqualTo(LostReason.UNHEALTHY);
         awaitChildren(kind, path + "/leases", 0);
     }

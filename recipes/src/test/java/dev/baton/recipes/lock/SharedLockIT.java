@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 @Order(1) // This class takes the longest, so it starts first.
 @Tag("extended")
 class SharedLockIT {
-    /** A timeout long enough for {@code -Dbaton.lock.holders=10000}. */
+    /** The test timeout, long enough for a run with {@code -Dbaton.lock.holders=10000}. */
     static final int LONG_VARIANT_SECONDS = 1_200;
 
     private static final int LIMIT = 2;

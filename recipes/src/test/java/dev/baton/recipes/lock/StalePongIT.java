@@ -46,7 +46,9 @@ class StalePongIT extends RecipeSuite {
     private static final int TICK_MILLIS = 1_000;
     private static final int SESSION_MILLIS = 4_000;
 
-    /** The follower takes more than twice the session timeout to give up on its leader. */
+    /**
+     * The sync limit, chosen so that the follower takes more than twice the session timeout to give up on its leader.
+     */
     private static final int SYNC_LIMIT_TICKS = 12;
 
     /**
@@ -60,13 +62,14 @@ class StalePongIT extends RecipeSuite {
             throws Exception {
         LinkedEnsemble ensemble = closing(LinkedEnsemble.start(kind, 3, TICK_MILLIS, SYNC_LIMIT_TICKS));
         if (kind == ServerProduct.BATON) {
-            // On Baton's servers, the time until Curator's holder gets a signal depends on the server, so the test does
-            // not check it.
+            // Do not require Curator's holders to overlap here, since that depends on how soon the server disconnects
+            // them.
             cutTheFollowerOff(ensemble, "/stale-pong", reporter);
             return;
         }
         boolean curatorsOverlapped = false;
-        // On a busy machine Curator's connection can break. Curator then gets a signal, so the round proves nothing.
+        // Try several rounds. On a loaded host, Curator's connection can break, which warns its holder and prevents the
+        // overlap.
         for (int round = 0; round < 3 && !curatorsOverlapped; round++) {
             curatorsOverlapped = cutTheFollowerOff(ensemble, "/stale-pong-" + round, reporter);
         }

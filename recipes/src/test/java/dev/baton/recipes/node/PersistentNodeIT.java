@@ -96,7 +96,10 @@ class PersistentNodeIT extends RecipeSuite {
         await().atMost(LIMIT).until(() -> late.entries.equals(List.of("CLOSED")));
     }
 
-    /** This also holds for a listener that another listener adds, whose registration the client defers. */
+    /**
+     * A closed listener must not be called, even if it was added by another listener, in which case the client defers
+     * its registration.
+     */
     @ParameterizedTest
     @OnBackEnds
     void aClosedListenerGetsNoCall(BackEnd kind) throws Exception {
@@ -200,8 +203,8 @@ class PersistentNodeIT extends RecipeSuite {
     }
 
     /**
-     * Neither client replaces the znode of the other, and both create theirs again after a deletion and after a lost
-     * session.
+     * Sequential znodes of Curator and Baton must not replace each other, and both must be recreated after a deletion
+     * and after a lost session.
      */
     @ParameterizedTest
     @OnBackEnds(simulated = false)

@@ -50,8 +50,8 @@ class PersistentTtlNodeIT extends RecipeSuite {
     }
 
     /**
-     * The client keeps the znode for longer than its time to live. Afterwards the server deletes the child at one check
-     * and the znode at the next one.
+     * The znode must outlive its TTL while the client maintains it. Afterwards the server deletes the child in one TTL
+     * sweep, and the znode in the next.
      */
     @ParameterizedTest
     @OnBackEnds(slow = true)
@@ -109,8 +109,8 @@ class PersistentTtlNodeIT extends RecipeSuite {
     }
 
     /**
-     * A transaction cannot create the root of a namespace, so the client creates it first. Below a znode that permits
-     * children, the client needs no permissions on the znodes above.
+     * A TTL znode can be created wherever any other znode can: in a namespace whose root is missing, and below
+     * ancestors on which the client has no permissions.
      */
     @ParameterizedTest
     @OnBackEnds
@@ -128,7 +128,7 @@ class PersistentTtlNodeIT extends RecipeSuite {
         get(observer(kind).setAclAsync(path, Acl.OPEN));
     }
 
-    /** The connection breaks at different bytes of the reply to the create. */
+    /** The client must find out whether the znode was created, at whichever byte of the reply the connection breaks. */
     @ParameterizedTest
     @OnBackEnds
     void aCreationWithUnknownOutcomeIsResolved(BackEnd kind) throws Exception {
@@ -180,7 +180,9 @@ class PersistentTtlNodeIT extends RecipeSuite {
                 .until(() -> get(observer(kind).existsAsync(path)).isEmpty());
     }
 
-    /** Apache's server disables TTL znodes by default. */
+    /**
+     * The error must name the missing feature if TTL znodes are disabled, as they are by default in Apache ZooKeeper.
+     */
     @ParameterizedTest
     @MethodSource("dev.baton.testing.harness.ServerProduct#tested")
     void itSaysWhatIsMissingWhereTheServerHasNoSuchNodes(ServerProduct kind) throws Exception {

@@ -137,7 +137,10 @@ class QueueAttemptsIT extends RecipeSuite {
         assertThat(survivor.take(LIMIT).attempt()).isEqualTo(2);
     }
 
-    /** A process that runs out of memory often loses its session first, and dies only later. */
+    /**
+     * A crash must not be blamed on an item that ran alongside a handler from an earlier session. A process that runs
+     * out of memory often loses its session first, and dies only later.
+     */
     @ParameterizedTest
     @OnBackEnds(calm = true)
     void aCrashBesideAHandlerThatOutlivedItsSessionIsForgiven(BackEnd kind) throws Exception {

@@ -68,8 +68,8 @@ class QueueIT extends RecipeSuite {
     }
 
     /**
-     * If the queue's znode were a container, it would be deleted when empty. Its sequence numbers would then restart,
-     * and a known name would refer to a different item.
+     * The queue's znode must not be a container, which would be deleted when empty. Its sequence numbers would then
+     * restart, and a known name would refer to a different item.
      */
     @ParameterizedTest
     @OnBackEnds
@@ -148,7 +148,7 @@ class QueueIT extends RecipeSuite {
         assertThatThrownBy(() -> queue.put(bytes("x"))).isInstanceOf(ClientClosedException.class);
     }
 
-    /** The client lists the item, but the session expires before it can read it. */
+    /** An item must still be delivered if the session expires between listing and reading it. */
     @ParameterizedTest
     @OnBackEnds
     void anItemThatCannotBeReadAtOnceIsTakenLater(BackEnd kind) throws Exception {
@@ -164,7 +164,8 @@ class QueueIT extends RecipeSuite {
     }
 
     /**
-     * The client has read the item and only has to remove it, but is disconnected for longer than the request timeout.
+     * A take must return no item if the client has read one but cannot remove it, because it is disconnected for longer
+     * than the request timeout.
      */
     @ParameterizedTest
     @OnBackEnds
@@ -228,7 +229,8 @@ class QueueIT extends RecipeSuite {
     }
 
     /**
-     * Both holders have a claim with the same path, so a check of that path alone would let the former holder write.
+     * A former holder's fenced transaction must fail. Its claim has the same path as the new holder's, so checking that
+     * path alone would not be enough.
      */
     @ParameterizedTest
     @OnBackEnds
@@ -255,7 +257,10 @@ class QueueIT extends RecipeSuite {
         awaitChildren(kind, path + "-claims", 0);
     }
 
-    /** The queue does not change when a consumer gives an item up, so no watch wakes the waiting call. */
+    /**
+     * A waiting call must get an item that its own process lost with a session, although the item's znode does not
+     * change and so triggers no watch.
+     */
     @ParameterizedTest
     @OnBackEnds
     void aWaitingCallOfTheSameProcessGetsTheItemOfALostSession(BackEnd kind) throws Exception {
@@ -269,7 +274,7 @@ class QueueIT extends RecipeSuite {
         link.heal();
         awaitChildren(kind, path + "-claims", 0);
         await().atMost(LIMIT).until(() -> client.state() == dev.baton.client.event.ConnectionState.CONNECTED);
-        assertThat(get(queue.pollAsync())).isEmpty(); // the queue has listed the item while its consumer had it
+        assertThat(get(queue.pollAsync())).isEmpty(); // makes the queue list the item while it is still held locally
         assertThatThrownBy(first::ack).isInstanceOf(LockLostException.class);
         WorkItem<byte[]> second = get(waiting);
         assertThat(second.fencingToken()).isGreaterThan(first.fencingToken());
@@ -327,7 +332,10 @@ class QueueIT extends RecipeSuite {
         assertThat(text(later.value())).isEqualTo("later");
     }
 
-    /** The ensemble replaces the item in one transaction: no attempt is lost, and none is duplicated. */
+    /**
+     * Only the holder can postpone an item. The ensemble replaces it in one transaction, so it is neither lost nor
+     * duplicated.
+     */
     @ParameterizedTest
     @OnBackEnds
     void onlyTheHolderCanPostponeAnItemAndItReturnsWhenDue(BackEnd kind) throws Exception {
@@ -453,7 +461,10 @@ class QueueIT extends RecipeSuite {
         now.ack();
     }
 
-    /** Two queue objects of one client share a session, so the owner of a claim does not distinguish them. */
+    /**
+     * After a lost reply, a queue object must not mistake another's claim for its own. Two queue objects of one client
+     * share a session, so the claim's owner does not distinguish them.
+     */
     @ParameterizedTest
     @OnBackEnds
     void aLostReplyToAClaimLeavesTheClaimOfAnotherQueueObjectAlone(BackEnd kind) throws Exception {
@@ -477,8 +488,8 @@ class QueueIT extends RecipeSuite {
     }
 
     /**
-     * Once the lease has expired, another consumer may have the item, even if the client has not noticed the broken
-     * connection.
+     * An item must not count as held once the session lease has expired, even if the client has not noticed the broken
+     * connection. Another consumer may have it by then.
      */
     @ParameterizedTest
     @OnBackEnds

@@ -80,18 +80,19 @@ class QueueLimitIT extends RecipeSuite {
         for (CompletableFuture<Boolean> put : puts) {
             stored += get(put) ? 1 : 0;
         }
-        // A producer fills up to a quarter of the remaining capacity without checking the size again.
+        // The limit is approximate: a producer fills up to a quarter of the remaining capacity without checking the
+        // size again.
         assertThat(queue.size()).isEqualTo(stored).isBetween(20, 25);
     }
 
-    /** A reply has more overhead than a request, so the largest items that can be written cannot be read. */
+    /** An item that fits into a request but not into a reply must be rejected, because no consumer could read it. */
     @ParameterizedTest
     @OnBackEnds(simulated = false)
     void anItemThatNoConsumerCouldReadIsRejected(BackEnd kind) throws Exception {
         BatonClient small = closing(BatonClient.connect(ClientOptions.of(kind.connectString())
                 .withOperationTimeout(LIMIT)
                 .withMaxFrameBytes(FRAME_BYTES)));
-        // A long path would make the request larger than the reply.
+        // Use a short path, because a long one would make the request larger than the reply.
         String shortPath = "/" + Long.toHexString(System.nanoTime());
         SimpleQueue<byte[]> queue = closing(SimpleQueue.on(small, shortPath, DataCodec.bytes(), 10));
         int largest = FRAME_BYTES - 88;

@@ -133,7 +133,7 @@ class QueueOrderIT extends RecipeSuite {
         long error = Duration.ofHours(8).toMillis();
         var fast = WorkQueueOptions.of(dueNow).withClock(() -> System.currentTimeMillis() + error);
         var slow = WorkQueueOptions.of(dueNow).withClock(() -> System.currentTimeMillis() - error);
-        // A consumer's clock matters in every order, because it determines when a failed item is retried.
+        // A consumer's clock is checked even in a FIFO queue, because it determines when a failed item is retried.
         queue(client, path + "/fast-consumer", QueueOrder.arrival()).put("item");
         queue(client, path + "/slow-consumer", dueNow).put("item");
         assertThat(log.warningsWith(path)).isEmpty();

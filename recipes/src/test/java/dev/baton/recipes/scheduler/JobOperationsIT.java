@@ -172,7 +172,7 @@ class JobOperationsIT extends RecipeSuite {
         BatonClient operator = client(link, LONG_SESSION, replies);
 
         CompletableFuture<Boolean> request = JobInspector.on(operator).runNowAsync(job);
-        // Let the job consume the request before the requesting client can check whether it was written.
+        // Let the job handle the manual run request before the requesting client can check whether it was stored.
         awaitStatus(scheduled, status -> status.lastSuccess().isPresent());
         link.cut();
         replies.end();
@@ -274,7 +274,8 @@ class JobOperationsIT extends RecipeSuite {
         LocalDateTime due = LocalDateTime.parse("2000-01-01T00:00");
         CompletableFuture<ScheduledJob> job = new CompletableFuture<>();
         UnaryOperator<LocalDateTime> times = time -> {
-            if (time.equals(due)) { // the write that records the start includes the following time
+            // close the job just as it records the start of the run, which computes the following time
+            if (time.equals(due)) {
                 job.join().close();
             }
             return time.isBefore(due) ? due : due.plusYears(1_000);

@@ -23,7 +23,10 @@ class JobSpecTest {
         assertThat(job.nextAfter(0)).isEqualTo(Duration.ofHours(22).toMillis());
     }
 
-    /** A time that does not advance would make the client's event loop spin forever. */
+    /**
+     * A schedule function that fails or does not advance must yield no further times. Otherwise the scheduler would
+     * spin forever.
+     */
     @Test
     void aFunctionThatFailsOrDoesNotAdvanceHasNoTimes() {
         assertThat(JobSpec.of("report", time -> time, ZoneOffset.UTC).nextAfter(0))
@@ -33,7 +36,10 @@ class JobSpecTest {
                 .isEqualTo(Long.MAX_VALUE);
     }
 
-    /** An error that reached the job's state machine would stop it for good, possibly while it holds the lock. */
+    /**
+     * An {@code Error} from a schedule function must be caught. If it reached the job's state machine, it would stop
+     * the job for good, possibly while it holds the lock.
+     */
     @Test
     void aFunctionThatThrowsAnErrorHasNoTimes() {
         JobSpec spec = JobSpec.of(

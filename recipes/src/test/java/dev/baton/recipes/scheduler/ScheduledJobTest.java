@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 class ScheduledJobTest {
-    /** If failing to start a thread threw an exception, the run would never finish and would keep its lock. */
+    /** Failing to start a thread must not throw an exception, or the run would never finish and would keep its lock. */
     @Test
     void aThreadThatCannotBeStartedIsNoReasonToThrow() {
         Thread impossible = new Thread("job") {

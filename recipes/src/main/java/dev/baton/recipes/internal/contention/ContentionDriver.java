@@ -47,8 +47,8 @@ import org.slf4j.Logger;
  * Drives one {@link ContentionMachine}: sends its requests, and feeds it replies, watch events, session changes and
  * timer events.
  *
- * <p>Confined to the event loop, except for {@link #abandon}. Each event runs as a separate task, so the machine is
- * never re-entered from one of its own commands.
+ * <p>Confined to the event loop, except for {@link #abandon}. Each event runs as a separate task, so the state machine
+ * is never re-entered from one of its own commands.
  */
 public final class ContentionDriver {
     /**
@@ -58,7 +58,7 @@ public final class ContentionDriver {
     public interface Listener {
         /**
          * Called when the participant has been admitted with a sufficient session lease. Returns false if the recipe no
-         * longer needs the admission.
+         * longer wants the lock, permit or leadership.
          */
         boolean admitted(HeldNode held);
 
@@ -90,25 +90,25 @@ public final class ContentionDriver {
 
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
-    /** The watches that have not fired yet. */
+    /** This participant's watches that have not fired yet. */
     private final List<Watch> watches = new ArrayList<>();
 
     private final ContentionMachine machine;
     private @Nullable String ownName;
     private @Nullable Object thread;
 
-    /** The participants in the first child listing. The next field records when that listing arrived. */
+    /** The participants that this one saw when it first listed the queue. */
     private List<String> firstListing = List.of();
 
     private long firstListingNanos;
 
-    /** The last time a watched participant left. */
+    /** When a participant that this one was watching last left the queue. */
     private long lastDepartureNanos = startNanos;
 
-    /** The last permanent rejection; null if there is none. */
+    /** The most recent error with which the server permanently rejected a request; null if there is none. */
     private @Nullable Throwable rejection;
 
-    /** The znodes of local participants that this one is waiting for. */
+    /** The znodes that this participant is waiting for and that belong to the same client. */
     private final Set<String> followed = new HashSet<>();
 
     private @Nullable HeldNode hold;
@@ -151,7 +151,10 @@ public final class ContentionDriver {
         return deadlineNanos;
     }
 
-    /** Returns when the participant starts watching its own znode. */
+    /**
+     * Returns the time at which the participant should start watching its own znode. The watch is delayed so that short
+     * acquisitions need none.
+     */
     long ownWatchDueNanos() {
         return startNanos + OWN_WATCH_DELAY_NANOS;
     }
@@ -200,8 +203,8 @@ public final class ContentionDriver {
     }
 
     /**
-     * Withdraws the participant on timeout, unless the listener already has a result. Even with a short timeout, the
-     * participant gets to find out whether it would have had to wait; see {@link Waits#replyTimeout}.
+     * Withdraws the participant on timeout, unless the listener already has a result. With a very short timeout, it
+     * first waits for the replies in flight, so that it can still acquire a free lock; see {@link Waits#replyTimeout}.
      */
     void timeOut() {
         enqueue(participant -> {
@@ -225,19 +228,20 @@ public final class ContentionDriver {
         machine.abandon(reason);
         if (hold != null && !listenerNotified) {
             // The participant was admitted, but the listener has not been told because the session lease was too short.
-            // The machine treats giving up as a release and reports nothing, so notify the listener here.
+            // The state machine treats giving up after admission as a release and reports nothing, so notify the
+            // listener here.
             reportGaveUp(reason);
         }
     }
 
-    /** Tells the machine that its admission rule has changed. */
+    /** Tells the state machine that its admission rule has changed. */
     public void ruleChanged() {
         enqueue(ContentionMachine::ruleChanged);
     }
 
     /**
-     * Sends the machine the time-based events that are due: an expiring lease, and the start of the watch on its own
-     * znode.
+     * Notifies the state machine if the session lease is about to expire, or if it is time to start watching the
+     * participant's own znode.
      */
     void checkClock() {
         if (!watchesOwnNode && ownWatchDueNanos() - System.nanoTime() <= 0) {
@@ -250,14 +254,14 @@ public final class ContentionDriver {
         }
     }
 
-    /** Queues an event for the machine, behind any pending events. */
+    /** Queues an event for the state machine, behind any pending events. */
     void enqueue(Consumer<? super ContentionMachine> event) {
         context.execute(() -> {
             try {
                 event.accept(machine);
                 LOG.trace("path={} {}", parent, machine);
             } catch (Throwable e) {
-                // keep going: later events, such as the timeout, must still reach the machine
+                // keep going: later events, such as the timeout, must still reach the state machine
                 LOG.error("internal error in a lock or election participant {}", this, e);
             }
         });
@@ -290,7 +294,7 @@ public final class ContentionDriver {
                 .toList();
     }
 
-    /** Returns whether the parent is new to this client, meaning that it remembers no recent participant under it. */
+    /** Returns whether this client has had no participant under the given parent znode recently. */
     public static boolean isNewName(RecipeContext context, String parent) {
         return ParentPath.isNew(context, parent);
     }
@@ -304,7 +308,8 @@ public final class ContentionDriver {
     }
 
     /**
-     * Returns how long this participant has observed another one holding the lock, or null if that is unknown.
+     * Returns how long the given holder has held the lock while this participant was watching, or null if that is
+     * unknown.
      *
      * @param holdersOf selects the holders from a list of participants in queue order
      * @param directlyAhead whether nobody is waiting between the two, so that this participant saw the previous holder
@@ -324,7 +329,7 @@ public final class ContentionDriver {
         return "ContentionDriver[" + parent + ", " + machine + "]";
     }
 
-    /** Executes the commands of the machine, which calls it on the event loop. */
+    /** Executes the commands of the state machine, on the event loop. */
     private final class Commands implements ContentionCommands, LocalParticipants.Follower {
         @Override
         public void create(int ticket, String prefix, @Nullable String replaced) {
@@ -344,8 +349,8 @@ public final class ContentionDriver {
             onReply(ticket, request, created -> {
                 String name = ZnodePath.name(created.path());
                 participants.warnOfOverflow(parent, name);
-                // Do not register the znode if the participant has already finished, because nobody would unregister
-                // it.
+                // Do not record the znode among this client's participants if this one has already finished, because
+                // nobody would remove the entry.
                 if (!finished.isDone()) {
                     ownName = name;
                     participants.appeared(name);
@@ -356,8 +361,8 @@ public final class ContentionDriver {
         }
 
         /**
-         * Tells local participants waiting behind our znode to check it with the server, unless this client has already
-         * deleted it.
+         * Tells this client's participants that are waiting behind our znode to watch it on the server instead. Does
+         * nothing if we have already deleted the znode.
          */
         private void leaveOwnNode() {
             if (ownName != null) {
@@ -374,8 +379,9 @@ public final class ContentionDriver {
         @Override
         public void list(int ticket, boolean sync) {
             var request = Requests.afterQuorumSyncIf(sync, client, parent, () -> client.getChildrenAsync(parent));
-            // Skip the layout check in two cases. A listing after a sync is looking for our own znode, which we could
-            // not delete if the listing failed. And a downgrade admits no new holder.
+            // Check for participants from incompatible client libraries, except in two cases. A listing after a sync is
+            // looking for our own znode, and must succeed so that we can delete it. And a lock downgrade admits no new
+            // holder.
             if (!sync && spec.replaced() == null) {
                 request = request.thenCompose(children -> ParticipantLayout.check(client, spec, children));
             }
@@ -496,7 +502,8 @@ public final class ContentionDriver {
                 machine.clientClosed();
                 return;
             }
-            // The machine interprets a conflict as a missing znode, so report any other conflict as a rejection.
+            // The state machine takes a conflict to mean that a znode is missing, so report any other conflict as a
+            // rejection.
             NodeFailure failure = Failures.failureOf(error);
             if (failure == NodeFailure.REFUSED
                     || (failure == NodeFailure.CONFLICT && !(error instanceof NoNodeException))) {
@@ -528,8 +535,8 @@ public final class ContentionDriver {
         }
 
         /**
-         * Hands the admission to the listener if enough of the session lease remains. Otherwise suspends the machine so
-         * that it re-reads its znode, and tries again when it resumes.
+         * Notifies the listener of the admission if enough of the session lease remains. Otherwise suspends the
+         * participant, which then re-reads its znode, and tries again when it resumes.
          */
         private void handOver() {
             HeldNode held = held();
@@ -553,7 +560,8 @@ public final class ContentionDriver {
         @Override
         public void resumed() {
             if (!held().hasLeaseForAdmission()) {
-                // The znode exists, but listeners must not restart their work without a lease.
+                // The znode still exists, but too little of the session lease remains for the holder to resume its
+                // work.
                 enqueue(ContentionMachine::leaseExpiring);
                 return;
             }
@@ -636,7 +644,7 @@ public final class ContentionDriver {
             driver.watches.add(this);
         }
 
-        /** Returns the reply of the read that sets this watch. A failed read leaves no watch. */
+        /** Tracks the read that sets this watch, and returns its result. If the read fails, the watch is discarded. */
         <T> CompletableFuture<T> setBy(CompletableFuture<T> read) {
             return read.whenComplete((value, error) -> {
                 ContentionDriver owner = driver;

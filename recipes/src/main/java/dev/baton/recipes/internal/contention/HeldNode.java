@@ -62,7 +62,7 @@ public final class HeldNode {
     }
 
     /**
-     * Returns this znode as an exclusive hold on its recipe.
+     * Returns an {@code ExclusiveHold} for this znode, for use by a fence in another system.
      *
      * @throws IllegalStateException if the recipe admits several holders at a time
      */
@@ -132,7 +132,9 @@ public final class HeldNode {
         return states.add(thread, listener);
     }
 
-    /** Suspends the znode if its lease is about to expire, and otherwise schedules the next check. */
+    /**
+     * Changes the state to suspended if the session lease is about to expire, and otherwise schedules the next check.
+     */
     private synchronized void watchLease() {
         if (watchdog == null || state != LockState.HELD) {
             return;
@@ -144,7 +146,7 @@ public final class HeldNode {
             watchdog = context.scheduleOffLoop(nanos, this::watchLease);
         } else {
             suspend();
-            // Have the machine re-read the znode. It resumes the hold if the znode is unchanged.
+            // Have the state machine re-read the znode. The lock is held again if the znode is unchanged.
             driver.enqueue(ContentionMachine::leaseExpiring);
         }
     }
@@ -171,8 +173,8 @@ public final class HeldNode {
         if (!markLost()) {
             return false;
         }
-        // Report first, because a task running under the lock must be cancelled before the next participant is
-        // admitted.
+        // Report the loss before deleting the znode, because a task running under the lock must be cancelled before the
+        // next participant is admitted.
         reportLoss(reason);
         driver.abandon();
         return true;

@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Lets the suspended holders of one client re-read their znodes after a single shared quorum sync, one round at a time.
- * Confined to the event loop.
+ * Lets a client's suspended lock holders confirm that their znodes still exist. In each round, they share one quorum
+ * sync and then re-read their znodes. Confined to the event loop.
  *
  * <p>A server executes a session's requests in order, so N write-read pairs take N consecutive commits. If each holder
  * sent its own quorum sync, the lease would run out while they were queued. That would suspend all holders again, and
@@ -19,8 +19,9 @@ import java.util.function.Consumer;
  */
 final class HoldConfirmations {
     /**
-     * The number of rounds before backing off. Two consecutive writes normally restore the lease; if they do not, the
-     * client has to wait until the follower next reports the session to the leader.
+     * The number of confirmation rounds that may fail to restore the session lease before the client backs off. Two
+     * consecutive writes normally restore it; if they do not, the client has to wait until the follower next reports
+     * the session to the leader.
      */
     private static final int ROUNDS_WITHOUT_BACKOFF = 2;
 
@@ -33,10 +34,7 @@ final class HoldConfirmations {
     private final List<Request> waiting = new ArrayList<>();
     private boolean busy;
 
-    /**
-     * The number of consecutive rounds that succeeded without restoring the lease. The next field records when the
-     * first of them finished.
-     */
+    /** The number of consecutive confirmation rounds that completed without restoring the session lease. */
     private int futileRounds;
 
     private long futileSinceNanos;
@@ -52,7 +50,8 @@ final class HoldConfirmations {
     }
 
     /**
-     * Adds a holder to the next round. It cannot join the one in flight, whose sync may predate the suspension.
+     * Adds a holder to the next confirmation round. It cannot join a round in flight, whose sync may have been sent
+     * before the holder was suspended.
      *
      * @param read called with the future of the sync as soon as that is sent, so that the read is pipelined behind it
      */
@@ -83,7 +82,7 @@ final class HoldConfirmations {
         if (!synced || context.isClosing() || hasLease()) {
             futileRounds = 0;
         } else if (futileRounds == 0 || startNanos - lastEndNanos > timeoutNanos()) {
-            // After a long gap, the earlier rounds belong to holders that have since left, so start counting again.
+            // Restart the count after a long pause, because the earlier rounds were for holders that have since left.
             futileRounds = 1;
             futileSinceNanos = now;
         } else {
@@ -103,8 +102,9 @@ final class HoldConfirmations {
     }
 
     /**
-     * Waits for the session's regular renewals to restore the lease, because more writes would only slow down an
-     * overloaded ensemble. The wait is bounded, so that holders still find out if their znodes have been deleted.
+     * Delays the next confirmation round until the regular renewals have restored the session lease, because more
+     * writes would only slow down an overloaded ensemble. The delay is bounded, so that holders still find out if their
+     * znodes have been deleted.
      */
     private void awaitLease(int checksLeft) {
         if (checksLeft == 0 || context.isClosing() || hasLease()) {

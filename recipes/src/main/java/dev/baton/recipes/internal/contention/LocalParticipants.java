@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * One client's participants under one znode, which notify each other directly when their znodes go away. If many
- * threads share a client, most participants are local, and one that waits behind a local participant needs no read,
- * watch or event from the server.
+ * Tracks the participants that one client has under one parent znode, so that they can notify each other directly when
+ * their znodes go away. If many threads share a client, most participants are local, and one that waits behind a local
+ * participant needs no read, watch or event from the server.
  *
  * <p>The server still decides each admission. A znode counts as deleted only when the server has replied to the delete.
  * That reply also proves that the session, which owns the other znodes, was alive at the time. If a participant loses
@@ -67,7 +67,7 @@ final class LocalParticipants {
      */
     private @Nullable List<String> children;
 
-    /** Calls each follower in a separate task, so that the calls do not nest. */
+    /** Notifies each waiting participant in a separate event loop task, so that the calls do not nest. */
     private final Executor loop;
 
     LocalParticipants(Executor loop) {
@@ -75,8 +75,9 @@ final class LocalParticipants {
     }
 
     /**
-     * Registers a participant with its client's other participants under the same znode, until it calls {@link #leave}.
-     * They are shared by all recipe objects for that znode, even across views of the client.
+     * Registers a participant with its client's other participants under the same parent znode, until it calls
+     * {@link #leave}. The returned instance is shared by all recipe objects for that parent, even across views of the
+     * client.
      */
     static LocalParticipants join(RecipeContext context, String parent, ContentionDriver member) {
         OfClient all = context.shared(OfClient.class, OfClient::new);
@@ -173,9 +174,9 @@ final class LocalParticipants {
     }
 
     /**
-     * Returns a listing that contains exactly the participants ahead of a local znode, or null if this client does not
-     * know them. It knows them if they are all local, because nobody can have joined ahead since the server's listing,
-     * and every local departure has been recorded.
+     * Returns a child listing that shows exactly who is ahead of one of this client's znodes, or null if the server has
+     * to be asked. The cached listing is exact if all participants ahead belong to this client: nobody can join ahead,
+     * and this client knows when its own participants leave.
      */
     @Nullable
     List<String> exactListingFor(String own) {

@@ -44,18 +44,21 @@ final class ParentPath {
      */
     private static final long RECENT_NANOS = NodeCleaner.IDLE.toNanos() * 2 / 3;
 
-    /** A parent that is found to exist this many times in a row is probably persistent or in constant use. */
+    /**
+     * How many times in a row a parent must be found to exist before the client assumes that it is persistent or in
+     * constant use.
+     */
     private static final int FOUND_LASTING = 2;
 
     /**
-     * The longest idle period after which a lock name still counts as in use. The znodes of a regularly used name are
-     * kept for this long.
+     * The longest idle period after which a lock path still counts as in use. The parent znodes of a regularly used
+     * path are kept for this long.
      */
     private static final long PAUSE_NANOS_MAX = Duration.ofSeconds(15).toNanos();
 
     /**
-     * A lock name that is reused after this many idle periods is considered long-lived. One reuse is not enough,
-     * because many keys are used exactly twice.
+     * How many times a lock path must be reused after an idle period to count as regularly used. Once is not enough,
+     * because many per-key locks are used exactly twice.
      */
     private static final int PAUSES_REGULAR = 2;
 
@@ -75,9 +78,9 @@ final class ParentPath {
         boolean isParent;
 
         /**
-         * Whether another client has created an intermediate znode under this one, as happens when clients race for a
-         * new lock name. That client deletes it once the lock is free, so it is worth waiting for this znode to become
-         * empty.
+         * Whether another client has created the next znode on the way to the lock, as happens when clients race for a
+         * new lock path. That client deletes its znode once the lock is free, so it is worth waiting until this one is
+         * empty and can be deleted too.
          */
         boolean hasForeignLevel;
 
@@ -94,10 +97,13 @@ final class ParentPath {
 
         long lastUsedNanos;
 
-        /** How much longer than usual the cleaner keeps the znode after its last use. */
+        /** How much longer than usual the {@code NodeCleaner} keeps the znode after its last use. */
         long graceNanos;
 
-        /** The znode's fingerprint if this client created it or may have; null otherwise. */
+        /**
+         * The state in which this client left the znode, if it created the znode or may have; null otherwise. The
+         * cleaner deletes the znode only if it is still in that state.
+         */
         @Nullable
         Fingerprint claim;
 
@@ -106,9 +112,10 @@ final class ParentPath {
         }
 
         /**
-         * Returns whether the znode is expected to exist no matter how long ago it was used. A direct parent qualifies
-         * once it has repeatedly been found to exist. A higher ancestor does not: it is only created along with a new
-         * lock name, where a failed create is cheaper than the second round trip that a wrong guess would cost.
+         * Returns whether the znode can be assumed to exist no matter how long ago it was used. A direct parent
+         * qualifies once it has repeatedly been found to exist. A higher ancestor does not: the client tries to create
+         * it only for a new lock path, where a failed create is cheaper than the extra round trip after a wrong
+         * assumption.
          */
         boolean isLasting() {
             return denied || (isParent && timesFound >= FOUND_LASTING);
@@ -130,7 +137,8 @@ final class ParentPath {
         final Map<String, Node> remembered = new LinkedHashMap<>();
 
         /**
-         * The last uses of parents, indexed by hash so that the size is fixed. A collision only causes a wrong guess.
+         * When each parent was last used. The array is indexed by the hash of the path, so that its size is fixed; a
+         * collision only leads to a wrong guess about how long to keep a znode.
          */
         private final @Nullable LastUse[] lastUses = new LastUse[LAST_USES];
 
@@ -179,6 +187,8 @@ final class ParentPath {
     private boolean left;
 
     /**
+     * Creates the parent path for one participant.
+     *
      * @param persistent whether the parent must remain when it has no participants, in which case nothing is ever
      *     deleted
      */
@@ -209,7 +219,7 @@ final class ParentPath {
             } else if (!node.isLasting() && System.nanoTime() - node.lastUsedNanos > RECENT_NANOS) {
                 node.expected = false;
             }
-            // Cancel any pending cleanup of the znode. If the cleaner has already sent the delete, keep returns null,
+            // Cancel any pending cleanup of the znode. If the cleaner has already sent the delete, keep() returns null,
             // and our create follows that delete on the same connection.
             node.claim = cleaner.keep(serverPath);
             node.expected |= node.claim != null && !node.claim.equals(Fingerprint.UNCERTAIN);
@@ -239,14 +249,15 @@ final class ParentPath {
     }
 
     /**
-     * Ends the participant's use of the znodes.
+     * Reports that the participant no longer needs its parent znodes, so that they can be cleaned up.
      *
      * @param childStays whether the participant's znode remains until the closing client has closed its session. The
      *     parents are then left to the server, because trying to delete them would only delay the next holder
      */
     void leave(boolean childStays) {
         left = true;
-        // Avoid creating and deleting the parent every time for a lock name that is used every few seconds.
+        // Keep the parent for longer if the lock path is used every few seconds, to avoid creating and deleting it
+        // every time.
         boolean regular = !nodes.isEmpty() && all.recordUse(nodes.get(0).serverPath);
         for (Node node : nodes) {
             node.graceNanos = regular ? PAUSE_NANOS_MAX - NodeCleaner.IDLE.toNanos() : 0;
@@ -297,10 +308,11 @@ final class ParentPath {
     @SuppressWarnings("NullAway") // a CompletableFuture<Void> completes with null
     private CompletableFuture<Void> ensureOne(int level) {
         if (left) {
-            // The participant has left, so nobody would clean up a znode created now.
+            // The participant has already left, so do not create a znode that nobody would clean up.
             return CompletableFuture.completedFuture(null);
         }
-        // The parents of the topmost znode are the chroot or the namespace, which the client never deletes.
+        // Only the topmost znode is created with its parents. They belong to the chroot or the namespace, so the client
+        // never deletes them.
         boolean top = level == nodes.size() - 1;
         CreateOptions options = top ? optionsOf(level).withParents() : optionsOf(level);
         CreateOptions fallback = top ? CreateOptions.DEFAULT.withParents() : CreateOptions.DEFAULT;
@@ -332,8 +344,8 @@ final class ParentPath {
                 node.claim = persistent ? null : Fingerprint.of(created.stat());
             } else if (error instanceof NodeExistsException) {
                 node.timesFound = Math.min(FOUND_LASTING, node.timesFound + 1);
-                // A repair also recreates this client's own levels. Waiting for one of those would be pointless
-                // polling.
+                // Mark the znode as another client's only if we did not create it ourselves: a retry also tries to
+                // create our own znodes again, and the cleaner need not wait for those.
                 if (node.claim == null && level + 1 < nodes.size()) {
                     nodes.get(level + 1).hasForeignLevel = true;
                 }

@@ -92,8 +92,8 @@ public enum ParticipantLayout {
     }
 
     /**
-     * Completes with the given listing, or fails with a {@link LayoutMismatchException}. Sends a request only if the
-     * path looks like a semaphore's.
+     * Checks a child listing for participants from an incompatible client library. Completes with the listing, or fails
+     * with a {@link LayoutMismatchException}. Sends a request only if the path looks like a semaphore's.
      */
     static CompletableFuture<NodeChildren> check(BatonClient client, ContentionSpec spec, NodeChildren children) {
         LayoutMismatchException mismatch = findMismatch(client, spec, children.names());
@@ -103,8 +103,8 @@ public enum ParticipantLayout {
         if (!children.names().contains(LEASES)) {
             return CompletableFuture.completedFuture(children);
         }
-        // Check the grandchildren, where a semaphore keeps its holders. The name alone proves nothing, since the child
-        // could also be a nested lock or an operator's znode.
+        // A child named "leases" may belong to a semaphore, so look for permits under it. The name alone proves
+        // nothing, since it could also be a nested lock or an operator's znode.
         return client.getChildrenAsync(ZnodePath.child(spec.parent(), LEASES))
                 .thenApply(leases -> {
                     for (String name : leases.names()) {

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * Serves all participants of one recipe object: reports session changes and timeouts to them, and renews the session
  * lease while there are any. Confined to the event loop.
  *
- * <p>One timer serves all participants, so a short acquisition needs no timer of its own. It stops one period after the
- * last participant.
+ * <p>One timer serves all participants, so a short acquisition needs no timer of its own. It stops one tick after the
+ * last participant has left.
  */
 public final class SessionMonitor {
     /** The number of timer ticks per session timeout. */
@@ -55,7 +55,8 @@ public final class SessionMonitor {
             states = context.addStateListener(change -> tellAll(Sessions.eventOf(change)));
             closeStep = context.beforeClose(this::stopParticipants);
         }
-        // The listener may still receive older changes. The participant recognizes them by their session id.
+        // Report the current session. The state listener may still deliver older changes afterwards, which the
+        // participant recognizes by their session id.
         driver.enqueue(context.isClosing() ? SessionEvents::clientClosed : Sessions.firstEventOf(client));
         driver.enqueue(ContentionMachine::start);
         tickBy(earlier(driver.deadlineNanos(), driver.ownWatchDueNanos()));
@@ -95,7 +96,8 @@ public final class SessionMonitor {
         if (drivers.stream().noneMatch(ContentionDriver::listenerNotified)) {
             return finished;
         }
-        // Use a timer, which fires only after all follow-up tasks have run and queued the application's listeners.
+        // Go through a zero-delay timer, which fires only after the pending event loop tasks have queued their calls to
+        // the application's listeners.
         return finished.thenRunAsync(() -> {}, done -> context.scheduleNanos(0, () -> context.callback(done)));
     }
 

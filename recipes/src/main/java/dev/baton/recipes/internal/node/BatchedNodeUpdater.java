@@ -124,7 +124,8 @@ public final class BatchedNodeUpdater {
             arm(pending.deadlineNanos);
         }
         if (!busy && first != null) {
-            // The first call has no timer yet, because a call that runs alone relies on the timeout of its NodeUpdate.
+            // Set the timer for the earlier call too. It has none yet, because a call that runs alone relies on the
+            // timeout of its NodeUpdate.
             arm(first.deadlineNanos);
         }
         startNext();
@@ -231,7 +232,10 @@ public final class BatchedNodeUpdater {
         }
     }
 
-    /** Takes the next calls that can share a write, which are those that resolve a lost reply in the same way. */
+    /**
+     * Removes and returns the next queued calls that can share a write. They must all handle a lost reply in the same
+     * way.
+     */
     private List<Pending> takeBatch() {
         List<Pending> batch = new ArrayList<>();
         Pending first = waiting.element();

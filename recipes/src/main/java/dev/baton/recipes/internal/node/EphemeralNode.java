@@ -39,8 +39,8 @@ import org.slf4j.Logger;
 /**
  * Maintains an ephemeral znode and its data across sessions by driving an {@link EphemeralNodeMachine}.
  *
- * <p>It sends the machine's commands as requests, and feeds it replies, watch events and session changes. Confined to
- * the event loop, except for {@link #start} and the getters.
+ * <p>It sends the state machine's commands as requests, and feeds it replies, watch events and session changes.
+ * Confined to the event loop, except for {@link #start} and the getters.
  */
 public final class EphemeralNode implements MaintainedNode {
     private static final Logger LOG = SafeLogger.of(EphemeralNode.class);
@@ -74,8 +74,8 @@ public final class EphemeralNode implements MaintainedNode {
     private record Pending(byte[] data, CompletableFuture<Void> done) {}
 
     /**
-     * A client's started {@code EphemeralNode}s by server path, queued in the order in which they may maintain the
-     * znode.
+     * A client's started {@code EphemeralNode}s by server path. Those for the same path take turns maintaining the
+     * znode, in list order.
      */
     private static final class Turns {
         final Map<String, List<EphemeralNode>> byPath = new HashMap<>();
@@ -135,8 +135,8 @@ public final class EphemeralNode implements MaintainedNode {
     }
 
     /**
-     * Waits until this client's earlier {@code EphemeralNode}s for the same path have finished. A machine identifies
-     * its znode by the owning session, so two machines in one session would overwrite and delete each other's znode.
+     * Waits until this client's earlier {@code EphemeralNode}s for the same path have finished. Each recognizes its
+     * znode by the owning session, so two of them in one session would overwrite and delete each other's znode.
      */
     private void awaitTurn() {
         Map<String, List<EphemeralNode>> byPath = context.shared(Turns.class, Turns::new).byPath;
@@ -254,7 +254,7 @@ public final class EphemeralNode implements MaintainedNode {
         return reached;
     }
 
-    /** Queues an event for the machine, behind any pending events. */
+    /** Queues an event for the state machine, behind any pending events. */
     private void tell(Consumer<? super EphemeralNodeMachine> event) {
         context.execute(() -> {
             try {
@@ -292,12 +292,12 @@ public final class EphemeralNode implements MaintainedNode {
         Throwable end = client.state().isFinal()
                 ? new ClientClosedException(Failures.context("announce", path, client), Applied.NO)
                 : new CancellationException("the znode " + path + " is no longer maintained");
-        // An update may have been sent before the client was closed.
+        // Report an unknown outcome, because an update may have been sent before the client was closed.
         left.forEach(one -> one.done().completeExceptionally(Failures.afterUnknownWrite(end)));
         established.completeExceptionally(end);
     }
 
-    /** Executes the commands of the machine, which calls it on the event loop. */
+    /** Executes the commands of the state machine, on the event loop. */
     private final class Commands implements NodeCommands {
         @Override
         public void watch(int ticket, String target) {
@@ -356,8 +356,8 @@ public final class EphemeralNode implements MaintainedNode {
             var deleted = client.deleteAsync(target, DeleteOptions.DEFAULT.withVersion(version));
             long session = client.sessionId();
             deleted.whenComplete((nothing, error) -> {
-                // The machine deletes only when stopping and gives up after a rejection, so keep retrying in the
-                // background.
+                // The state machine deletes the znode only when it stops, and gives up if the server rejects the
+                // delete, so keep retrying in the background.
                 if (error != null && Failures.failureOf(error) == NodeFailure.REFUSED && !Failures.isFinal(error)) {
                     RejectedDeletion.retry(
                             client, session, "an ephemeral znode", target, error, () -> deleteIfOwned(target, session));
@@ -378,7 +378,7 @@ public final class EphemeralNode implements MaintainedNode {
         @Override
         public void replace(int ticket, String target, byte[] data, int version, int firstVersion) {
             var replaced = replaceAsync(target, data, version, firstVersion)
-                    // Retry without raising the version, since the new znode's ACL may forbid the writes that follow
+                    // If the new znode's ACL forbids the writes that raise its version, retry with just the delete and
                     // the create.
                     .exceptionallyCompose(
                             error -> CallbackFuture.unwrapped(error) instanceof ServerErrorException rejection
@@ -390,8 +390,8 @@ public final class EphemeralNode implements MaintainedNode {
 
         private CompletableFuture<Stat> replaceAsync(String target, byte[] data, int version, int firstVersion) {
             Transaction steps = client.transaction().delete(target, version);
-            // The version can only be raised by writing. Readers see just the last write, so the earlier ones need no
-            // data.
+            // A new znode starts at version 0, so write it repeatedly to reach the desired version. Readers see just
+            // the last write, so the earlier ones need no data.
             for (int i = 0; i <= firstVersion; i++) {
                 byte[] content = i == firstVersion ? data : new byte[0];
                 steps = i == 0 ? steps.create(target, content, EPHEMERAL) : steps.setData(target, content);
@@ -469,7 +469,7 @@ public final class EphemeralNode implements MaintainedNode {
             takeUpTo(data).forEach(one -> one.done().completeExceptionally(refusal()));
         }
 
-        /** Calls the listener and logs any exception, so that it cannot stop the machine. */
+        /** Calls the listener and logs any exception, so that a failing listener cannot stop the state machine. */
         private void report(Runnable call) {
             try {
                 call.run();

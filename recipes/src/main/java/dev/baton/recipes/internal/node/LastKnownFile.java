@@ -105,8 +105,8 @@ public final class LastKnownFile {
                 while (bytes.hasRemaining()) {
                     out.write(bytes);
                 }
-                // Without the sync, a machine crash could keep the new name but lose its content, and the previous
-                // state with it.
+                // Without the fsync, a host crash could keep the rename but lose the new content, leaving neither the
+                // new state nor the old one.
                 out.force(true);
             }
             Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);

@@ -20,7 +20,7 @@ public interface MaintainedNode {
         default void declined(byte[] data, byte @Nullable [] kept) {}
 
         /**
-         * See {@link NodeCommands#edited}.
+         * Called when another client has written to the znode; see {@link NodeCommands#edited}.
          *
          * @param agreed receives the returned data, which includes all earlier updates; those complete once the znode
          *     has this data

@@ -62,7 +62,10 @@ public final class NodeCleaner {
     /** How long a znode that is due for deletion waits for others to join its batch. */
     private static final long LINGER_NANOS = Duration.ofMillis(100).toNanos();
 
-    /** How long a read remains valid. A delete that cannot be sent within this time is dropped. */
+    /**
+     * How long the result of reading a znode may be used to justify its deletion. A delete that cannot be sent within
+     * this time is dropped.
+     */
     private static final long READ_VALID_NANOS = Duration.ofSeconds(1).toNanos();
 
     private static final long CLOSE_NANOS_MAX = Duration.ofSeconds(2).toNanos();
@@ -76,7 +79,8 @@ public final class NodeCleaner {
      */
     public record Fingerprint(long czxid, long mzxid, long mtimeMillis, int dataBytes) {
         /**
-         * Marks a container whose create request got no reply. It may belong to another client, so it is never deleted.
+         * The fingerprint of a container whose create request got no reply. It may belong to another client, so it is
+         * never deleted.
          */
         public static final Fingerprint UNCERTAIN = new Fingerprint(0, 0, 0, 0);
 
@@ -102,7 +106,10 @@ public final class NodeCleaner {
         /** When the znode's content expires. Not even a closing client deletes it earlier. */
         final long expiryNanos;
 
-        /** The latest zxid up to which this client has accounted for changes to the children. */
+        /**
+         * The zxid of the latest change to the znode's children that this client knows about. A later change means that
+         * another client is using the znode.
+         */
         long seenZxid;
 
         long dueNanos;
@@ -111,8 +118,8 @@ public final class NodeCleaner {
         boolean holdsParticipants;
 
         /**
-         * Whether the cleaner has processed a child since the last check, in which case the znode may still become
-         * empty.
+         * Whether the cleaner has handled one of the znode's children since the last check, in which case the znode may
+         * yet become empty.
          */
         boolean childPending;
 
@@ -175,8 +182,8 @@ public final class NodeCleaner {
     }
 
     /**
-     * Schedules the deletion of a parent or ancestor of participants, which is checked repeatedly while other clients hold the
-     * lock. Otherwise like {@link #deleteLater}.
+     * Like {@link #deleteLater}, but for the parent or ancestor of a lock. While other clients hold the lock, the
+     * cleaner keeps checking whether the znode has become empty.
      */
     public void deleteWhenFree(String path, Fingerprint fingerprint, long expiresInNanos) {
         add(path, fingerprint, expiresInNanos, true);
@@ -248,7 +255,8 @@ public final class NodeCleaner {
     }
 
     private void startBatches() {
-        // A closing client cannot wait for a znode's idle period, but it still respects the expiry time.
+        // While the client is closing, delete znodes without waiting until they have been idle for the usual time. A
+        // znode whose content has not expired yet is still kept.
         long limit = System.nanoTime() + (drained == null ? 0 : IDLE_NANOS);
         while (batches < BATCHES_MAX && isDue(limit)) {
             List<Item> batch = new ArrayList<>();
@@ -283,7 +291,8 @@ public final class NodeCleaner {
             reads = reads.getData(clientPath(item));
         }
         ReadBatch all = reads;
-        // A plain sync is enough: a deposed leader may answer it, but it cannot commit the delete that follows.
+        // A plain sync is enough. A deposed leader may answer it with stale data, but could not commit the delete that
+        // is based on that data.
         return client.syncAsync(ZnodePath.ROOT)
                 .thenCompose(synced -> client.multiReadAsync(all))
                 .exceptionallyCompose(error -> CallbackFuture.unwrapped(error) instanceof UnimplementedException
@@ -311,8 +320,8 @@ public final class NodeCleaner {
     }
 
     /**
-     * Splits a batch that exceeds the client's frame size, so that only a znode that is too large by itself is left
-     * behind.
+     * Handles a failed read of a batch. If the batch exceeded the frame size, it is retried in two halves, so that only
+     * a znode that is too large on its own goes undeleted.
      */
     private CompletableFuture<?> readFailed(List<Item> batch, Throwable wrapped) {
         Throwable error = CallbackFuture.unwrapped(wrapped);
@@ -436,7 +445,8 @@ public final class NodeCleaner {
         }
         List<Item> rest = new ArrayList<>();
         for (Item item : items) {
-            // Delete permission comes from the parent's ACL, so the siblings would fail one after the other.
+            // Permission to delete comes from the parent's ACL, so skip the siblings too, which would fail in the same
+            // way.
             if (error instanceof NoAuthException
                     && ZnodePath.parent(item.path).equals(ZnodePath.parent(culprit.path))) {
                 leaveToServer(item);
@@ -491,7 +501,8 @@ public final class NodeCleaner {
         // Stay well within the close timeout, or the client would warn about a task that has not finished.
         long limit = Math.min(CLOSE_NANOS_MAX, RecipeContext.nanos(context.closeTimeout()) / 2);
         context.onTimeout(done, Duration.ofNanos(limit), () -> done.complete(null));
-        // Use a timer, which fires after the tasks in which the participants stop and hand over their parents.
+        // Start from a zero-delay timer, which fires after the tasks in which lock participants stop and pass their
+        // parent znodes to the cleaner.
         context.scheduleNanos(0, () -> continueDraining(done));
         return done;
     }
@@ -512,7 +523,7 @@ public final class NodeCleaner {
         return item.path.substring(chrootLength);
     }
 
-    /** Warns once for each kind of problem, since it usually affects every key. */
+    /** Logs a warning only once for each kind of problem, since the same problem usually affects many znodes. */
     private void warnOnce(String problem, String path, @Nullable Throwable cause) {
         if (warnings.add(problem)) {
             LOG.warn(

@@ -61,8 +61,8 @@ public final class NodeUpdate extends SessionTask {
         }
 
         /**
-         * Returns whether a decision to leave the znode unchanged would also hold for every later state. If not, the
-         * update uses a quorum sync, which costs a write, to confirm that the state is current.
+         * Returns whether a decision not to write the znode would also be correct for every later state of it. If not,
+         * the update must confirm that its read was not stale, using a quorum sync, which costs as much as a write.
          */
         default boolean noOpHoldsForLaterStates() {
             return false;
@@ -82,7 +82,7 @@ public final class NodeUpdate extends SessionTask {
         }
     }
 
-    /** Determines how a change is resolved after a lost reply. */
+    /** Determines how the update finds out, after a lost reply, whether its change was applied. */
     public enum WriteIdentity {
         /** Other clients can write the same data, and applying the change twice would be wrong. */
         AMBIGUOUS,
@@ -100,7 +100,7 @@ public final class NodeUpdate extends SessionTask {
      */
     public record Result(NodeSnapshot after, boolean written) {}
 
-    /** A write of the given data, conditional on the given state of the znode. */
+    /** A write of the given data that succeeds only if the znode still has the version of the given snapshot. */
     @SuppressWarnings("ArrayRecordComponent")
     private record Write(NodeSnapshot over, byte[] data) {}
 
@@ -116,7 +116,7 @@ public final class NodeUpdate extends SessionTask {
     private final WriteIdentity identity;
     private final CompletableFuture<Result> result = new CompletableFuture<>();
 
-    /** The state for the next attempt; null if the update must read first. */
+    /** The znode state on which the next attempt is based; null if the update must read the znode first. */
     private @Nullable NodeSnapshot known;
 
     /** The write whose reply was lost, and which the ensemble may have applied or may still apply. */
@@ -203,7 +203,7 @@ public final class NodeUpdate extends SessionTask {
                     computing = false;
                     if (error != null) {
                         fail(CallbackFuture.unwrapped(error));
-                    } else if (known != null) { // if known is null, the connection was lost and we read again
+                    } else if (known != null) { // otherwise the connection was lost, and the znode will be read again
                         computed(present, data);
                     }
                 }));
@@ -213,8 +213,8 @@ public final class NodeUpdate extends SessionTask {
         if (data != null) {
             write(new Write(present, data));
         } else if (!confirming && !change.noOpHoldsForLaterStates()) {
-            // A write would fail if the state were stale, but without one, nothing reveals that a deposed leader
-            // answered the read. Read again behind a quorum sync.
+            // There is nothing to write, so no version check would reveal a stale read from a deposed leader. Confirm
+            // the state by reading it again after a quorum sync.
             confirming = true;
             known = null;
         } else {
@@ -251,7 +251,7 @@ public final class NodeUpdate extends SessionTask {
         NodeSnapshot before = lost.over();
         boolean sameNode = now.exists() && before.exists() && now.czxid() == before.czxid();
         if (now.equals(before)) {
-            return; // not applied yet; if we resend it, only one of the two can succeed
+            return; // not applied yet, and safe to resend because both writes expect the same version
         }
         if (identity == WriteIdentity.REPEATABLE) {
             unresolved = null;
@@ -298,9 +298,9 @@ public final class NodeUpdate extends SessionTask {
     }
 
     /**
-     * Writes to an existing znode. One that has never had data may be a container that was created for a nested lock or
-     * limiter, and the server would remove it with its last child. A stat does not show whether a znode is a container,
-     * so the first write adds a persistent child to any such znode.
+     * Writes to an existing znode. If the znode has never had data, it may be a container created for a nested lock or
+     * limiter, which the server would remove along with its last child. The stat does not show whether it is, so the
+     * first write also adds a persistent child that keeps the znode from being removed.
      */
     private CompletableFuture<Stat> overwrite(NodeSnapshot over, byte[] data) {
         if (!change.keepsContainer() || over.version() != 0 || over.bytes().length > 0) {

@@ -40,9 +40,9 @@ public final class NodeWatch<T> extends SessionTask {
     private static final Logger LOG = SafeLogger.of(NodeWatch.class);
 
     private enum Mode {
-        /** Stops when a read meets the condition or the server rejects a read. */
+        /** Watches until a read meets the condition or the server rejects a read. */
         AWAIT,
-        /** Stops only when the client or the registration is closed. */
+        /** Watches until the client or the registration is closed. */
         FOLLOW,
         /** Like {@code FOLLOW}, but for a read that takes several requests and can miss a change between them. */
         FOLLOW_SEVERAL
@@ -262,7 +262,8 @@ public final class NodeWatch<T> extends SessionTask {
     }
 
     /**
-     * Handles a watch event. If a single read is in flight, its reply comes after the event and so reflects the change.
+     * Schedules a new read after a watch event. That is unnecessary if a single-request read is in flight, because its
+     * reply comes after the event and so reflects the change.
      */
     private void changed() {
         readDue |= !requests.reading || mode == Mode.FOLLOW_SEVERAL;

@@ -50,7 +50,7 @@ abstract class SessionTask implements SessionEvents {
     /** Fails the task with a fatal error. Implementations must call {@link #end}. */
     abstract void fail(Throwable error);
 
-    /** Returns whether the task only reads, and may show data from a server that is cut off from its ensemble. */
+    /** Returns whether the task can use a read-only server, whose data may be stale. */
     boolean acceptsReadOnlyServer() {
         return false;
     }

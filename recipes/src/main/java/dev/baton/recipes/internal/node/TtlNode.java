@@ -67,7 +67,10 @@ public final class TtlNode extends SessionTask implements MaintainedNode {
      * kept, because otherwise two clients that maintain the same znode would overwrite each other forever.
      */
     private long storedIn;
-    /** The mzxid of the stored data. Other data with a zxid up to this one comes from a restore, not another client. */
+    /**
+     * The mzxid of the data that this client last wrote. If the znode has different data with an mzxid no higher than
+     * this, the ensemble was restored; no other client wrote it.
+     */
     private long storedAt;
 
     // published to other threads
@@ -76,7 +79,11 @@ public final class TtlNode extends SessionTask implements MaintainedNode {
 
     private record Update(byte[] data, CompletableFuture<Void> done) {}
 
-    /** @param ttl the time to live of the znode and its child */
+    /**
+     * Creates an instance that has not started maintaining the znode yet.
+     *
+     * @param ttl the time to live of the znode and its child
+     */
     public TtlNode(BatonClient client, String path, byte[] data, Duration ttl, Listener listener) {
         super(client, "announce", path);
         this.child = ZnodePath.child(path, "touch"); // the same child name as Curator uses
@@ -186,7 +193,7 @@ public final class TtlNode extends SessionTask implements MaintainedNode {
         var added = client.addWatchAsync(path, AddWatchMode.PERSISTENT, event -> tell(() -> roundDue |= !reading));
         added.whenComplete((registration, error) -> context.execute(() -> {
             if (error != null) {
-                watchedSession = 0; // the next round retries the watch
+                watchedSession = 0; // the next refresh of the znode retries the watch
             } else {
                 closeWatch(); // close any watch left from an earlier session
                 watch = registration;
@@ -238,8 +245,8 @@ public final class TtlNode extends SessionTask implements MaintainedNode {
     }
 
     /**
-     * Completes an update without waiting for the end of the round, because other clients may have overwritten the
-     * znode by then.
+     * Records that an update has been written, and completes it immediately. Waiting for the rest of the refresh would
+     * give other clients time to overwrite the znode.
      */
     private void stored(Update update, long in, long at) {
         stored = update;
@@ -338,7 +345,7 @@ public final class TtlNode extends SessionTask implements MaintainedNode {
     }
 
     private void failPending(Throwable cause) {
-        // An update may have been sent before the client was closed.
+        // Report an unknown outcome, because an update may have been sent before the client was closed.
         Throwable error = cause instanceof ClientClosedException ? Failures.afterUnknownWrite(cause) : cause;
         while (!pending.isEmpty()) {
             pending.remove().done().completeExceptionally(error);

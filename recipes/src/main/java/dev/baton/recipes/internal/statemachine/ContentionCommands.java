@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
  * The requests and reports that a {@link ContentionMachine} issues. All names refer to children of one parent.
  *
  * <p>The driver sends the requests in order, over one session. It answers each request once, with the same ticket,
- * through either the method named in its description or {@link ContentionMachine#failed}. It never calls the machine
- * while another call to the machine is in progress.
+ * through either the method named in its description or {@link ContentionMachine#failed}. Calls to the state machine
+ * never overlap.
  */
 public interface ContentionCommands {
     /** The reason why a participant gave up without being admitted. */

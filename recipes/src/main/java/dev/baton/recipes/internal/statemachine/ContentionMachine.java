@@ -7,10 +7,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The protocol of one participant in a lock, semaphore or election. The machine creates an ephemeral sequential znode,
- * lists its siblings, and waits for its predecessor. Once admitted, it holds the znode, and finally deletes it. It
- * always knows whether its znode may exist, and does not finish until the znode is deleted or is certain to disappear
- * with its session.
+ * The protocol of one participant in a lock, semaphore or election. The state machine creates an ephemeral sequential
+ * znode, lists its siblings, and waits for its predecessor. Once admitted, it holds the znode, and finally deletes it.
+ * It always knows whether its znode may exist, and does not finish until the znode is deleted or is certain to
+ * disappear with its session.
  *
  * <pre>
  *   CREATING --created--> RANKING --first--> HOLDING --down, lease ends--> SUSPENDED --seen again--> HOLDING
@@ -104,7 +104,8 @@ public final class ContentionMachine implements SessionEvents {
     private boolean revocationRequested;
     private boolean revocationReported;
 
-    // The tickets of the requests whose reply or watch event is pending. All other tickets are ignored.
+    // Each request gets a ticket that its reply or watch event carries. These are the pending ones; all other tickets
+    // are ignored.
     private int createTicket;
     private int listTicket;
     private int ownTicket;
@@ -189,7 +190,10 @@ public final class ContentionMachine implements SessionEvents {
         }
     }
 
-    /** Reports that the participant has been around long enough to start watching its own znode. */
+    /**
+     * Reports that the participant has existed long enough to start watching its own znode. Short-lived ones save that
+     * watch.
+     */
     public void ownWatchDue() {
         watchesOwnNode = true;
         if ((phase == Phase.WAITING || phase == Phase.HOLDING) && !stalled) {
@@ -225,13 +229,13 @@ public final class ContentionMachine implements SessionEvents {
         connected = false;
         switch (phase) {
             case IDLE, CREATING, CREATING_PARENTS, RESOLVING_CREATE, VERIFYING_NODE, REMOVING, DONE -> {
-                // the pending request still completes, and tells us its outcome
+                // Nothing to do: the pending request will still complete and report its outcome.
             }
             case RANKING -> ownTicket = NONE;
             case WAITING, SUSPENDED -> {
                 dropWatches();
                 stalled = true;
-                watchesOwnNode = true; // our znode may be deleted while we are disconnected
+                watchesOwnNode = true; // another client may delete our znode while we are disconnected
             }
             case HOLDING -> suspend();
         }
@@ -247,7 +251,7 @@ public final class ContentionMachine implements SessionEvents {
         connected = false;
         switch (phase) {
             case IDLE, CREATING_PARENTS, DONE -> {
-                // there is no znode, so nothing was lost
+                // There is no znode yet, or none anymore, so nothing was lost with the session.
             }
             case CREATING -> {
                 // wait for the reply to the create, which may be executed in the next session
@@ -422,8 +426,8 @@ public final class ContentionMachine implements SessionEvents {
             }
         } else if (ticket == secondPredecessorTicket) {
             secondPredecessorTicket = NONE;
-            // We may be next now. List in advance, so that the predecessor's deletion can admit us without a round
-            // trip.
+            // The participant ahead of our predecessor has left, so we may be next. List the children now, so that the
+            // predecessor's deletion can admit us without another round trip.
             if (phase == Phase.WAITING && !stalled) {
                 listTicket = ++lastTicket;
                 commands.listLocally(listTicket);
@@ -433,8 +437,8 @@ public final class ContentionMachine implements SessionEvents {
 
     /**
      * Returns whether the predecessor's deletion admits this participant without another listing. That requires that
-     * nobody else is ahead, and that our own znode still exists. The latter is in doubt if the predecessor shared our
-     * session, which may have expired, or if we have waited long and no watch confirms it.
+     * nobody else is ahead, and that our own znode still exists. Our znode is in doubt if the predecessor shared our
+     * session, which may have expired, or if we have waited a long time without a watch on it.
      */
     private boolean isAdmittedWithoutList() {
         boolean isNext = waitDecision instanceof Decision.Await await && await.last();
@@ -452,7 +456,8 @@ public final class ContentionMachine implements SessionEvents {
             secondPredecessorTicket = ticket == secondPredecessorTicket ? NONE : secondPredecessorTicket;
             return;
         }
-        // Watches fire only once, so set this one again. While ranking, that happens when the pending listing arrives.
+        // Watches fire only once, so set this one again. If a child listing is in flight, that happens when its reply
+        // arrives.
         if (phase != Phase.RANKING) {
             proceed();
         }
@@ -479,11 +484,12 @@ public final class ContentionMachine implements SessionEvents {
             dropPredecessors();
             readFailed(failure, () -> enter(Phase.RANKING));
         } else if (ticket == secondPredecessorTicket) {
-            secondPredecessorTicket = NONE; // this watch is only an optimization, so do not retry it
+            // the watch on the second predecessor is only an optimization, so do not retry it
+            secondPredecessorTicket = NONE;
         } else if (ticket == parentsOrDeleteTicket) {
             parentsOrDeleteTicket = NONE;
-            // The znode is already gone, or the server rejects the delete, which the driver then retries in the
-            // background.
+            // Finish if the znode is already gone. Also finish if the server rejects the delete, because the driver
+            // then retries it in the background.
             if (phase == Phase.REMOVING && (failure == NodeFailure.CONFLICT || failure == NodeFailure.REFUSED)) {
                 finish();
             } else if (failure == NodeFailure.REFUSED) {
@@ -525,7 +531,7 @@ public final class ContentionMachine implements SessionEvents {
             commands.lost(LostReason.UNVERIFIABLE);
             enter(Phase.REMOVING);
         } else if (own.name() == null) {
-            // We could not find out the name of our znode, so we cannot delete it.
+            // Without the name of our znode we cannot delete it, so give up and leave it to expire with the session.
             giveUpAndFinish(NotAdmittedReason.REFUSED);
         } else {
             if (!abandoned) {
@@ -567,8 +573,8 @@ public final class ContentionMachine implements SessionEvents {
             case VERIFYING_NODE -> watchOwn();
             case RANKING -> list();
             case WAITING, HOLDING -> {
-                // Watch our own znode first. If both are deleted, we must hear of ours before we hear of the
-                // predecessor's.
+                // Watch our own znode before the predecessor's. If both are deleted, we must learn of our own deletion
+                // first, or we would consider ourselves admitted.
                 if (watchesOwnNode) {
                     watchOwn();
                 }
@@ -637,7 +643,8 @@ public final class ContentionMachine implements SessionEvents {
 
     private void retryLater() {
         stalled = true;
-        // While disconnected, no timer is needed, because sessionUp resumes a stalled machine.
+        // While disconnected, no backoff timer is needed, because sessionUp() retries the request after the
+        // reconnection.
         if (connected) {
             backoffTicket = ++lastTicket;
             commands.pause(backoffTicket, ++failures);
@@ -668,7 +675,7 @@ public final class ContentionMachine implements SessionEvents {
             proceed();
             reportRevocation();
         } else {
-            // We were admitted by a reply that was processed after the connection was lost.
+            // The admitting reply was processed after the connection was lost, so the holder starts out suspended.
             suspend();
         }
     }
@@ -717,8 +724,8 @@ public final class ContentionMachine implements SessionEvents {
     }
 
     /**
-     * Gives up, sending the delete before reporting it. Otherwise the caller's next attempt could be blocked by this
-     * znode.
+     * Gives up, and sends the delete for our znode before reporting that. Otherwise the caller's next attempt could be
+     * blocked by this znode.
      */
     private void giveUpAndRemove(NotAdmittedReason reason) {
         enter(Phase.REMOVING);
@@ -732,7 +739,7 @@ public final class ContentionMachine implements SessionEvents {
         finish();
     }
 
-    /** Finishes, dropping all tickets so that later events are ignored. */
+    /** Finishes, and forgets all pending requests so that later events are ignored. */
     private void finish() {
         phase = Phase.DONE;
         stalled = false;

@@ -10,7 +10,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maintains an ephemeral znode with the desired data, across sessions, and deletes it when the caller stops the
+ * Maintains an ephemeral znode with the desired data, across sessions, and deletes it when the caller stops the state
  * machine.
  *
  * <p>The next command is determined by the znode's last known state, the current session and the desired data. Only one
@@ -54,7 +54,10 @@ public final class EphemeralNodeMachine implements SessionEvents {
 
     private static final int UNANSWERED_WRITES_MAX = 8;
 
-    /** The maximum number of versions that a takeover skips, since each one takes a write in the transaction. */
+    /**
+     * The highest initial version that a replacement znode is given when this client takes over another session's
+     * znode. Each version increment takes one write in the transaction.
+     */
     private static final int SKIPPED_VERSIONS_MAX = 16;
 
     /** The data of a write, and the version that the znode has after it. */
@@ -69,7 +72,10 @@ public final class EphemeralNodeMachine implements SessionEvents {
         }
     }
 
-    /** The delay before a short-lived znode is watched, given as a backoff attempt number: 160 to 320 ms. */
+    /**
+     * The delay before a short-lived znode is watched, 160 to 320 ms. It is expressed as the attempt number that yields
+     * this backoff.
+     */
     private static final int OWN_WATCH_DELAY_ATTEMPT = 5;
 
     private final NodeCommands commands;
@@ -80,14 +86,17 @@ public final class EphemeralNodeMachine implements SessionEvents {
     /** The path of the znode, or that of its parent while {@link #unnamed} is not null. */
     private String path;
 
-    /** The prefix of a sequential znode whose name the machine does not know yet; otherwise null. */
+    /** The prefix of a sequential znode whose full name is not known yet; otherwise null. */
     private @Nullable OwnNode unnamed;
 
     private byte[] desired;
     private boolean connected;
     private boolean stopping;
 
-    /** The final data for watchers; null if there is none or the machine has sent it. */
+    /**
+     * The data to write just before the znode is deleted, for watchers to see; null if there is none or it has been
+     * sent.
+     */
     private byte @Nullable [] finalData;
 
     private boolean done;
@@ -115,15 +124,15 @@ public final class EphemeralNodeMachine implements SessionEvents {
     private boolean commandWrites;
 
     /**
-     * The latest writes without a reply. Such a write can still arrive after the client has replaced its session and sent other
-     * data, and must not be mistaken for another client's edit.
+     * The most recent writes whose replies were lost. Such a write can still arrive after the client has replaced its
+     * session and sent other data, and must not be mistaken for another client's edit.
      */
     private final ArrayDeque<Write> unansweredWrites = new ArrayDeque<>();
 
-    /** Whether the current command was issued after the machine was stopped. */
+    /** Whether the current command was issued after the state machine was stopped. */
     private boolean commandIsFinal;
 
-    /** The data that this machine, or an accepted edit, last left in the znode. */
+    /** The data that this state machine last wrote to the znode, or last accepted from another client's edit. */
     private byte @Nullable [] lastWritten;
 
     /** The state of the znode when it held {@link #lastWritten}. */
@@ -140,7 +149,10 @@ public final class EphemeralNodeMachine implements SessionEvents {
     /** Whether the last report said that the znode is present. */
     private boolean reportedPresent;
 
-    /** Whether the last report was a disconnection, so that the znode's actual state has yet to be reported. */
+    /**
+     * Whether the last report to the caller was that the client is disconnected, so that the znode's actual state has
+     * yet to be reported.
+     */
     private boolean reportedSuspended;
 
     /** Whether to report the znode as present after the next read, even if that has already been reported. */
@@ -151,7 +163,7 @@ public final class EphemeralNodeMachine implements SessionEvents {
     private boolean reportedDeclined;
 
     /**
-     * Creates a machine, which starts once the session is connected.
+     * Creates a state machine, which starts once the session is connected.
      *
      * @param takesOver whether to replace a znode that exists at startup, assuming that it is left over from an earlier
      *     session of this process
@@ -168,7 +180,8 @@ public final class EphemeralNodeMachine implements SessionEvents {
     }
 
     /**
-     * Returns a machine for a znode whose name consists of a unique id, the last path segment and a sequence number.
+     * Returns a state machine for a znode whose name consists of a unique id, the last path segment and a sequence
+     * number.
      */
     public static EphemeralNodeMachine sequential(NodeCommands commands, String path, byte[] desired, UUID id) {
         var machine = new EphemeralNodeMachine(
@@ -196,8 +209,8 @@ public final class EphemeralNodeMachine implements SessionEvents {
         }
         session = sessionId;
         connected = true;
-        // Events may have been missed while disconnected, so read again. Only the assumption that the znode is missing
-        // is kept, since a create checks it anyway.
+        // Events may have been missed while disconnected, so read the znode again. That is unnecessary if it is
+        // believed to be missing, because the create would fail if it were not.
         knownIsCurrent = knownIsCurrent && !known.exists() && commandTicket == NONE;
         failures = 0;
         watchFailures = 0;
@@ -297,7 +310,8 @@ public final class EphemeralNodeMachine implements SessionEvents {
             return;
         }
         String found = unnamed == null ? null : unnamed.among(snapshot.children());
-        // The listing revealed the name of our sequential znode. Read it under the same ticket to learn its owner.
+        // The listing revealed the name of our sequential znode. Read it, as part of the same command, to learn its
+        // owner.
         if (found != null) {
             onNamed(ZnodePath.child(path, found));
             commands.read(ticket, path, needsSync || commandIsFinal);
@@ -389,8 +403,8 @@ public final class EphemeralNodeMachine implements SessionEvents {
     }
 
     /**
-     * Reports that the data was rejected, unless the caller has since asked for different data. Returns whether the
-     * machine has other data to continue with.
+     * Reports that the data was rejected, unless the caller has since asked for different data. Returns whether there
+     * is other data to continue with.
      */
     private boolean declineData() {
         if (!Arrays.equals(commandData, desired)) {
@@ -432,7 +446,8 @@ public final class EphemeralNodeMachine implements SessionEvents {
         if (needsWatch && watchTicket == NONE && watchBackoffTicket == NONE) {
             watchTicket = ++lastTicket;
             commands.watch(watchTicket, path);
-            // If the watch is set late, the znode may have changed unobserved, so read it again.
+            // If the watch is set late, because it was delayed or had to be retried, the znode may have changed in the
+            // meantime, so read it again.
             knownIsCurrent &= !shortLived && !sequential && watchFailures == 0;
         }
         if (!knownIsCurrent && unnamed != null) {
@@ -500,9 +515,9 @@ public final class EphemeralNodeMachine implements SessionEvents {
     }
 
     /**
-     * Returns an initial version for the replacement znode that no request from the current owner can match. Until the
-     * owner learns of the takeover, it may send a write for the current version and a delete for the next one, and the
-     * protocol cannot make these conditional on the czxid. If the current version is high, 0 is safe.
+     * Chooses the initial version of a znode that replaces another session's, so that late requests from the previous
+     * owner fail their version check. Until that owner learns of the takeover, it may send a write for the current
+     * version and a delete for the next one. If the current version is high, 0 is safe.
      */
     private int firstVersionOfReplacement() {
         int beyond = known.version() + 2;
@@ -510,7 +525,7 @@ public final class EphemeralNodeMachine implements SessionEvents {
     }
 
     /**
-     * Merges an edit by another client, recognized as data that is neither the desired data nor what this machine
+     * Merges an edit by another client, recognized as data that is neither the desired data nor what this state machine
      * wrote.
      */
     private void mergeEdit() {
@@ -535,9 +550,10 @@ public final class EphemeralNodeMachine implements SessionEvents {
     }
 
     /**
-     * Returns whether the znode is in an older state than this machine left it in, as after a restore from backup. Its
-     * data is then an old write rather than an edit, and accepting it would undo later updates. For the same znode,
-     * versions are compared, because a restored ensemble can give a real edit a lower zxid than the machine has seen.
+     * Returns whether the znode is in an older state than this client left it in, as after a restore from backup. Its
+     * data is then an old write rather than another client's edit, and accepting it would undo later updates. For the
+     * same znode, this compares versions rather than zxids, because a restored ensemble can give a real edit a lower
+     * zxid than the client has seen.
      */
     private boolean isRolledBack() {
         return lastWrittenState.exists()

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The requests and reports that an {@link EphemeralNodeMachine} issues. The driver sends the requests in order, and
  * never retries a write on its own. It passes each reply to the {@link EphemeralNodeMachine} only after the current
- * call to the machine has returned.
+ * call to the state machine has returned.
  */
 public interface NodeCommands {
     /** The reason why a znode is absent. */
@@ -19,7 +19,7 @@ public interface NodeCommands {
         DELETED,
         /** Another session, or another recipe of this client, owns a znode at this path. It is left alone. */
         TAKEN,
-        /** The server rejects the znode. The machine retries periodically. */
+        /** The server rejects the znode. The client retries periodically. */
         REFUSED,
         /** The client is closed. */
         CLIENT_CLOSED
@@ -71,8 +71,8 @@ public interface NodeCommands {
     /**
      * Decides what to do with data that another client has written to the ephemeral znode. Edits are reported in order.
      *
-     * @param own the data before the edit, written by this machine or by the previous edit; null if the machine found
-     *     the znode at startup
+     * @param own the data before the edit, written by this state machine or by the previous edit; null if the znode
+     *     already existed at startup
      * @param found the current data
      * @return the data that the znode should have from now on: {@code found} to keep the edit, or null to overwrite it
      */
@@ -84,17 +84,17 @@ public interface NodeCommands {
     /** Reports that the znode exists, has the desired data and belongs to the current session. */
     void present(NodeSnapshot snapshot);
 
-    /** Reports that the znode does not exist, or that the machine cannot prove that it does. */
+    /** Reports that the znode does not exist, or that the client cannot prove that it does. */
     void absent(Absence reason);
 
     /**
      * Reports, once per value, that the server refuses to store the desired data.
      *
-     * @param kept the earlier data to which the machine reverts; null if there is none, in which case it retries the
-     *     rejected data periodically
+     * @param kept the earlier data to which the state machine reverts; null if there is none, in which case it retries
+     *     the rejected data periodically
      */
     void declined(byte[] data, byte @Nullable [] kept);
 
-    /** Reports that the machine has finished. This is the last call. */
+    /** Reports that the state machine has finished. This is the last call. */
     void finished();
 }

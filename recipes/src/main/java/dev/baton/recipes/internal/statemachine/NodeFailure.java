@@ -1,6 +1,6 @@
 package dev.baton.recipes.internal.statemachine;
 
-/** The ways in which a command can fail, classified by what the machine does next. */
+/** The ways in which a command can fail, classified by what the state machine must do next. */
 public enum NodeFailure {
     /** The connection was lost before the reply. The ensemble may have executed the command. */
     OUTCOME_UNKNOWN,

@@ -117,7 +117,10 @@ class HealthCheckerTest {
         assertThat(ill).hasValue(0);
     }
 
-    /** Otherwise each lock with a hanging check would tie up a thread. */
+    /**
+     * A hanging check must be interrupted after its timeout. Otherwise each lock with such a check would tie up a
+     * thread.
+     */
     @Test
     void aCheckThatHangsIsInterruptedAfterItsTimeout() {
         CompletableFuture<Boolean> interrupted = new CompletableFuture<>();

@@ -24,7 +24,7 @@ class HeldNodeTest {
         client.close();
     }
 
-    /** The client has no session, so the node starts without a lease. */
+    /** Records the state changes. The client has no session, so the held znode starts without a lease. */
     @BeforeEach
     void listen() {
         doAnswer(call -> order.add("node removed")).when(driver).abandon();

@@ -56,8 +56,8 @@ class LocalParticipantsTest {
     }
 
     /**
-     * The callback is deferred, because a follower that acquires the lock or creates a new znode notifies others in
-     * turn.
+     * Waiting participants are notified in a later task. Direct calls would nest, because each notified participant may
+     * notify others in turn.
      */
     @Test
     void callsFollowersOnTheEventLoop() {
@@ -73,7 +73,10 @@ class LocalParticipantsTest {
         assertThat(told).containsExactly("deleted 7");
     }
 
-    /** A follower registers again with a new ticket after each reconnection. */
+    /**
+     * A waiting participant registers again with a new request ticket after each reconnection, and must be notified
+     * with the latest one.
+     */
     @Test
     void reportsTheLatestTicketOfAFollower() {
         standing(FIRST);
@@ -125,7 +128,10 @@ class LocalParticipantsTest {
         assertThat(participants.exactListingFor(SECOND)).isNotNull();
     }
 
-    /** An abandoned participant is gone, but its znode may exist for as long as the session does. */
+    /**
+     * The cached queue must not be used after a participant has abandoned its znode, which may exist for as long as the
+     * session does.
+     */
     @Test
     void doesNotKnowAQueueWithAnAbandonedNode() {
         standing(FIRST, SECOND);

@@ -152,7 +152,10 @@ class ChildrenSnapshotsTest {
         assertThat(names()).containsExactly(Set.of("b", "c"), Set.of("b", "c", "d"), Set.of("b", "d"));
     }
 
-    /** Listing the names succeeds every time, but that must not reset the backoff. */
+    /**
+     * The backoff must keep growing while reads of a child are throttled, even though listing the children succeeds
+     * every time.
+     */
     @Test
     void aThrottledCopyMakesGrowingPauses() {
         ChildrenSnapshots children = start(true, "b");
@@ -168,7 +171,7 @@ class ChildrenSnapshotsTest {
         assertThat(children.ready()).isCompleted();
     }
 
-    /** The znode is deleted and created again in one transaction, as when another client registers the same instance. */
+    /** A child that is deleted and recreated in one transaction must never be missing from a snapshot. */
     @Test
     void aChildThatIsReplacedIsNeverMissing() {
         start(true, "b");

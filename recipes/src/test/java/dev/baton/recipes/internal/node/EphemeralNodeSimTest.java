@@ -40,7 +40,7 @@ class EphemeralNodeSimTest {
         assertThat(deleted).isGreaterThan(SEEDS / 4);
     }
 
-    /** Includes the cases where the reply to the create is late or lost. */
+    /** Stopping must leave no znode behind, even if the reply to the create is late or lost. */
     @Test
     void leavesNoNodeBehindWhenStopped() {
         int late = 0;
@@ -98,8 +98,8 @@ class EphemeralNodeSimTest {
     }
 
     /**
-     * By default the machine overwrites edits by other clients. With a merger, they stay until the caller sets new
-     * data.
+     * Edits by other clients are overwritten by default. If a merge function accepts them, they stay until the caller
+     * sets new data.
      */
     @Test
     void anEditStaysIfTheMergerAcceptsIt() {
@@ -180,7 +180,7 @@ class EphemeralNodeSimTest {
         assertThat(said).isGreaterThan(SEEDS / 2);
     }
 
-    /** Without backoff, many clients that lack permission would overload the servers. */
+    /** Retries after a rejection must back off, or many clients that lack permission would overload the servers. */
     @Test
     void aRefusedMachineTriesLessAndLessOften() {
         for (NodeFailure objection : new NodeFailure[] {NodeFailure.REFUSED, NodeFailure.TRANSIENT}) {
@@ -215,8 +215,8 @@ class EphemeralNodeSimTest {
     }
 
     /**
-     * The znode keeps its data. The machine discards the rejected data, or it would be rejected again in the next
-     * session.
+     * After a rejected update, the znode keeps its data. The rejected data is discarded, or it would be rejected again
+     * in the next session.
      */
     @Test
     void refusedDataLeaveTheZnodeUnchanged() {
@@ -239,7 +239,10 @@ class EphemeralNodeSimTest {
         }
     }
 
-    /** The rejection of an earlier command does not reveal whether there is a znode to delete. */
+    /**
+     * Stopping must delete the znode even if the request in flight is rejected, which says nothing about whether the
+     * znode exists.
+     */
     @Test
     void aStopDuringARefusalLeavesNoZnode() {
         for (long seed = 0; seed < SEEDS; seed++) {
@@ -257,7 +260,10 @@ class EphemeralNodeSimTest {
         }
     }
 
-    /** A disconnection says nothing about the znode, so the machine reports its state later. */
+    /**
+     * A lost session must be reported even after the disconnection has been, because a disconnection says nothing about
+     * the znode.
+     */
     @Test
     void reportsALostSessionAfterTheDisconnection() {
         NodeWorld world = new NodeWorld(1);

@@ -35,7 +35,9 @@ class LastKnownFileTest {
         assertThat(known.load()).containsExactly(new byte[] {100}, new byte[0]);
     }
 
-    /** A machine crash can preserve the rename but lose data that was not synced. */
+    /**
+     * The data must be synced before the rename, because a host crash can preserve the rename but lose unsynced data.
+     */
     @Test
     void theDataReachTheDiskBeforeTheRenaming() throws IOException {
         Path file = directory.resolve("state");
@@ -55,7 +57,10 @@ class LastKnownFileTest {
                 .contains(file + ".new");
     }
 
-    /** Corrupts every third byte in turn, and also truncates the file at that position. */
+    /**
+     * A damaged file must be ignored. The test corrupts every third byte in turn, and also truncates the file at that
+     * position.
+     */
     @Test
     void aDamagedFileCountsAsMissing() throws IOException {
         Path file = directory.resolve("state");

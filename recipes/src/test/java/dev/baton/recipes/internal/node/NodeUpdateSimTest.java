@@ -77,7 +77,7 @@ class NodeUpdateSimTest {
     }
 
     /**
-     * If no other client writes the same data, the update recognises a write whose reply was lost, unless a later write
+     * If no other client writes the same data, the update recognizes a write whose reply was lost, unless a later write
      * has hidden it.
      */
     @Test

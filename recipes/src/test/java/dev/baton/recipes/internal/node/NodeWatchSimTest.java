@@ -55,7 +55,10 @@ class NodeWatchSimTest {
         assertThat(events).isPositive();
     }
 
-    /** The last change can happen at any moment, including between a read and its watch, or during a disconnection. */
+    /**
+     * The watch must not miss the last change, even if it happens between a read and its watch, or during a
+     * disconnection.
+     */
     @Test
     void missesNoChange() {
         for (long seed = 0; seed < SEEDS; seed++) {
@@ -149,7 +152,10 @@ class NodeWatchSimTest {
         }
     }
 
-    /** An event can come between the requests of one read, so that the result does not show its change. */
+    /**
+     * A read that takes several requests must be repeated if an event arrives between them, because its result may not
+     * show the change.
+     */
     @Test
     void aReadOfSeveralRequestsIsRepeatedAfterAnEvent() {
         NodeWorld world = new NodeWorld(1);

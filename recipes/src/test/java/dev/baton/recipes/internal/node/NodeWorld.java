@@ -32,7 +32,7 @@ import java.util.function.Supplier;
  * requests.
  */
 final class NodeWorld {
-    /** The path of the modelled znode. */
+    /** The path of the modeled znode. */
     static final String PATH = "/node";
 
     enum Op {
@@ -123,7 +123,7 @@ final class NodeWorld {
         return random;
     }
 
-    /** Adds a client with a machine that keeps the node. */
+    /** Adds a client whose state machine maintains the znode. */
     Side add(Function<NodeCommands, EphemeralNodeMachine> machine) {
         Side side = connect();
         side.machine = machine.apply(side);
@@ -352,7 +352,10 @@ final class NodeWorld {
         private final Deque<Answer> answers = new ArrayDeque<>();
         private final Deque<Request> late = new ArrayDeque<>();
 
-        /** The reports of the machine: a snapshot if the node is present, an {@link Absence}, or {@link #DECLINED}. */
+        /**
+         * The reports of the state machine: a snapshot if the znode is present, an {@link Absence}, or
+         * {@link #DECLINED}.
+         */
         final List<Object> reports = new ArrayList<>();
 
         /** The last reported name of a sequential node. */
@@ -383,7 +386,7 @@ final class NodeWorld {
             return watchedBy == session && session != 0;
         }
 
-        /** Delivers an event as a driver would, that is, not after the machine has finished. */
+        /** Delivers an event to the state machine unless it has finished, as a driver would. */
         void tell(Object what, Runnable event) {
             log(index + " " + what);
             if (!finished) {
@@ -568,7 +571,7 @@ final class NodeWorld {
             }
             connected = false;
             log(index + " breaks");
-            // replies in flight are lost; the machine retries reads, and the outcome of other requests is unknown
+            // Replies in flight are lost. Reads are retried, and the outcome of other requests is unknown.
             List<Answer> failures = new ArrayList<>();
             List<Request> again = new ArrayList<>();
             for (Answer answer : answers) {
@@ -601,7 +604,7 @@ final class NodeWorld {
 
         private void resume() {
             connected = true;
-            late.clear(); // the ensemble rejects requests of the former connection
+            late.clear(); // the ensemble rejects requests from the previous connection
             tell("resumes", () -> events.sessionUp(session));
         }
 

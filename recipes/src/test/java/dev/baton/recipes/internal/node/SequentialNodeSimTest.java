@@ -69,7 +69,7 @@ class SequentialNodeSimTest {
         }
     }
 
-    /** Includes the cases where the reply to the create is late or lost. */
+    /** Stopping must leave no znode behind, even if the reply to the create is late or lost. */
     @Test
     void leavesNoNodeBehindWhenStopped() {
         int found = 0;

@@ -43,8 +43,8 @@ import org.mockito.MockedStatic;
 import org.mockito.invocation.InvocationOnMock;
 
 /**
- * Connects code that uses a {@link BatonClient} to one side of a {@link NodeWorld}. The world decides when requests
- * arrive and when backoffs elapse. A timeout fires only if the test says so.
+ * Connects code that uses a {@link BatonClient} to a simulated client in a {@link NodeWorld}. The simulation decides
+ * when requests arrive and when backoffs elapse. A timeout fires only if the test says so.
  */
 final class SimulatedClients implements BeforeEachCallback, AfterEachCallback {
     /** The attempt number used for the backoff after losing a race to another client. */
@@ -84,7 +84,10 @@ final class SimulatedClients implements BeforeEachCallback, AfterEachCallback {
         };
     }
 
-    /** Connects a client, and starts the code under test with it. Its side is finished when it removes its listener. */
+    /**
+     * Connects a client, and starts the code under test with it. The client counts as finished when that code removes
+     * its state listener.
+     */
     <T> Started<T> start(NodeWorld world, Function<BatonClient, T> code) {
         Client client = new Client(world.connect());
         acting = client;
@@ -162,7 +165,7 @@ final class SimulatedClients implements BeforeEachCallback, AfterEachCallback {
                 case "schedule" -> timeout = call.getArgument(1);
                 case "onTimeout" -> timeout = call.getArgument(2);
                 default -> {
-                    /* The remaining methods only check the calling thread. */
+                    /* The remaining methods only check the calling thread, so they can do nothing here. */
                 }
             }
             return call.getMethod().getReturnType() == Timer.class ? (Timer) () -> {} : null;

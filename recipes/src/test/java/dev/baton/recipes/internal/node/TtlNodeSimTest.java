@@ -20,7 +20,10 @@ class TtlNodeSimTest {
     @RegisterExtension
     final SimulatedClients clients = new SimulatedClients();
 
-    /** A client that keeps the znode. Its side records the reports: the czxid of a present znode, or an absence. */
+    /**
+     * A client that maintains the znode and records its reports: the czxid if the znode is present, or the reason for
+     * its absence.
+     */
     private final class Keeper implements MaintainedNode.Listener {
         final SimulatedClients.Started<TtlNode> started;
         final NodeWorld.Side side;
@@ -54,7 +57,10 @@ class TtlNodeSimTest {
         }
     }
 
-    /** The test deletes either both znodes, as if their TTL had expired, or only the child. */
+    /**
+     * The client must recreate the znode and its child if both are deleted, as if their TTL had expired, or if only the
+     * child is.
+     */
     @Test
     void theZnodeExistsWhileTheClientKeepsIt() {
         for (long seed = 0; seed < SEEDS; seed++) {
@@ -79,7 +85,7 @@ class TtlNodeSimTest {
         }
     }
 
-    /** Each refresh writes the child, which renews its time to live, and not the znode. */
+    /** A refresh must write only the child znode, which renews its time to live, and not the znode itself. */
     @Test
     void aRefreshWritesOnlyTheChild() {
         NodeWorld world = new NodeWorld(1);
@@ -129,8 +135,8 @@ class TtlNodeSimTest {
     }
 
     /**
-     * The znode keeps its data. If it never existed, the client reports the rejection and retries with increasing
-     * backoff.
+     * If the server rejects new data, the znode keeps its old data. If it rejects the creation, the client reports that
+     * and retries with increasing backoff.
      */
     @Test
     void aRefusalIsReported() {
@@ -153,7 +159,10 @@ class TtlNodeSimTest {
         assertThat(keeper.side.present).isTrue();
     }
 
-    /** The znode already has the desired data, so the client can fall back to that data although it never wrote it. */
+    /**
+     * If the znode already had the desired data at startup, the client can fall back to that data after a rejected
+     * update, although it never wrote it.
+     */
     @Test
     void aRefusalDoesNotLoseAnExistingZnode() {
         NodeWorld world = new NodeWorld(1);
@@ -185,7 +194,9 @@ class TtlNodeSimTest {
         assertThat(keeper.side.reports).endsWith(world.node.czxid()).hasSize(2);
     }
 
-    /** The client reports an update once the znode has it, even if other clients write before the round is over. */
+    /**
+     * An update completes as soon as the znode has its data, even if other clients overwrite it immediately afterwards.
+     */
     @Test
     void eachUpdateIsReportedEvenIfOthersWriteAtOnce() {
         for (long seed = 0; seed < SEEDS; seed++) {

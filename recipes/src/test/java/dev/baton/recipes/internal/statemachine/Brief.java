@@ -2,11 +2,17 @@ package dev.baton.recipes.internal.statemachine;
 
 import java.util.List;
 
-/** Encodes the parts of a {@link ContentionWorld} as short strings, which differ whenever the parts do. */
+/**
+ * Encodes the parts of a {@link ContentionWorld} as short strings, so that the search can recognize states that it has
+ * already visited.
+ */
 final class Brief {
     private Brief() {}
 
-    /** Sequence numbers are unique here. The last digit of the id distinguishes prefixes without a number. */
+    /**
+     * Appends a short form of a znode name: its sequence number, which is unique in the model, or the last digit of its
+     * id if it has no number.
+     */
     static StringBuilder add(String name, StringBuilder out) {
         if (name == null) {
             return out.append('-');

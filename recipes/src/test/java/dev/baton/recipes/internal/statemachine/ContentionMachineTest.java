@@ -74,7 +74,8 @@ class ContentionMachineTest {
     }
 
     /**
-     * A client that has to create its namespace retries the create, so the listing precedes the create that succeeds.
+     * A listing that was executed before the participant's create must not make it think that its znode was deleted.
+     * This happens when the client retries the create after creating its namespace.
      */
     @Test
     void aListThatIsOlderThanTheNodeDoesNotMakeItAnOrphan() {
@@ -125,7 +126,10 @@ class ContentionMachineTest {
         assertThat(tell(new NodeMissing(6))).containsExactly(new HoldLost(LostReason.NODE_DELETED), new Finished());
     }
 
-    /** A server answers in order, so the listing in flight reflects every change reported before its reply. */
+    /**
+     * No second listing is needed if the predecessor leaves while one is in flight. A server answers in order, so the
+     * reply reflects every change reported before it.
+     */
     @Test
     void theEndOfThePredecessorDuringAListNeedsNoOtherList() {
         waitBehind(LONG_BEFORE, BEFORE);
@@ -134,7 +138,10 @@ class ContentionMachineTest {
         assertThat(tell(new Listed(6, List.of(OWN)))).containsExactly(new Admitted(OWN, 33, SESSION));
     }
 
-    /** Such a listing comes from a lagging server, after the client has reconnected to it. */
+    /**
+     * A listing that still shows a deleted predecessor is stale. It can come from a lagging server to which the client
+     * has reconnected.
+     */
     @Test
     void aListWithADeletedPredecessorIsOutdated() {
         waitBehind(LONG_BEFORE, BEFORE);
@@ -260,7 +267,7 @@ class ContentionMachineTest {
                 .containsExactly(new HoldLost(LostReason.NODE_REPLACED), new Finished());
     }
 
-    /** The reply to the create was in flight when the session was lost and the next one began. */
+    /** A znode must not count if the reply to its create arrives after the session was lost and the next one began. */
     @Test
     void aCreationUnderAFormerSessionDoesNotCount() {
         start();
@@ -523,7 +530,10 @@ class ContentionMachineTest {
         return tell(new Start());
     }
 
-    /** Closing a session deletes all its nodes in one transaction, and the events arrive in any order. */
+    /**
+     * If the predecessor belonged to the same session, its deletion requires another listing. Closing a session deletes
+     * all its znodes in one transaction, and the events arrive in any order.
+     */
     @Test
     void theEndOfAParticipantOfTheSameSessionNeedsAnotherList() {
         waitBehind(BEFORE);
@@ -532,7 +542,7 @@ class ContentionMachineTest {
         assertThat(tell(new NodeDeleted(3))).doesNotHaveAnyElementsOfTypes(Admitted.class);
     }
 
-    /** Drives the machine until it holds the lock. The watch on its own znode was request number 3. */
+    /** Drives the state machine until the participant holds the lock. The watch on its own znode gets ticket 3. */
     private void hold() {
         start();
         tell(new Created(1, OWN, 33, SESSION));
@@ -541,8 +551,8 @@ class ContentionMachineTest {
     }
 
     /**
-     * Drives the machine until it waits behind the given participants. The watch on its own znode was request number 3,
-     * and the watch on its predecessor number 4.
+     * Drives the state machine until the participant waits behind the given ones. The watch on its own znode gets
+     * ticket 3, and the watch on its predecessor ticket 4.
      */
     private void waitBehind(String... others) {
         start();

@@ -37,12 +37,13 @@ sealed interface ContentionOutput {
 
     record Finished() implements ContentionOutput {}
 
-    /** Records the commands that machines issue. */
+    /** Records the commands that state machines issue. */
     final class Recorder implements ContentionCommands {
         private List<ContentionOutput> calls = new ArrayList<>();
 
         /**
-         * Passes an input to a machine that uses this recorder, and returns the commands that it issues in response.
+         * Passes an input to a state machine that uses this recorder, and returns the commands that it issues in
+         * response.
          */
         List<ContentionOutput> tell(ContentionMachine machine, ContentionInput input) {
             calls = new ArrayList<>();

@@ -110,7 +110,7 @@ final class ContentionSide {
             finished = true;
             holds = false;
         } else {
-            // the participants have different clients, so only the server knows the children
+            // Each participant has its own client, so a local listing always goes to the server.
             ContentionOutput request = output instanceof ContentionOutput.ListLocally list
                     ? new ContentionOutput.ListChildren(list.ticket(), false)
                     : output;
@@ -148,7 +148,7 @@ final class ContentionSide {
         List<ContentionOutput> waiting = List.copyOf(requests);
         answers.clear();
         requests.clear();
-        // the client itself creates session inputs, so they survive the connection
+        // Session events originate in the client, so they are not lost with the connection.
         onTheWay.stream()
                 .filter(input -> input instanceof ContentionInput.OfSession)
                 .forEach(answers::add);
@@ -174,7 +174,7 @@ final class ContentionSide {
         } else if (input instanceof ContentionInput.NodeMissing reply) {
             repeat(reply.ticket());
         } else if (input instanceof ContentionInput.NodeDeleted event) {
-            // the client keeps its own registration of the watch
+            // The event is lost, so the client still has the watch and registers it again.
             world.watches.add(new ContentionWorld.Watch(index, event.ticket(), "(deleted)"));
         } else if (input instanceof ContentionInput.ChildrenChanged event) {
             world.watches.add(new ContentionWorld.Watch(index, event.ticket(), ContentionWorld.CHILDREN));
@@ -227,7 +227,8 @@ final class ContentionSide {
     }
 
     /**
-     * A shallow copy is enough, because a machine keeps all its state in its own fields and their values are immutable.
+     * Copies a state machine. A shallow copy is enough, because it keeps all its state in its own fields and their
+     * values are immutable.
      */
     private static void copyState(ContentionMachine from, ContentionMachine to) {
         try {

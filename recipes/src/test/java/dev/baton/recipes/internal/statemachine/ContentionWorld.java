@@ -92,7 +92,7 @@ final class ContentionWorld {
 
     record Watch(int contender, int ticket, String name) {}
 
-    /** The name that stands for the list of children in a watch. */
+    /** The pseudo znode name that marks a watch on the list of children. */
     static final String CHILDREN = "*";
 
     final Map<String, Node> nodes;
@@ -117,7 +117,10 @@ final class ContentionWorld {
     /** The node of a reader that has lost its session. */
     String readerStopped;
 
-    /** Creates a world whose participants have started. Only a world with repeated inputs remembers the last ones. */
+    /**
+     * Creates a model whose participants have started. Their last inputs are remembered only if the model can deliver
+     * inputs twice.
+     */
     ContentionWorld(Rules rules, boolean patient, boolean repeats) {
         int contenders = rules.kinds().size();
         this.rules = rules;
@@ -206,8 +209,8 @@ final class ContentionWorld {
             side.add(actions, Move.READER_LEAVES, downgraded != null && downgrader == side.index && !side.holds);
         }
         if (actions.isEmpty()) {
-            // This move is needed only if no other is possible. The case where it happens earlier is covered as a
-            // fault.
+            // Let participants set the delayed watch on their own znode only when nothing else can happen. Setting it
+            // earlier is explored as a fault.
             for (ContentionSide side : sides) {
                 side.add(actions, Move.LINGER, !side.finished && !side.lingered);
             }
