@@ -203,7 +203,8 @@ public final class JdbcFence {
      */
     public void removeUnused(DataSource database, Duration age) throws SQLException {
         Arguments.notNegative("age", age);
-        long cutoff = System.currentTimeMillis() - TimeUnit.MILLISECONDS.convert(age); // saturates, unlike toMillis()
+        // convert() saturates instead of overflowing, unlike toMillis()
+        long cutoff = System.currentTimeMillis() - TimeUnit.MILLISECONDS.convert(age);
         List<Object[]> batch = new ArrayList<>();
         do {
             inTransaction(database, connection -> {

@@ -52,7 +52,7 @@ class DashboardTest {
 
     private static List<String> scrape() {
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-        // The series exist without a server.
+        // No server is needed to register the metrics.
         try (BatonClient client = BatonClient.connect("127.0.0.1:1")) {
             new ConnectionMetrics(client, "main").bindTo(registry);
             new LockMetrics(registry, "ledgers");

@@ -108,7 +108,7 @@ class JobMetricsTest {
         }
         String output = new String(promtool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(promtool.waitFor()).as(output).isZero();
-        // promtool only warns if it does not find the rules.
+        // Check the output too, because promtool only warns if it does not find the rules.
         assertThat(output).contains("SUCCESS").doesNotContain("WARNING");
     }
 }
