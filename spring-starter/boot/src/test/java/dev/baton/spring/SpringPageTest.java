@@ -86,7 +86,10 @@ class SpringPageTest {
         holds("meters", table);
     }
 
-    /** Each row of the table corresponds to a module that starts an application with that version. */
+    /**
+     * Each row of the page's table of Spring Boot versions must have a module that starts an application with that
+     * version.
+     */
     @Test
     void listsEveryTestedVersion() throws IOException {
         StringBuilder table = new StringBuilder("\n| Spring Boot | Spring Cloud | Artifact |\n|---|---|---|\n");
@@ -110,7 +113,7 @@ class SpringPageTest {
         return value.find() ? value.group(1) : byDefault;
     }
 
-    /** The page shows the Javadoc of each auto-configuration. */
+    /** The reference page must show the Javadoc of each auto-configuration. */
     @Test
     void listsEveryConfiguration() throws IOException {
         StringBuilder table = new StringBuilder("\n| Configuration | Effect |\n|---|---|\n");

@@ -114,8 +114,9 @@ class StarterArchitectureTest {
     }
 
     /**
-     * The JDK's timer thread never exits and keeps the class loader of its first user, and the common pool runs user
-     * code with the system class loader. {@code RecipeContext} has the replacements.
+     * The starter must use {@code RecipeContext} instead of the JDK's process-wide threads. The JDK's timer thread
+     * never exits and keeps the class loader of its first user, and the common pool runs user code with the system
+     * class loader.
      */
     @Test
     void nothingRunsOnTheProcessWideThreadsOfTheJdk() {

@@ -110,14 +110,15 @@ final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
         if (bean != early && AopUtils.isAopProxy(bean)) {
             throw circularReference(beanName, "it has two proxies, each with only some of its advice");
         }
-        // If another bean has the early proxy, Spring creates this bean again without cancelling its scheduled tasks.
+        // If another bean has the early proxy, Spring creates this bean a second time without cancelling its scheduled
+        // tasks, so reject the circular reference.
         if (Stream.of(beans.getDependentBeans(beanName)).anyMatch(dependent -> !dependent.equals(beanName))
                 && !Annotated.methods(AopUtils.getTargetClass(bean), Scheduled.class)
                         .isEmpty()) {
             throw circularReference(beanName, "its @Scheduled methods would run twice");
         }
-        // Only the early proxy has the transaction advice. Spring's own processors return the plain bean here, but
-        // @Scheduled would then call it without the interceptor.
+        // Return the early proxy, which alone has the transaction advice. Spring's own processors return the plain bean
+        // here, but @Scheduled would then call it without the interceptor.
         return early;
     }
 
@@ -138,8 +139,8 @@ final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
         ProxyCheck.warnOfSelfInvocations(AopUtils.getTargetClass(bean), annotation);
         types.accept(AopUtils.getTargetClass(bean));
         if (isAnnotated(AopUtils.getTargetClass(bean))) {
-            // The interceptor looks up the client lazily, so Spring would otherwise close it before the beans that call
-            // this one on shutdown.
+            // Register the dependency on the client. The interceptor looks it up lazily, so Spring would otherwise
+            // close it before the beans that call this one on shutdown.
             for (String client : beans.getBeanNamesForType(BatonClient.class, true, false)) {
                 beans.registerDependentBean(client, beanName);
             }

@@ -128,7 +128,8 @@ final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource, Sma
         Annotated.beanTypes(beans).forEach((name, type) -> {
             if (!Annotated.methods(type, ClusterScheduled.class).isEmpty()) {
                 Object bean = beans.getBean(name);
-                // Post-processors see neither the proxy of a @RefreshScope bean, nor beans that existed before them.
+                // Process the bean explicitly, because post-processors see neither the proxy of a @RefreshScope bean
+                // nor beans that were created before them.
                 if (!beansWithJobs.contains(name)) {
                     postProcessAfterInitialization(bean, name);
                 }
@@ -213,8 +214,8 @@ final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource, Sma
     }
 
     /**
-     * Returns true only for the first call in a run, which comes from the scheduler, and false for calls that the job
-     * itself makes.
+     * Returns true for the first call to a job's method in a run, which comes from the scheduler, and false for later
+     * calls that the job itself makes.
      */
     boolean claimFirstCall(CurrentLease.@Nullable Scope scope) {
         return scope != null && (starting.remove(scope.lease()) || claimFirstCall(scope.outer()));

@@ -25,8 +25,8 @@ final class Coroutines {
     private Coroutines() {}
 
     /**
-     * Returns the arguments of a suspend function, changed so that {@link CurrentLease} works in its coroutine. Spring
-     * starts that coroutine with the context of the last argument.
+     * Returns the arguments of a suspend function, with the lease added to the context of its continuation. Spring
+     * starts the coroutine with that context, so {@link CurrentLease} works inside it.
      *
      * @param users the lease's reference count, which is retained until the coroutine completes
      */
@@ -58,8 +58,8 @@ final class Coroutines {
 
     /** Returns a flow that attaches a lease to the coroutine that collects it. */
     static Object flowWithLease(Object flow, CurrentLease.Scope scope, UseCount users) {
-        // Without cancellable() in between, Kotlin would fuse this flowOn with one at the end of the flow, and the
-        // lease would see only a child Job.
+        // Keep cancellable() here. Without it, Kotlin would fuse this flowOn with one at the end of the user's flow,
+        // and we would track only a child Job instead of the whole coroutine.
         return FlowKt.flowOn(FlowKt.cancellable((Flow<?>) flow), new Lease(scope, users));
     }
 
@@ -78,9 +78,9 @@ final class Coroutines {
 
         @Override
         public Optional<CurrentLease.Scope> updateThreadContext(CoroutineContext context) {
-            // A cancelled coroutine keeps running up to its next suspension point and through its finally blocks, but
-            // Spring's publisher has already terminated. Only the Job tells when it completes, and this is the first
-            // place where the Job is visible.
+            // Track the coroutine's Job, so that the lease is kept until it completes. A cancelled coroutine keeps
+            // running up to its next suspension point and through its finally blocks, after Spring's publisher has
+            // terminated. This is the first place where the Job is visible.
             Job job = context.get(Job.Key);
             // A Job waits for its children, so only root Jobs count as users of the lease. A Spring proxy starts the
             // suspend function in a new root Job.

@@ -27,7 +27,7 @@ final class FenceTable {
     private final SchemaInitialization initialization;
     private final Collection<FenceTable> all;
 
-    /** The database in which each lease has fenced off its predecessors; see {@link #locate}. */
+    /** For each lease, the database in which it has already locked out earlier holders; see {@link #locate}. */
     private final Map<FencedLease, Object> takenOver = Collections.synchronizedMap(new WeakHashMap<>());
 
     private volatile boolean initialized;
@@ -102,7 +102,7 @@ final class FenceTable {
     }
 
     /**
-     * Fences off previous holders, once per lease and database.
+     * Locks earlier holders of a lease out of the database. This is done only once per lease and database.
      *
      * @param connections provides connections of this table's data source
      */
@@ -114,7 +114,8 @@ final class FenceTable {
         // Identify the database for each lease, because a routing data source can point to different databases over
         // time.
         Object database = all.size() == 1 ? source : locate(connections);
-        // A second takeover through another pool would wait for this lease's own open transaction.
+        // Skip the takeover if another connection pool for the same database has done it. A second one would wait for
+        // this lease's own open transaction.
         if (all.stream().noneMatch(table -> database.equals(table.takenOver.get(lease)))) {
             fence.takeOver(connections, lease);
         }
@@ -137,7 +138,10 @@ final class FenceTable {
         }
     }
 
-    /** Returns whether both data sources lead to the same fence table for a lease that has taken over through both. */
+    /**
+     * Returns whether this data source and another one use the same fence table for a lease. The lease must have been
+     * passed to {@link #takeOver} on both.
+     */
     boolean sharesRowsWith(FenceTable other, FencedLease lease) {
         return Objects.equals(takenOver.get(lease), other.takenOver.get(lease));
     }

@@ -32,7 +32,7 @@ final class Hold {
     private volatile boolean committed;
 
     /**
-     * Creates the hold.
+     * Wraps a lock that has just been acquired.
      *
      * @param observation the observation to stop when the lock is released
      */
@@ -46,7 +46,7 @@ final class Hold {
     }
 
     /**
-     * Joins the hold of an enclosing method that has the same lock. The caller must release the result.
+     * Shares the lock that an enclosing method already holds at this path. The caller must release the result.
      *
      * @return null if no enclosing method holds the lock
      */
@@ -89,8 +89,9 @@ final class Hold {
     }
 
     /**
-     * Returns a future that completes when the znode of this client's previous hold is deleted, or after a few seconds.
-     * Otherwise a call with a zero timeout would mistake that znode for another holder.
+     * Returns a future that completes when the znode from this client's previous release of the lock is deleted, or
+     * after a few seconds. A call with a zero timeout must wait for it, or it would mistake that znode for another
+     * holder.
      */
     @SuppressWarnings("NullAway") // a CompletableFuture<Void> completes with null
     static CompletableFuture<Void> previousDeletion(BatonClient client, String path) {
@@ -105,7 +106,10 @@ final class Hold {
         return result;
     }
 
-    /** Remembers that a transaction has committed while the client could prove that it held the lock. */
+    /**
+     * Records that a transaction has committed while the client could prove that it held the lock, so that a later loss
+     * is not reported as an error.
+     */
     void committed() {
         committed = true;
     }

@@ -14,8 +14,8 @@ import org.springframework.core.ReactiveAdapter;
  */
 final class JobCallInterceptor implements MethodInterceptor {
     /**
-     * Same default as {@link ClusterLock}. Zero would fail whenever an instance briefly holds the lock to check the
-     * job.
+     * How long a direct call waits for the job's lock, the same as the default of {@link ClusterLock}. With zero, the
+     * call would fail whenever an instance briefly holds the lock to check whether a run is due.
      */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -36,8 +36,8 @@ final class JobCallInterceptor implements MethodInterceptor {
         if (adapter == null || !adapter.getDescriptor().isDeferred()) {
             return isInRun.test(caller) ? invocation.proceed() : lock(jobs.lockPathsOf(call), call);
         }
-        // A publisher can be subscribed to on any thread, even after the run that created it has finished, so only at
-        // subscription time is it known whether it belongs to a run.
+        // Decide at subscription time whether this call belongs to a scheduled run. A publisher can be subscribed to on
+        // any thread, even after the run that created it has finished.
         return isInRun.test(caller) && jobs.claimFirstCall(caller)
                 ? invocation.proceed()
                 : ReactiveCalls.unlessNested(call, isInRun, adapter, lock(jobs.lockPathsOf(call), call));

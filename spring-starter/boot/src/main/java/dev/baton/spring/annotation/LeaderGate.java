@@ -49,7 +49,7 @@ final class LeaderGate {
     /** Opens when this instance first becomes the leader, sees another leader, or leaves the election. */
     private final CountDownLatch firstResult = new CountDownLatch(1);
 
-    /** Completes once the gate is closing, when the last method has finished or the timeout has elapsed. */
+    /** Completes during shutdown, when the last running method has finished or the timeout has elapsed. */
     private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
 
     // guarded by the lock
@@ -117,8 +117,8 @@ final class LeaderGate {
     }
 
     /**
-     * Treats a participant with a different layout as another leader, so that calls do not keep waiting for an election
-     * result.
+     * Treats a participant from an incompatible client library as another leader, so that calls do not keep waiting for
+     * an election result.
      */
     private final class MismatchListener implements LeaderListener {
         @Override
@@ -184,8 +184,8 @@ final class LeaderGate {
                 reportLoss(leadership);
             }
         });
-        // A leadership reports its end only once, but the session can still expire while a graceful handover waits for
-        // running methods.
+        // Also listen for session expiry. A leadership reports its end only once, but the session can still expire
+        // while a graceful handover waits for running methods.
         ListenerRegistration states = client.addConnectionStateListener(change -> {
             if (change.state().isFinal()
                     || (change.state() == ConnectionState.LOST && change.oldSessionId() == leadership.sessionId())) {
@@ -202,7 +202,8 @@ final class LeaderGate {
                 announced = true;
                 publish(receiver -> receiver.onGranted(name, latch, leadership));
             }
-            // normally the latch interrupts this thread first, but a listener may have cleared the interrupt
+            // Wait until the leadership ends. The latch normally interrupts this thread then, but a listener may have
+            // cleared the interrupt.
             awaitCompletion(leadership.ended());
         } finally {
             setCurrent(null);
@@ -275,7 +276,8 @@ final class LeaderGate {
     /**
      * Admits a method call, or returns null if it may not run now. Call {@link Visit#exit} after the method.
      *
-     * @param caller the scope of the caller. While the gate is closing, only a running method can make further calls
+     * @param caller the annotated method that makes the call, if any. During shutdown, only a method that is already
+     *     running can make further calls
      */
     @Nullable
     Visit enter(CurrentLease.@Nullable Scope caller) {

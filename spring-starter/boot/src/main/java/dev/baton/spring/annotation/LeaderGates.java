@@ -108,7 +108,7 @@ final class LeaderGates implements MethodInterceptor, RecipeSource, SmartInitial
     LeaderGates start() {
         synchronized (this) {
             if (stopped) {
-                gates.clear(); // the gates were kept until now for nested calls from methods that were still running
+                gates.clear(); // the old elections were kept until now for nested calls from running methods
             }
             stopped = false;
         }
@@ -117,7 +117,10 @@ final class LeaderGates implements MethodInterceptor, RecipeSource, SmartInitial
         return this;
     }
 
-    /** Returns the gate of an election, or null if the application has no client or stopped before joining. */
+    /**
+     * Returns the {@code LeaderGate} of an election, or null if the application has no client or stopped before
+     * joining.
+     */
     private @Nullable LeaderGate join(String name) {
         LeaderGate gate = gates.get(name);
         if (gate != null || stopped) {
@@ -161,7 +164,7 @@ final class LeaderGates implements MethodInterceptor, RecipeSource, SmartInitial
                 open.stream().map(gate -> gate.closeAsync(timeout)).toArray(CompletableFuture[]::new));
     }
 
-    /** Leaves the elections that early calls have joined, if the application fails before it is ready. */
+    /** Leaves all elections. This matters if startup fails after a {@code LeaderOnly} call has already joined one. */
     @Override
     public void destroy() {
         var unused = closeAsync(Duration.ZERO);
@@ -205,7 +208,9 @@ final class LeaderGates implements MethodInterceptor, RecipeSource, SmartInitial
         }
     }
 
-    /** Waits for the first election result. Returns null if there is none or this instance is not participating. */
+    /**
+     * Waits for the first election result. Returns null if none arrives in time or this instance is not participating.
+     */
     private @Nullable LeaderGate decidedGate(String name, GuardedCall call) {
         LeaderGate gate = join(name);
         if (gate == null || gate.awaitFirstResult()) {

@@ -13,7 +13,11 @@ public final class LockNotAcquiredException extends RuntimeException {
 
     private final boolean busy;
 
-    /** @param cause null if the call did not wait and another caller held the lock */
+    /**
+     * Creates the exception.
+     *
+     * @param cause null if the call did not wait and another caller held the lock
+     */
     LockNotAcquiredException(String method, String path, boolean busy, @Nullable Throwable cause) {
         super(
                 method + " did not run because it could not acquire the lock " + path + ": "

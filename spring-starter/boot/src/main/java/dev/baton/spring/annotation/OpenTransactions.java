@@ -11,7 +11,7 @@ final class OpenTransactions {
     private static final ThreadLocal<@Nullable List<Open>> OPEN = new ThreadLocal<>();
 
     /**
-     * An open transaction.
+     * A read-write transaction that is open on the current thread.
      *
      * @param leases the leases that fence the transaction; empty if it began outside any annotated method
      */

@@ -66,7 +66,7 @@ final class QueueListeners
                     ? ScopedProxyUtils.getOriginalBeanName(beanName)
                     : beanName;
             if (bean instanceof FactoryBean) {
-                // the unprefixed name refers to the FactoryBean's product
+                // Prefix the name, because without the prefix it refers to the FactoryBean's product.
                 name = BeanFactory.FACTORY_BEAN_PREFIX + name;
             }
             Set<String> names = listening;

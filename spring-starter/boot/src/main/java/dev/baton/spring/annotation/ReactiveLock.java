@@ -50,8 +50,8 @@ final class ReactiveLock {
             if (HAS_TRANSACTIONS && ReactiveTransaction.canCommitChanges(context)) {
                 OwnTransaction.require(call.method(), call.type(), request);
             }
-            // The managed resource is the attempt rather than the lock, because a lock acquired during a cancellation
-            // would be dropped without being released.
+            // Let usingWhen manage the attempt rather than the lock itself, because it would drop a lock that is
+            // acquired during a cancellation without releasing it.
             return Flux.usingWhen(Mono.just(new Attempt(context)), Attempt::run, Attempt::end);
         });
         return ReactiveCalls.resultOf(call.method(), locked);

@@ -86,7 +86,7 @@ final class TransactionFence implements TransactionExecutionListener {
         OpenTransactions.remove(transaction);
     }
 
-    /** Returns the leases of this thread, outermost first, which is the order in which every thread locks their rows. */
+    /** Returns the leases of this thread, outermost first. All threads lock the fence table's rows in this order. */
     private static List<FencedLease> leases() {
         List<FencedLease> leases = new ArrayList<>();
         for (CurrentLease.Scope scope = CurrentLease.scope(); scope != null; scope = scope.outer()) {

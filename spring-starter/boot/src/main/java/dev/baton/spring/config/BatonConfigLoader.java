@@ -11,8 +11,8 @@ final class BatonConfigLoader implements ConfigDataLoader<BatonConfigResource> {
     public ConfigData load(ConfigDataLoaderContext context, BatonConfigResource resource) {
         BatonPropertySource source = resource.read();
         if (source.values().isEmpty() && !resource.wasFound() && StartupReader.isSpringCloudRefresh()) {
-            // The source may be empty because of an error, and must not replace the values in use. Spring Cloud keeps
-            // any source that is omitted here, and ConfigFollower handles the deletion of a whole subtree.
+            // Omit a source that could not be read during a refresh, so that Spring Cloud keeps the values in use
+            // instead of replacing them with nothing. If the subtree was really deleted, ConfigFollower handles that.
             return ConfigData.EMPTY;
         }
         // These options give each source the same precedence as with Spring Cloud Zookeeper. In particular, a

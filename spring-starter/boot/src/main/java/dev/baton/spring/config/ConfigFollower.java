@@ -61,7 +61,8 @@ final class ConfigFollower implements SmartLifecycle {
             followed.put(source.from(), FollowedSource.start(client, source.from(), instance, task::request));
         }
         if (!followed.isEmpty()) {
-            var unused = task.request(); // a source may have requested a refresh before it was added to the map
+            // Refresh once more, because a source may have requested a refresh before it was added to the map.
+            var unused = task.request();
         }
         if (incomplete) {
             awaitFirst(task);

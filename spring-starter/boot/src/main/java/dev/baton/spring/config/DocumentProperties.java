@@ -57,7 +57,7 @@ final class DocumentProperties {
             return new Reading.Rejected("the document is not UTF-8", "Convert the data of the znode to UTF-8.");
         }
         if (text.isBlank()) {
-            return new Reading.Missing(); // never written, or overwritten by a script that had no input
+            return new Reading.Missing(); // the document was never written, or was erased by mistake
         }
         Map<String, String> values = new TreeMap<>();
         try {
@@ -119,7 +119,8 @@ final class DocumentProperties {
             Map<Name, String> byName = new HashMap<>();
             values.forEach((key, value) -> byName.put(nameOf(key), value));
             merged.keySet().removeIf(key -> isElementOfAny(replaced, key) && !byName.containsKey(nameOf(key)));
-            // poolSize overrides pool-size, but both keys stay, because a placeholder may use either spelling
+            // Override equivalent spellings too, such as pool-size with poolSize. Both keys stay, because a placeholder
+            // may use either one.
             merged.replaceAll((key, value) -> byName.getOrDefault(nameOf(key), value));
             merged.putAll(values);
         }

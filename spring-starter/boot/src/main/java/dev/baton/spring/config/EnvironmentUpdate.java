@@ -29,7 +29,7 @@ final class EnvironmentUpdate {
         current().forEach(source -> applied.put(source.from(), source.importedValues()));
     }
 
-    /** Returns the sources that the application has imported, with their current properties. */
+    /** Returns the config sources that the application has imported, with their current properties. */
     List<BatonPropertySource> current() {
         return BatonPropertySource.in(environment);
     }

@@ -75,7 +75,7 @@ interface FollowedSource extends AutoCloseable {
                     .exceptionally(error -> false)
                     .thenCompose(isStore -> follow(isStore ? versions.get() : new Znodes(client, source, refresh))
                             .ready()
-                            // a refresh that ran before follow() found no source, so request another
+                            // Request another refresh, because one that ran before follow() found no source to read.
                             .thenRun(() -> {
                                 var unused = refresh.get();
                             }));
@@ -102,7 +102,8 @@ interface FollowedSource extends AutoCloseable {
             if (now == null) {
                 return UNKNOWN;
             }
-            // Read before the check, so that a store created in between is not mistaken for plain properties.
+            // Read the properties before checking for a ConfigStore, so that a store created in between is not mistaken
+            // for plain properties.
             Reading reading = now.latest();
             return now instanceof Znodes znodes && znodes.isStore()
                     ? follow(versions.get()).latest()

@@ -68,7 +68,8 @@ final class ImportedServersCheck
     @Override
     public void initialize(ListableBeanFactory unused) {
         List<String> imported = BatonPropertySource.in(environment).stream()
-                // Skip incomplete sources. They have not been read yet, so the application's own client will read them.
+                // Skip sources that could not be read at startup. The application's own client will read them, so they
+                // cannot come from a different ensemble.
                 .filter(BatonPropertySource::isComplete)
                 .map(source -> source.from().connectString())
                 .distinct()

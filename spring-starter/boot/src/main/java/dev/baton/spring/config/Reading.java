@@ -32,8 +32,9 @@ sealed interface Reading {
     record Unavailable(String problem) implements Reading {}
 
     /**
-     * Reinterprets this reading given the source's previous values. Znodes that never had data normally count as empty
-     * properties. But if they replace real values, they are more likely placeholder paths in a new ensemble.
+     * Returns this result, or {@code Missing} if the source used to have values and now has only znodes that never had
+     * data. Such znodes normally count as empty properties, but here they are more likely placeholders in a rebuilt
+     * ensemble.
      */
     default Reading after(Map<String, String> previous) {
         boolean hadValues = previous.values().stream().anyMatch(value -> !value.isEmpty());

@@ -67,8 +67,9 @@ final class SpringCloudRefresh implements RefreshListener {
     }
 
     /**
-     * Restores the decrypted values before beans are rebound. A manual refresh decrypts a new environment, which lacks
-     * the imported properties if the ensemble is unavailable or there is a bootstrap context.
+     * Decrypts the imported values again during a manual refresh, before beans are rebound. Spring Cloud decrypts only
+     * a new environment, which lacks the imported properties if the ensemble is unavailable or there is a bootstrap
+     * context.
      */
     @EventListener(EnvironmentChangeEvent.class)
     @Order(Ordered.HIGHEST_PRECEDENCE)
@@ -79,12 +80,13 @@ final class SpringCloudRefresh implements RefreshListener {
     }
 
     /**
-     * Excludes constructor-bound beans, such as records. They cannot change, and Spring Cloud would log a warning with
-     * a stack trace for each of them at each refresh.
+     * Excludes constructor-bound beans, such as records, from rebinding. They cannot change, and Spring Cloud would log
+     * a warning with a stack trace for each of them at each refresh.
      */
     private Map<ConfigurationPropertyName, String> excludeImmutableBeans() {
         MutablePropertySources sources = context.getEnvironment().getPropertySources();
-        sources.remove(EXCLUSIONS); // remove our override first, since it hides the application's value
+        // Remove our own exclusion list first, since it hides the one that the application has configured.
+        sources.remove(EXCLUSIONS);
         Map<ConfigurationPropertyName, String> found = new HashMap<>();
         Set<String> types = new TreeSet<>(StringUtils.commaDelimitedListToSet(
                 context.getEnvironment().getProperty(EXCLUDED, EXCLUDED_BY_DEFAULT)));

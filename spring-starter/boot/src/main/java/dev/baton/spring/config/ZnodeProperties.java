@@ -42,8 +42,8 @@ final class ZnodeProperties {
                 .map(CachedNode::stat)
                 .allMatch(
                         stat -> stat.dataLength() == 0 && stat.version() == 0 && stat.cversion() == stat.numChildren());
-        // A znode that has never had children may just be a placeholder, created by a script that prepares a new
-        // ensemble.
+        // Treat an empty root that has never had children as missing. It may just be a placeholder, created by a script
+        // that prepares a new ensemble.
         boolean missing = values.isEmpty() ? root.stat().cversion() == 0 : isStoreWithoutVersions(values);
         return missing ? new Reading.Missing() : new Reading.Found(values, neverFilled);
     }

@@ -68,8 +68,8 @@ public final class BatonDiscoveryAutoConfiguration {
     ServiceCatalog batonServiceCatalog(
             BatonClient client, ServiceDiscovery discovery, ServiceViews views, ApplicationContext context) {
         ServiceCatalog catalog = new ServiceCatalog(client, discovery, context);
-        // Publish a heartbeat when a view changes too. A view can lag behind the catalog's watch, so listeners of the
-        // first heartbeat may still see the old instances.
+        // Also publish a HeartbeatEvent when a service's cached instances change. That cache can lag behind the
+        // catalog's watch, so listeners of the first event may still see the old instances.
         views.onChange(catalog::requestUpdate);
         return catalog;
     }

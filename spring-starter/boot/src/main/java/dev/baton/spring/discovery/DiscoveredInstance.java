@@ -26,7 +26,7 @@ final class DiscoveredInstance extends DefaultServiceInstance {
     @Override
     public URI getUri() {
         URI uri = instance.uri();
-        // Spring Cloud Zookeeper's default template combines https with the plain port, which cannot work.
+        // Ignore a URI that combines https with the plaintext port, as Spring Cloud Zookeeper's default template does.
         boolean wrongPort = "https".equals(uri.getScheme())
                 && uri.getPort() != getPort()
                 && uri.getPort() == Objects.requireNonNullElse(instance.port(), -1);

@@ -71,7 +71,8 @@ final class RegistrationLifecycle implements AutoServiceRegistration, SmartLifec
     }
 
     /**
-     * Runs after the web server has started, because this bean is in the default lifecycle phase, which starts last.
+     * Registers the instance. The web server is already running, because this bean is in the default lifecycle phase,
+     * which starts last.
      */
     @Override
     public void start() {

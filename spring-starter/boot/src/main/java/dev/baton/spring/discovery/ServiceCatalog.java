@@ -42,13 +42,14 @@ final class ServiceCatalog implements SmartLifecycle {
     }
 
     /**
-     * Starts tracking the service names. This must not happen earlier, because publishing an event from the update
-     * thread could instantiate listener beans on that thread.
+     * Starts tracking the service names. This is deferred until the context starts, because publishing an event earlier
+     * could instantiate listener beans on the update thread.
      */
     @Override
     public void start() {
         update = new CoalescedTask("baton-service-names", GATHER, PAUSE, this::update);
-        // The watch is lost with its session, and does not report changes made while disconnected.
+        // Update after every reconnection: the watch is lost with its session, and does not report changes made while
+        // disconnected.
         states = client.addConnectionStateListener(change -> {
             if (change.state() == ConnectionState.CONNECTED) {
                 requestUpdate();
@@ -74,15 +75,16 @@ final class ServiceCatalog implements SmartLifecycle {
     }
 
     private void update() {
-        // A view also reports a lost connection. Skip the read in that case, because it would block until it times out
-        // and delay a shutdown.
+        // Losing the connection also triggers an update. Skip the read in that case, because it would block until it
+        // times out and delay a shutdown.
         if (client.state().isConnected()) {
             watch();
             var unused = read();
         } else if (names == null) {
             return; // skip the heartbeat too: its listeners would block when they ask for the names
         }
-        // Listeners such as the gateway ignore a heartbeat that has the same value as the previous one.
+        // Send a new value each time, because listeners such as Spring Cloud Gateway ignore a heartbeat that repeats
+        // the previous one.
         events.publishEvent(new HeartbeatEvent(this, ++heartbeats));
     }
 

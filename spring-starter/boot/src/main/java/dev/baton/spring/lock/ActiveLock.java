@@ -23,7 +23,7 @@ public record ActiveLock(
     /** All active locks, keyed by lock handle or, for a waiting thread, by a unique object. */
     private static final Map<Object, Entry> ALL = new ConcurrentHashMap<>();
 
-    /** A lock and the observation that lasts while it is held. */
+    /** A lock, together with the Micrometer observation that lasts while it is held. */
     private record Entry(ActiveLock lock, Observation hold) {
         static Entry now(String path, @Nullable LockHandle handle, Observation hold) {
             return new Entry(new ActiveLock(path, Thread.currentThread().getName(), Instant.now(), handle), hold);

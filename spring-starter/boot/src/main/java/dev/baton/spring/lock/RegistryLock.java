@@ -34,7 +34,8 @@ final class RegistryLock implements FencedRegistryLock {
     /** Acquires the lock with the transaction check suspended, and records it as an active lock. */
     @SuppressWarnings("try") // the resources are never referenced, only closed
     private <E extends Exception> boolean acquire(Acquisition<E> acquisition) throws E {
-        // do not observe leader initiators, which reacquire their lock constantly and outside any observation
+        // Observe the wait only inside another observation. This excludes Spring Integration's leader initiators, which
+        // reacquire their lock constantly.
         LockObservations inner = observations.current() == null ? LockObservations.NONE : observations;
         try (var suspension = TransactionCheck.suspend();
                 var wait = ActiveLock.await(mutex.path())) {

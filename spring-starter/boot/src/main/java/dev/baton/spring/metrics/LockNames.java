@@ -13,7 +13,10 @@ final class LockNames {
 
     private final Set<String> known = ConcurrentHashMap.newKeySet();
 
-    /** Whether a path without a colon is a bare key, as in the lock registry, rather than the name of a lock. */
+    /**
+     * Whether the paths come from the lock registry. There, a last segment without a colon is an application-supplied
+     * key, which must not become a tag, rather than the name of a lock.
+     */
     private final boolean ofRegistry;
 
     LockNames(boolean ofRegistry) {

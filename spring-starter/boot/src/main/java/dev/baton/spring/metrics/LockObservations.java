@@ -46,7 +46,10 @@ public final class LockObservations {
                 new LockNames(false));
     }
 
-    /** Returns a copy for the lock registry, which reports a key without a {@code name:} prefix as {@code other}. */
+    /**
+     * Returns a copy for the lock registry, whose keys are unbounded. It tags a lock as {@code other} unless its key
+     * has a {@code name:} prefix.
+     */
     public LockObservations forRegistry() {
         return new LockObservations(registry, new LockNames(true));
     }

@@ -29,8 +29,8 @@ public final class NamedLockMetrics implements LockListener {
     }
 
     /**
-     * Adapts the application's listener for the lock registry, whose keys must not become tags. A listener of another
-     * class is returned unchanged.
+     * Adapts the metrics listener for the lock registry, so that arbitrary lock keys do not become tag values. Any
+     * other kind of listener is returned unchanged.
      */
     public static LockListener forRegistry(LockListener listener) {
         return listener instanceof NamedLockMetrics named

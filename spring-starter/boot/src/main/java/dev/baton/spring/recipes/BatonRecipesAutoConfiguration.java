@@ -18,7 +18,10 @@ import org.springframework.context.annotation.Bean;
 public final class BatonRecipesAutoConfiguration {
     BatonRecipesAutoConfiguration() {}
 
-    /** Manages the recipe beans. Pausing the context must not close them, since they cannot be restarted. */
+    /**
+     * Starts and closes the recipe beans with the application. They stay open while the context is paused, since they
+     * cannot be restarted.
+     */
     @Bean
     RecipeLifecycle<RecipeBeans> batonRecipeBeans(ListableBeanFactory beans) {
         AtomicBoolean started = new AtomicBoolean();

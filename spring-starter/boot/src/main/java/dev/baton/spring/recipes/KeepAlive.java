@@ -20,7 +20,7 @@ final class KeepAlive implements RecipeListener, DisposableBean {
         if ((recipe instanceof ScheduledJob || recipe instanceof WorkQueueConsumer)
                 && started.compareAndSet(false, true)) {
             Thread thread = new Thread(destroyed::join, "baton-keep-alive");
-            thread.setDaemon(false); // otherwise it would inherit the creator's daemon flag
+            thread.setDaemon(false); // a thread inherits its creator's daemon status by default
             thread.start();
         }
     }

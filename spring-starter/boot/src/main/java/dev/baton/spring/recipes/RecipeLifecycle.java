@@ -232,8 +232,8 @@ public final class RecipeLifecycle<T> implements RecipeSource, SmartLifecycle, A
     }
 
     /**
-     * Returns true from the time the recipe starts until it has stopped. If the application delivers its events
-     * asynchronously, this is what makes the context wait for the recipe.
+     * Returns true from the time the recipe starts until it has completely stopped. This makes the context wait for a
+     * stopping recipe even if application events are delivered asynchronously.
      */
     @Override
     public synchronized boolean isRunning() {

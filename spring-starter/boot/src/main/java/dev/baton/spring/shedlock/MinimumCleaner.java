@@ -155,7 +155,7 @@ final class MinimumCleaner {
         } catch (NoNodeException | BadVersionException e) {
             // Another cleaner got there first, or a new holder has rewritten the znode and will clean it up.
         } catch (NoAuthException | NotEmptyException e) {
-            // Every pass would fail at this znode, so continue with the others.
+            // Log the failure and continue, or this znode would keep every pass from cleaning up the others.
             LOG.warn("cannot clean up a ShedLock znode path={} reason={}", path, e.toString());
         } catch (NumberFormatException e) {
             LOG.warn("a ShedLock znode does not contain a duration; delete it to let its task run path={}", path);

@@ -14,7 +14,11 @@ final class BatonTestCustomizer implements ContextCustomizer {
     private final Class<?> testClass;
     private final Object servers;
 
-    /** @param servers a key that is equal for classes that share the same servers */
+    /**
+     * Creates a customizer for a test class.
+     *
+     * @param servers a key that is equal for classes that share the same servers
+     */
     BatonTestCustomizer(Class<?> testClass, Object servers) {
         this.testClass = testClass;
         this.servers = servers;

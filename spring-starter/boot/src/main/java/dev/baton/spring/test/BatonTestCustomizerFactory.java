@@ -12,8 +12,8 @@ final class BatonTestCustomizerFactory implements ContextCustomizerFactory {
     public @Nullable ContextCustomizer createContextCustomizer(
             Class<?> testClass, List<ContextConfigurationAttributes> attributes) {
         Class<?> owner = AnnotatedClass.of(testClass);
-        // Connect here too, because Spring may load the context to resolve constructor parameters before any listener
-        // runs.
+        // Select the test's server here too, because Spring may load the context to resolve constructor parameters
+        // before any test listener runs.
         BatonTestListener.connect(testClass);
         return owner == null ? null : new BatonTestCustomizer(testClass, AnnotatedClass.serversOf(owner));
     }

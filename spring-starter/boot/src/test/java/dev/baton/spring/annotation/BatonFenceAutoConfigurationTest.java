@@ -130,7 +130,7 @@ class BatonFenceAutoConfigurationTest {
                 .withBean("migration", Object.class, migration, bean -> bean.setLazyInit(true))
                 .withBean(JdbcTemplate.class, () -> new JdbcTemplate(inMemory), bean -> {
                     bean.setLazyInit(true);
-                    bean.setDependsOn("migration"); // Spring Boot does the same for Flyway
+                    bean.setDependsOn("migration"); // as Spring Boot does for Flyway
                 })
                 .run(context -> assertThat(context).hasNotFailed());
     }

@@ -99,7 +99,11 @@ class ClusterLockTest {
         }
     }
 
-    /** @param patience how long most methods of this instance wait for their lock */
+    /**
+     * Starts an instance of the application.
+     *
+     * @param patience how long most methods of this instance wait for their lock
+     */
     private static ConfigurableApplicationContext start(String patience) {
         return new SpringApplicationBuilder(Shop.class)
                 .web(WebApplicationType.NONE)
@@ -193,7 +197,7 @@ class ClusterLockTest {
         return taken.isPresent();
     }
 
-    /** The client deletes the znode of a released lock in the background. */
+    /** Waits until a lock is free, since the client deletes the znode of a released lock in the background. */
     private static void awaitFree(String lock) {
         await(lock + " is free").atMost(PATIENCE).until(() -> isFree(lock));
     }
@@ -219,7 +223,7 @@ class ClusterLockTest {
                     }))
                     .withMessageContaining("OrderService.withOrder did not run because it could not acquire the lock"
                             + " /locks/north-orders:7")
-                    // On a slow machine the client gives up on reading the holder, and the message says so.
+                    // On a slow host, the client may time out looking up the holder, so accept a message that says so.
                     .withMessageMatching("(?s).*(held by .*\\(pid "
                             + ProcessHandle.current().pid() + "|the holder is unknown|did not create).*");
             return null;

@@ -108,7 +108,10 @@ class ElectionsAndJobsTest {
         }
     }
 
-    /** If the follower waited until it became the leader, the test would time out. */
+    /**
+     * Calls during startup wait for the first election result, not for leadership. Otherwise the follower would block
+     * and the test would time out.
+     */
     @Test
     void earlyCallsWaitForTheFirstResultOfTheElection() {
         try (ConfigurableApplicationContext only = start(Daily.class, "spring.application.name=early")) {
@@ -245,7 +248,9 @@ class ElectionsAndJobsTest {
     @Import({LazyJob.class, ProxiedJob.class, PrototypeJob.class, LazyLeader.class})
     static class Lazy {}
 
-    /** Spring Cloud marks the proxy of such a bean as synthetic, which hides it from all post-processors. */
+    /**
+     * A refresh-scoped job bean. Spring Cloud marks its proxy as synthetic, which hides it from all post-processors.
+     */
     @RefreshScope
     static class RefreshedJob {
         @ClusterScheduled(name = "refreshed", cron = "@yearly")

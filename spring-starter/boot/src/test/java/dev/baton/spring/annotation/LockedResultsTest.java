@@ -164,7 +164,8 @@ class LockedResultsTest {
     }
 
     /**
-     * Applications that share Reactor's jar also share its threads, which keep the class loader of their first user.
+     * A reactive method must run with its application's class loader. Applications that share Reactor's jar also share
+     * its threads, which keep the class loader of their first user.
      */
     @Test
     void aReactiveMethodAndItsCallerContinueWithTheClassLoaderOfTheirApplication() {
@@ -228,7 +229,7 @@ class LockedResultsTest {
 
         other.releaseAsync().join();
         for (int i = 0; i < 20; i++) {
-            catalog.reindex(); // the previous call must not look like another holder
+            catalog.reindex(); // must not mistake the previous call's znode for another holder
         }
         assertThat(runs).hasValue(20);
     }

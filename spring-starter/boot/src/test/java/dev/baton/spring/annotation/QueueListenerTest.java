@@ -318,7 +318,8 @@ class QueueListenerTest {
                     RollsBack handler = context.getBean(RollsBack.class);
                     context.getBean(QueueTemplate.class).put(queue, "item");
                     assertThat(handler.started.await(60, TimeUnit.SECONDS)).isTrue();
-                    // A consumer's own timeout would be 30 seconds.
+                    // Allow less than the consumer's default timeout of 30 seconds, to show that the context's timeout
+                    // applies.
                     CompletableFuture.runAsync(context::close).get(25, TimeUnit.SECONDS);
                     assertThat(handler.rolledBack).isTrue();
                 });
@@ -380,7 +381,7 @@ class QueueListenerTest {
 
     abstract static class OfWildcard<T> extends Recorder {
         @QueueListener("${queue}")
-        void receive(List<? extends T> payload) { // what Kotlin generates for List<T>
+        void receive(List<? extends T> payload) { // Kotlin compiles List<T> to this signature
             received.complete(payload.get(0));
         }
     }
@@ -414,7 +415,10 @@ class QueueListenerTest {
         }
     }
 
-    /** The compiler gives this class a bridge method that has the annotation, but no generic types. */
+    /**
+     * The payload type must be resolved even though the compiler adds a bridge method that has the annotation but no
+     * generic types.
+     */
     public static class BridgedLines extends NotPublic<Line> {}
 
     @ParameterizedTest
@@ -558,7 +562,8 @@ class QueueListenerTest {
     }
 
     /**
-     * Each case has baggage that is too long, leaves no room for the next header, or has more bytes than characters.
+     * The trace must continue even if its baggage does not fit: it is too long, leaves no room for the next header, or
+     * has multibyte characters.
      */
     @ParameterizedTest
     @CsvSource({"x, 1000", "x, 500", "\u00e4, 400"})

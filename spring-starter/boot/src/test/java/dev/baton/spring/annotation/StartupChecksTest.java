@@ -209,7 +209,7 @@ class StartupChecksTest {
         }
     }
 
-    /** Looks like a suspend function. The class path has no kotlinx-coroutines-reactor. */
+    /** Imitates a Kotlin class with a suspend function, on a class path without kotlinx-coroutines-reactor. */
     @Metadata
     static class Suspending {
         @ClusterLock(name = "x")
@@ -451,7 +451,9 @@ class StartupChecksTest {
         void save();
     }
 
-    /** Spring Data repositories are interfaces that only a proxy implements. */
+    /**
+     * An annotation on an interface that only a proxy implements, such as a Spring Data repository, must be rejected.
+     */
     @Test
     void anInterfaceThatOnlyAProxyImplementsCannotBeLocked() {
         ProxyFactory proxy = new ProxyFactory(new Order());

@@ -122,7 +122,10 @@ class AotTest {
         assertThat(hints).matches(reflection().onType(Class.forName(name)));
     }
 
-    /** With {@code baton.enabled=false} these properties are not beans, but the import still binds them. */
+    /**
+     * The config import needs reflection hints for its properties even with {@code baton.enabled=false}, when they are
+     * not beans.
+     */
     @Test
     void theImportCanBindItsPropertiesWithoutBeans() {
         RuntimeHints own = new RuntimeHints();

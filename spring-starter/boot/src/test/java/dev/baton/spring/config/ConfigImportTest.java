@@ -336,7 +336,7 @@ class ConfigImportTest {
         try (ConfigurableApplicationContext application = run(imports, copies)) {
             put("/config/orders/greeting", "a reason for a refresh");
             await().atMost(PATIENCE).until(() -> property(application, "greeting") != null);
-            // Spring resets the bean before it binds the new values.
+            // Poll, because Spring briefly resets the bean before it binds the new values.
             await().atMost(PATIENCE).until(() -> application.getBean(Shop.class).getTax() == 19);
         }
     }

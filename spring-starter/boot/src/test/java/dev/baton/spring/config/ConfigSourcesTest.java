@@ -265,7 +265,10 @@ class ConfigSourcesTest {
         assertThat(copies()).doesNotContain("followed-db");
     }
 
-    /** {@code ConfigPrecedenceTest} compares the whole order with Spring Cloud Zookeeper. */
+    /**
+     * A profile's znodes must override its local file. {@code ConfigPrecedenceTest} compares the whole order with
+     * Spring Cloud Zookeeper.
+     */
     @Test
     void theZnodesOfAProfileWinAgainstItsLocalFile() throws Exception {
         put("/config/profiled,prod/shop/db", "remote-prod");
@@ -401,7 +404,10 @@ class ConfigSourcesTest {
         }
     }
 
-    /** A script such as {@code baton set PATH "$(cat mistyped.yaml)"} erases a document. */
+    /**
+     * An empty document must count as missing, because a script such as {@code baton set PATH "$(cat mistyped.yaml)"}
+     * can erase one by accident.
+     */
     @Test
     void anErasedDocumentCountsAsMissing() throws Exception {
         put("/docs/erased.yaml", "shop.db: prod-db");
@@ -553,7 +559,7 @@ class ConfigSourcesTest {
         }
     }
 
-    /** The refresh endpoint of Spring Cloud runs the import again. */
+    /** Spring Cloud's refresh endpoint runs the import again, and must keep the properties that it cannot read. */
     @Test
     void aManualRefreshKeepsThePropertiesThatItCannotRead() throws Exception {
         put("/refreshed/shop.db", "prod-db");

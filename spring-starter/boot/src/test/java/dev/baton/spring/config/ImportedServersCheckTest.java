@@ -87,7 +87,10 @@ class ImportedServersCheckTest {
         assertThat(opened).containsExactly("prod-db");
     }
 
-    /** Spring Cloud repeats the import in a new environment, which has none of the properties that a test has added. */
+    /**
+     * A manual refresh must not connect to the servers named in the application's files. Spring Cloud repeats the
+     * import in a new environment, which has none of the properties that a test has added.
+     */
     @Test
     void aManualRefreshDoesNotFallBackToTheServersInTheFiles() {
         StandardEnvironment environment = new StandardEnvironment();

@@ -199,7 +199,10 @@ class ServiceDiscoveryTest {
         }
     }
 
-    /** Spring Cloud's default supplier would keep returning the instance for another 35 seconds. */
+    /**
+     * The load balancer must drop a draining instance immediately. Spring Cloud's default supplier would keep returning
+     * it for another 35 seconds.
+     */
     @Test
     void theLoadBalancerDoesNotChooseAnInstanceThatDrains() throws Exception {
         ServiceDiscovery discovery = ServiceDiscovery.on(client, "/services");
@@ -216,7 +219,10 @@ class ServiceDiscoveryTest {
         }
     }
 
-    /** The znode of a killed process stays until its session expires. */
+    /**
+     * The load balancer must skip an instance that refuses connections, since the znode of a killed process stays until
+     * its session expires.
+     */
     @Test
     void theLoadBalancerLeavesOutAnInstanceThatRefusesConnections() throws Exception {
         ServiceDiscovery discovery = ServiceDiscovery.on(client, "/services");

@@ -130,7 +130,7 @@ final class DatabaseServer implements AutoCloseable {
         return command;
     }
 
-    /** PostgreSQL refuses to run as root. */
+    /** Returns a command that runs a program as an unprivileged user, because PostgreSQL refuses to run as root. */
     private static List<String> unprivileged(Path program, String... arguments) {
         List<String> command = new ArrayList<>(
                 IS_ROOT ? List.of("setpriv", "--reuid=nobody", "--regid=65534", "--clear-groups") : List.of());

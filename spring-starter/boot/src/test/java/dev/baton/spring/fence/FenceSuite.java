@@ -86,7 +86,10 @@ abstract class FenceSuite {
         directory = dir;
     }
 
-    /** Starts everything with the first test, so that each test is reported as not run if the database is missing. */
+    /**
+     * Starts the database and the applications before the first test. Doing so here makes JUnit report each test as not
+     * run if the database is missing.
+     */
     @BeforeEach
     void startOnce() throws Exception {
         if (second == null) {
@@ -210,10 +213,11 @@ abstract class FenceSuite {
     }
 
     /**
-     * Pauses a sale at one point and lets another instance take over. The holder resumes as soon as its successor has
-     * read the stock or waits for the database, and the successor writes as late as it can.
+     * Pauses a stock update at the given point, and lets another instance take over the lock. The former holder resumes
+     * as soon as its successor has read the stock or is blocked by the database, and the successor writes as late as it
+     * can.
      *
-     * @return the number of confirmed sales, or 0 if the sale has fewer points
+     * @return the number of confirmed sales, or 0 if the update finishes before reaching that point
      */
     private int race(Instance holder, Instance successor, Style style, int point, boolean cleanUp) throws Exception {
         removeRowsIf(cleanUp);
@@ -223,7 +227,8 @@ abstract class FenceSuite {
         Sale former = new Sale(holder, style, () -> {});
         former.start(() -> {
             if (passed.incrementAndGet() == point) {
-                // The client is paused too, so it never learns of the loss, and only the fence can stop the sale.
+                // Pause the client too, so that it never learns that it has lost the lock and only the fence can stop
+                // its update.
                 paused.complete(ClientPause.of(holder.client()));
                 resume.join();
             }
@@ -234,7 +239,8 @@ abstract class FenceSuite {
         }
         CompletableFuture<Void> hasRead = new CompletableFuture<>();
         CompletableFuture<Void> mayWrite = new CompletableFuture<>();
-        // A successor that also nested would block on the holder's nested row by coincidence.
+        // Do not let the successor use a nested transaction too. It would happen to block on the former holder's nested
+        // fence row, which would hide a failure.
         Sale current = new Sale(successor, style == Style.REQUIRES_NEW ? Style.JDBC : style, () -> {
             hasRead.complete(null);
             mayWrite.join();
@@ -340,7 +346,7 @@ abstract class FenceSuite {
                         afterRead.run();
                         write(quantity - 1);
                     });
-                    confirmed = true; // regardless of what happens to the outer transaction
+                    confirmed = true; // the sale has committed, whatever happens to the outer transaction
                 } finally {
                     outer = null;
                 }
@@ -392,7 +398,7 @@ abstract class FenceSuite {
         });
         assertThat(quantity()).isEqualTo(2);
         assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
-        // the cleanup may still be using a connection
+        // Poll, because the fence table's background cleanup may still be using a connection.
         until(() -> pool.getHikariPoolMXBean().getActiveConnections() == 0);
     }
 
@@ -479,7 +485,10 @@ abstract class FenceSuite {
         assertThat(quantity()).isEqualTo(INITIAL_STOCK - 1);
     }
 
-    /** Covers InnoDB's gap locks, collations that ignore case, and paths that are longer than a column. */
+    /**
+     * An open transaction must not block other keys, despite InnoDB's gap locks, collations that ignore case, and paths
+     * that are longer than a column.
+     */
     @Test
     void anOpenTransactionBlocksNeitherOtherKeysNorTheCleanUp() {
         TransactionTemplate transactions = first.transactions("jdbc");

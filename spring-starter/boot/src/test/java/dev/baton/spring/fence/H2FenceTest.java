@@ -10,7 +10,8 @@ class H2FenceTest extends FenceSuite {
 
     @Override
     boolean hasWaiter() {
-        // An INSERT that conflicts with an uncommitted row does not block. H2 retries it in a loop.
+        // Count a running INSERT as waiting too: H2 does not block on a conflicting uncommitted row, but retries in a
+        // loop.
         return count("select count(*) from information_schema.sessions"
                         + " where session_state = 'BLOCKED' or executing_statement like 'INSERT INTO baton_fence%'")
                 > 0;

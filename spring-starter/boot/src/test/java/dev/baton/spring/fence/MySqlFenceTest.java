@@ -45,6 +45,7 @@ class MySqlFenceTest extends ServerFenceSuite {
                                     .hasMessageContaining("Lock wait timeout"));
             new JdbcTemplate(impatient).execute("set innodb_lock_wait_timeout = default");
         }
-        assertThat(count(waits) - before).isLessThanOrEqualTo(2); // the cleanup can cause a second wait
+        // the fence table's cleanup can cause a second lock wait
+        assertThat(count(waits) - before).isLessThanOrEqualTo(2);
     }
 }

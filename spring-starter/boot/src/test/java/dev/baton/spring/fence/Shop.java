@@ -86,7 +86,7 @@ class Shop {
         public void sellWithJpa(Runnable afterRead) {
             Item tea = entities.find(Item.class, "tea");
             afterRead.run();
-            tea.quantity--; // Hibernate writes this during the commit
+            tea.quantity--; // Hibernate flushes this change during the commit
         }
 
         /** The pattern that the documentation shows for applications without the automatic fence. */

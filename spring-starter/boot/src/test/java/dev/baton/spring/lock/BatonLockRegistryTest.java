@@ -212,7 +212,10 @@ class BatonLockRegistryTest {
                 .isThrownBy(() -> registry.obtain("x").newCondition());
     }
 
-    /** The application may keep a reference to a lock for longer than the registry would otherwise cache it. */
+    /**
+     * A key must keep the same lock object for as long as the application references it, however many other keys are
+     * used.
+     */
     @Test
     void aKeyHasOneLockWhileTheApplicationRefersToIt() {
         FencedRegistryLock lock = registry.obtain("kept");
@@ -228,7 +231,7 @@ class BatonLockRegistryTest {
         lock.unlock();
     }
 
-    /** The thread can drop its reference while it holds the lock. */
+    /** A held lock must survive garbage collection even if the thread has dropped its reference to it. */
     @Test
     void aHeldLockNeedsNoReference() {
         registry.obtain("dropped").lock();

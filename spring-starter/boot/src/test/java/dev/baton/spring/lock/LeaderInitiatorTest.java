@@ -56,7 +56,10 @@ class LeaderInitiatorTest {
         }
     }
 
-    /** No other participant took the lock meanwhile, so the initiator does not notice the loss. It must still hold the lock. */
+    /**
+     * A leader initiator does not notice a lost lock if no other participant took it in the meantime. Its next
+     * heartbeat must then really reacquire the lock.
+     */
     @Test
     void aLeaderThatStaysAfterALossHoldsTheLockAgain(@TempDir Path dir) {
         try (TestServer server = TestServer.start(dir);

@@ -172,7 +172,9 @@ class TransactionTest {
         mutex.asJavaLock().unlock();
     }
 
-    /** After-commit listeners, for example, often need a lock. */
+    /**
+     * A callback that runs after the transaction has completed, such as an after-commit listener, may acquire a mutex.
+     */
     @Test
     void aCallbackAfterTheTransactionCanAcquireAMutex() {
         AtomicLong token = new AtomicLong();

@@ -85,8 +85,8 @@ class BatonMetricsTest {
                         server.stop();
                         await("the loss").atMost(PATIENCE).until(() -> entered(registry, "SUSPENDED") == 1);
                         assertThat(value(registry, "connected")).isZero();
-                        // The first connection counts too if its notification was still on its way when the meters were
-                        // bound.
+                        // Count from a baseline, because the first connection is counted too if the meters were bound
+                        // before its notification arrived.
                         double before = entered(registry, "CONNECTED");
                         server.restart();
                         await("the return").atMost(PATIENCE).until(() -> entered(registry, "CONNECTED") == before + 1);

@@ -265,7 +265,7 @@ class LockObservationsTest {
 
     @Test
     void aRunOfAJobIsObserved() {
-        // The list may have been cleared in the middle of a run.
+        // Wait for a complete run, because the list may have been cleared in the middle of one.
         await("a whole run")
                 .atMost(PATIENCE)
                 .until(() -> ENDED.containsAll(List.of("run job clean-up job=clean-up", "run job clean-up > query")));

@@ -149,7 +149,10 @@ class RecipeLifecycleTest {
         }
     }
 
-    /** Only SpringApplication reports that the application is ready. */
+    /**
+     * A context without SpringApplication publishes no ready event, so it must start the recipe in its last lifecycle
+     * phase.
+     */
     @Test
     void aContextWithoutSpringApplicationStartsARecipeInItsLastPhase() {
         new ApplicationContextRunner()

@@ -79,7 +79,10 @@ class MinimumCleanerTest {
         assertThat(minimums()).containsExactlyInAnyOrder("with-child#minimum", "corrupt#minimum", "unreadable#minimum");
     }
 
-    /** Between the cleaner's read and its delete, another cleaner runs and a new holder takes the task. */
+    /**
+     * The cleaner must not delete a new holder's {@code lockAtLeastFor} znode. Between its read and its delete, another
+     * cleaner runs and a new holder takes the task.
+     */
     @Test
     void keepsTheMinimumOfANewHolder(@ConnectString String servers) {
         write("task", 0);

@@ -42,7 +42,10 @@ class ServiceConnectionTest {
         }
     }
 
-    /** Spring Boot learns the image of a container bean too late, so the annotation needs a name. */
+    /**
+     * Declares the container as a bean. The annotation then needs a name, because Spring Boot learns the image of a
+     * container bean too late.
+     */
     @Configuration(proxyBeanMethods = false)
     static class OfficialImage {
         @Bean

@@ -24,12 +24,12 @@ final class StandIn extends GenericContainer<StandIn> {
 
     @Override
     public void start() {
-        // The server is already running.
+        // Nothing to start: the server is already running.
     }
 
     @Override
     public void stop() {
-        // The server keeps running.
+        // Nothing to stop: the test owns the server.
     }
 
     @Override

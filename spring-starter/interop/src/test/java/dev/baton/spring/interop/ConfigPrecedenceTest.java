@@ -62,7 +62,7 @@ class ConfigPrecedenceTest {
         System.clearProperty(LoggingSystem.SYSTEM_PROPERTY);
     }
 
-    /** Needs no beans, since the import happens before they exist. */
+    /** An application without beans. None are needed, since the import happens before beans exist. */
     static class Application {}
 
     /** REMOTE is a placeholder for the library's import prefix, and EXTRA for a local file. */
@@ -87,7 +87,7 @@ class ConfigPrecedenceTest {
             throws IOException {
         String located =
                 imports.replace("EXTRA", dir.resolve("extra.properties").toUri().toString());
-        // Spring Cloud Zookeeper expects the servers in front of a path
+        // Spring Cloud Zookeeper requires the connect string in an import that has a path.
         String theirPrefix = imports.contains("REMOTE/") ? "zookeeper:" + servers : "zookeeper:";
 
         List<String> theirs = origins(place, located.replace("REMOTE", theirPrefix), profiles, name, servers);

@@ -93,7 +93,7 @@ final class Deployment implements AutoCloseable {
     public void close() {
         try (client) {
             applications.forEach(ConfigurableApplicationContext::close);
-            // Spring Cloud Zookeeper never closes the client of its import.
+            // Close the Curator client of the config import, which Spring Cloud Zookeeper never does.
             imports.stream()
                     .filter(one -> one.isRegistered(CuratorFramework.class))
                     .forEach(one -> one.get(CuratorFramework.class).close());

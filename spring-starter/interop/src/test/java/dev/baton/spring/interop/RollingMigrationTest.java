@@ -105,7 +105,10 @@ class RollingMigrationTest {
         awaitCalls(50);
     }
 
-    /** Spring Cloud Zookeeper deregisters only after its web server has stopped, so the guide drains it first. */
+    /**
+     * Drains and stops an old instance, as the migration guide says to. Spring Cloud Zookeeper by itself deregisters
+     * only after the web server has stopped.
+     */
     private void stopOldInstance(String name) {
         ConfigurableApplicationContext instance = instances.remove(name);
         ZookeeperRegistration registration = instance.getBean(ZookeeperRegistration.class);
@@ -265,7 +268,7 @@ class RollingMigrationTest {
             });
             latch.start();
             return () -> {
-                shop.stopReports(); // Curator's latch closes without telling its listeners
+                shop.stopReports(); // Curator's latch does not notify its listeners when it is closed
                 latch.close();
             };
         }

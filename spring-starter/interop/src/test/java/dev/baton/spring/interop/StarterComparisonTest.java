@@ -309,7 +309,7 @@ class StarterComparisonTest {
                 "spring.cloud.discovery.client.simple.instances.legacy[0].uri=http://fixed:80");
 
         assertThat(onlyInstance(shop, "shop").getHost()).isEqualTo("fixed");
-        // The default load balancer of both starters uses only the instances in the ensemble.
+        // With either starter, the default load balancer ignores instances that are not registered in the ensemble.
         assertThat(choices(shop, "legacy", 1)).containsExactly("none");
     }
 

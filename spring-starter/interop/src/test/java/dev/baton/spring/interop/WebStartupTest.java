@@ -46,7 +46,10 @@ class WebStartupTest {
         }
     }
 
-    /** A web server creates its filters, and the beans behind them such as a data source, before all other beans. */
+    /**
+     * The check for a config import from the wrong ensemble must fail before the web server creates its filters, which
+     * can create beans such as a data source.
+     */
     @Test
     void anImportFromAnotherEnsembleFailsStartupBeforeTheFiltersAreCreated() {
         AtomicBoolean created = new AtomicBoolean();

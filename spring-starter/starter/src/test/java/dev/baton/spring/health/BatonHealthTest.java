@@ -145,7 +145,10 @@ class BatonHealthTest {
         }
     }
 
-    /** Spring creates the indicator late, so the client is often connected by then. */
+    /**
+     * The details must show the time and reason of the last state change even if it happened before the indicator was
+     * created, as is usual with Spring.
+     */
     @Test
     void theDetailsSaySinceWhenAndWhyEvenIfNothingHasChangedSince(@TempDir Path dir) throws InterruptedException {
         Instant before = Instant.now();

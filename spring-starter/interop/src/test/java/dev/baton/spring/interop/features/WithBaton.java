@@ -23,7 +23,10 @@ import java.util.concurrent.TimeUnit;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.transaction.annotation.Transactional;
 
-/** Implements each feature with Baton, in no more lines than {@link WithRedisson} and {@link WithShedLock} need. */
+/**
+ * Implements the features that the documentation compares, using Baton, in no more lines than {@link WithRedisson} and
+ * {@link WithShedLock} need.
+ */
 class WithBaton {
     private final BatonClient client;
     private final Orders orders;

@@ -25,7 +25,7 @@ import org.springframework.core.env.MapPropertySource;
 class WithBatonTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    /** Records what the features do. */
+    /** An {@code Orders} implementation that records the calls that the documented examples make. */
     private static final class Recorder implements Orders {
         final List<String> calls = new CopyOnWriteArrayList<>();
 

@@ -16,7 +16,7 @@ import org.redisson.api.listener.SetObjectListener;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Features with Redisson, in as few lines as possible. */
+/** Implements the features that the documentation compares, using Redisson, in as few lines as possible. */
 class WithRedisson {
     private final RedissonClient redisson;
     private final TransactionTemplate transactions;

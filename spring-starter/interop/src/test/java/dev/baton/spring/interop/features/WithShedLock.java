@@ -8,7 +8,10 @@ import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 import org.springframework.context.annotation.Bean;
 import org.springframework.scheduling.annotation.Scheduled;
 
-/** Features with ShedLock. {@link ShedLockTest} runs them with Baton's lock provider. */
+/**
+ * Implements the features that the documentation compares, using ShedLock. {@link ShedLockTest} runs them with Baton's
+ * lock provider.
+ */
 class WithShedLock {
     private final Orders orders;
 
