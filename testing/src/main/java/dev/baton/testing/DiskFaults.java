@@ -27,8 +27,8 @@ final class DiskFaults {
     }
 
     /**
-     * Records whether the server is running. Writes to a hanging disk block only while it is, and fail otherwise, so
-     * that a test can still stop the server.
+     * Records whether the server is running. Writes to a hanging disk block only while the server is running. They fail
+     * once it is being stopped, so that a test can still stop it.
      *
      * @throws IllegalStateException if a server is started on a hanging disk, which would block the test
      */

@@ -46,6 +46,8 @@ final class ServerFaults extends FaultHooks {
     private @Nullable CountDownLatch paused;
 
     /**
+     * Creates the fault injector for one server.
+     *
      * @param id the server's id
      * @param membersByPort the fault injectors of all members, keyed by election port and quorum port; empty for a
      *     standalone server

@@ -90,7 +90,8 @@ class EmbeddedBatonTest {
                 server.kill();
                 assertThat(server.isRunning()).isFalse();
                 server.restart();
-                // If the client notices the broken connection only now, it retries a read, but would not retry a write.
+                // Read before writing again. If the client notices the broken connection only now, it retries a read,
+                // but would not retry a write.
                 assertThat(client.exists("/round-" + round)).isPresent();
             }
             assertThat(client.getChildren("/").names()).contains("round-0", "round-1", "round-2");
@@ -135,7 +136,7 @@ class EmbeddedBatonTest {
         try (EmbeddedBaton server = EmbeddedBaton.start();
                 BatonClient client = BatonClient.connect(
                         ClientOptions.of(server.connectString()).withSessionTimeout(Duration.ofMillis(300)))) {
-            // On a busy machine, such a session can expire at any time.
+            // Retry, because on a loaded host such a short session can expire at any time.
             await().atMost(LIMIT).ignoreExceptions().until(() -> {
                 client.sync("/");
                 return client.sessionTimeout().equals(Duration.ofMillis(300));

@@ -45,7 +45,8 @@ final class ExtensionFixtures {
             SERVERS.add(server);
             for (BatonClient client : clients) {
                 CLIENTS.add(client);
-                // Two servers that start in the same millisecond use the same session ids.
+                // Include the server's address, because two servers that start in the same millisecond use the same
+                // session ids.
                 SESSIONS.add(server.connectString() + "/" + client.sessionId());
             }
         }

@@ -30,9 +30,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Checks the freshness of a copy while its connection is lost and restored. The copy reports {@code STALE}, then
- * {@code RESYNCING} until the replies have arrived, and then {@code LIVE}. A live copy includes the changes that were
- * made in the meantime.
+ * Checks the freshness of a cache while its connection is lost and restored. The cache reports {@code STALE}, then
+ * {@code RESYNCING} until the replies have arrived, and then {@code LIVE}. Once it is live, it includes the changes
+ * that were made in the meantime.
  */
 @Timeout(120)
 class FreshnessTest {
@@ -54,7 +54,8 @@ class FreshnessTest {
         reading =
                 BatonClient.connect(ClientOptions.of(proxy.connectString()).withSessionTimeout(Duration.ofSeconds(40)));
         writing = BatonClient.connect(server.connectString());
-        // This listener runs before the copies learn of the resumed session. From here on all replies to them are held.
+        // This listener runs before the caches learn of the resumed session. From here on, hold back all replies to
+        // them.
         RecipeContext.of(reading).addStateListener(change -> {
             if (holding.get() && change.state() == ConnectionState.CONNECTED) {
                 proxy.hold(Direction.TO_CLIENT);
@@ -108,7 +109,7 @@ class FreshnessTest {
     /**
      * What a reader sees at one moment.
      *
-     * @param current whether the copy shows the change, read after the level
+     * @param current whether the cache shows the change; read after the freshness level
      */
     private record Look(Level level, boolean current) {}
 
@@ -157,7 +158,8 @@ class FreshnessTest {
             Level level = Level.STALE;
             while (level != Level.LIVE && !stopped.get()) {
                 level = freshness.get().level();
-                // Read the copy after the level, because the copy must show the change as soon as the level is LIVE.
+                // Read the data after the freshness level, because the cache must show the change as soon as the level
+                // is LIVE.
                 Look look = new Look(level, current.getAsBoolean());
                 if (looks.isEmpty() || !looks.get(looks.size() - 1).equals(look)) {
                     looks.add(look);

@@ -145,10 +145,7 @@ class InProcessEnsembleTest {
         ensemble.awaitEqual(LIMIT);
     }
 
-    /**
-     * A leader that started from a snapshot has no earlier transactions, so a member without data receives the
-     * snapshot.
-     */
+    /** A member without data must catch up from a snapshot if the leader no longer has the earlier transactions. */
     @Test
     void aMemberWithoutDataLoadsASnapshot() throws IOException {
         ensemble.close();

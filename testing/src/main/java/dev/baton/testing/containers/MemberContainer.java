@@ -22,7 +22,11 @@ final class MemberContainer extends ServerContainer<MemberContainer> {
     private final int id;
     private final ProxyContainer proxy;
 
-    /** @param disk the volume for the snapshots and the transaction log, so that they outlive this container */
+    /**
+     * Creates a member's container without starting it.
+     *
+     * @param disk the volume for the snapshots and the transaction log, so that they outlive this container
+     */
     MemberContainer(int id, DockerImageName image, ProxyContainer proxy, Network members, MemberVolume disk) {
         super(image);
         this.id = id;

@@ -51,7 +51,11 @@ final class ProxyContainer extends GenericContainer<ProxyContainer> {
 
     private record Way(int from, int to) {}
 
-    /** @param disks the members' disks, ordered by member id */
+    /**
+     * Creates the proxy's container without starting it.
+     *
+     * @param disks the members' disks, ordered by member id
+     */
     ProxyContainer(DockerImageName image, List<MemberVolume> disks, Network members, Network clients) {
         super(image);
         this.disks = disks;
@@ -153,7 +157,7 @@ final class ProxyContainer extends GenericContainer<ProxyContainer> {
         getWaitStrategy().waitUntilReady(this);
     }
 
-    /** Returns the address of a member for clients on this machine. */
+    /** Returns the address of a member for clients on the test's host. */
     String connectString(int member) {
         return getHost() + ":" + getMappedPort(Port.CLIENTS.of(member));
     }

@@ -79,7 +79,7 @@ public abstract class ServerContainer<SELF extends ServerContainer<SELF>> extend
         return line;
     }
 
-    /** Returns the connect string for clients on this machine. It does not change after the first start. */
+    /** Returns the connect string for clients on the test's host. It does not change after the first start. */
     public String getConnectString() {
         return getHost() + ":" + getMappedPort(CLIENT_PORT);
     }

@@ -19,7 +19,7 @@ final class FencingCheck {
                 .filter(Operation::isAnswered)
                 .sorted(BY_TOKEN.reversed())
                 .toList();
-        Operation newer = null; // the first change with a larger token to finish
+        Operation newer = null; // of the changes with larger tokens, the one that finished first
         for (Operation change : accepted) {
             if (newer != null && newer.isBefore(change)) {
                 return Optional.of(violation(newer, change));

@@ -7,7 +7,11 @@ import java.util.Optional;
 final class LeaderCheck {
     private LeaderCheck() {}
 
-    /** @param leaderships ordered by start time; those of one instance do not overlap */
+    /**
+     * Returns the first overlap between two leaderships, if there is one.
+     *
+     * @param leaderships ordered by start time; those of one instance do not overlap
+     */
     static Optional<Violation> check(List<Operation> leaderships) {
         for (int i = 1; i < leaderships.size(); i++) {
             Operation last = leaderships.get(i - 1);

@@ -59,7 +59,11 @@ final class RegisterCheck {
 
     private RegisterCheck() {}
 
-    /** @param operations reads and writes of one register, in the order of their calls */
+    /**
+     * Returns a violation of linearizability, if there is one.
+     *
+     * @param operations reads and writes of one register, in the order of their calls
+     */
     static Optional<Violation> check(List<Operation> operations) {
         Map<@Nullable Object, List<Operation>> byValue = new LinkedHashMap<>();
         for (Operation operation : operations) {

@@ -48,7 +48,7 @@ class DockerEngineIT {
     static final class RunsTinyImage {
         public static void main(String[] none) {
             try {
-                // When running inside a container, even this call needs the image.
+                // When the tests run inside a container, even this call needs Testcontainers' helper image.
                 DockerClientFactory.instance().client();
                 String ran = DockerClientFactory.instance().runInsideDocker(command -> {}, (client, id) -> "it ran");
                 System.out.println(OUTPUT + ran);

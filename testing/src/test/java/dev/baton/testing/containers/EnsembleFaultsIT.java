@@ -128,7 +128,10 @@ class EnsembleFaultsIT {
         assertThat(answers(servers.member(id))).isTrue();
     }
 
-    /** The follower still receives the new znode, until the leader drops it for being silent. */
+    /**
+     * A follower whose messages to the leader are dropped still receives new znodes, until the leader disconnects it
+     * for being silent.
+     */
     @Test
     void messagesCanGetLostInOneDirection() {
         TestMember leader = servers.leader();

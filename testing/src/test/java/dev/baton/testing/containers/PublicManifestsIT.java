@@ -65,7 +65,10 @@ class PublicManifestsIT {
         });
     }
 
-    /** {@code kubernetes/zookeeper.yaml} of github.com/LucaCinquini/esgf-solr-cloud: the image's own command. */
+    /**
+     * Based on {@code kubernetes/zookeeper.yaml} in github.com/LucaCinquini/esgf-solr-cloud, which uses the image's
+     * default command.
+     */
     @Test
     void volumesThatBelongToRoot() throws IOException, InterruptedException {
         String ofRoot = "rw,mode=755,uid=0,gid=0";
@@ -77,7 +80,10 @@ class PublicManifestsIT {
                 .isEqualTo("1000\n1000\n");
     }
 
-    /** {@code k8s/zookeeper/statefulset.yaml} of github.com/CodeYogiCo/solr-experiments: variables of the image. */
+    /**
+     * Based on {@code k8s/zookeeper/statefulset.yaml} in github.com/CodeYogiCo/solr-experiments, which uses the image's
+     * environment variables.
+     */
     @Test
     void variablesAndAnInitContainer() {
         GenericContainer<?> pod = pod("zookeeper-0", ZOOKEEPER)
@@ -89,7 +95,10 @@ class PublicManifestsIT {
         assertPasses(pod, "sh", "-c", "echo ruok | nc -w 2 localhost 2181 | grep imok");
     }
 
-    /** {@code terraform/zookeeper} of github.com/arkady-emelyanov/toy-data-platform: a mounted configuration. */
+    /**
+     * Based on {@code terraform/zookeeper} in github.com/arkady-emelyanov/toy-data-platform, which mounts a
+     * configuration file.
+     */
     @Test
     void aMountedConfigurationWithVariables() throws IOException, InterruptedException {
         GenericContainer<?> pod = pod("zookeeper-1", ZOOKEEPER, "bash", "/app/entrypoint.sh")
@@ -109,7 +118,10 @@ class PublicManifestsIT {
         assertThat(pod.execInContainer("cat", "/proc/1/cmdline").getStdout()).contains("-Xmx256m");
     }
 
-    /** A custom command relies on the entry point for zoo.cfg, and the kubelet probes the pod's address. */
+    /**
+     * Runs a pod with a custom command that relies on the entry point to generate zoo.cfg, and probes it at the pod's
+     * address as the kubelet does.
+     */
     @Test
     void aCommandThatAppendsToTheGeneratedConfiguration() {
         GenericContainer<?> pod = pod("zookeeper", ROOT)
@@ -121,12 +133,15 @@ class PublicManifestsIT {
                                 + " && exec /docker-entrypoint.sh zkServer.sh start-foreground");
         pod.start();
         assertPasses(pod, "sh", "-c", "echo conf | nc -w 10 localhost 2181 | grep maxSessionTimeout=100000");
-        // Some versions of nc close the connection at the end of their input.
+        // Keep nc's input open for a moment, because some versions close the connection as soon as it ends.
         String probe = "(printf 'GET /commands/ruok HTTP/1.0\\r\\n\\r\\n'; sleep 1) | nc -w 10 $(hostname) 8080";
         assertPasses(pod, "sh", "-c", probe + " | grep '200 OK'");
     }
 
-    /** {@code incubator/zookeeper} of github.com/helm/charts: starts the main class with the jars of the image. */
+    /**
+     * Based on {@code incubator/zookeeper} in github.com/helm/charts, which starts ZooKeeper's main class with the jars
+     * of the image.
+     */
     @Test
     void theMainClassOfZooKeeper() {
         String run = "ROOT=$(echo /apache-zookeeper-*); APPJAR=$(echo $ROOT/*jar); ZK_CONFIG_FILE=/conf/zoo.cfg; "
@@ -142,8 +157,8 @@ class PublicManifestsIT {
     }
 
     /**
-     * {@code deploy/zookeeper/zookeeper-manually/quick-start-persistent-volume/zookeeper-3-nodes.yaml} of
-     * github.com/Altinity/clickhouse-operator: an ensemble whose probes read {@code mntr}.
+     * Based on {@code deploy/zookeeper/zookeeper-manually/quick-start-persistent-volume/zookeeper-3-nodes.yaml} in
+     * github.com/Altinity/clickhouse-operator, an ensemble whose probes read {@code mntr}.
      */
     @Test
     void anEnsembleWhoseReadinessDependsOnItsMetrics() {

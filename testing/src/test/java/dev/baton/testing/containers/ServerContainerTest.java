@@ -33,7 +33,7 @@ class ServerContainerTest {
 
     @Test
     void doesNotChooseThePortOfAContainerThatIsNotListening() {
-        // The instances share no state, like those of two JVMs.
+        // Two instances share no state, so they stand in for two JVMs.
         try (FreePorts first = new FreePorts();
                 FreePorts second = new FreePorts()) {
             assertThat(first.reserve(0)).isNotEqualTo(second.reserve(0));

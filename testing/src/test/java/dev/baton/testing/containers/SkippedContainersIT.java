@@ -24,7 +24,10 @@ class SkippedContainersIT {
         void needsAContainer() {}
     }
 
-    /** Build tools report each test of a skipped class as skipped. They report nothing for an aborted class. */
+    /**
+     * The class must be skipped rather than aborted, because build tools report each test of a skipped class but
+     * nothing for an aborted one.
+     */
     @Test
     void theClassIsSkippedWithTheReason() {
         String before = System.getProperty(BatonImage.BASE_PROPERTY);

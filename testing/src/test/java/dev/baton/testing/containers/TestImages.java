@@ -57,7 +57,7 @@ public final class TestImages {
                 ContainerLayer.here().localImage().map(TestImages::withBash));
     }
 
-    /** Adds this machine's bash to a local image, since the public base image includes bash. */
+    /** Adds the host's bash to a local image, to match the public base image, which includes bash. */
     private static String withBash(String localImage) {
         return build(bash(), Optional.of(localImage)).asCanonicalNameString();
     }

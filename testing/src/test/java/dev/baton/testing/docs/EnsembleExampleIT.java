@@ -29,8 +29,8 @@ class EnsembleExampleIT {
     }
 
     /**
-     * The goal is 12 s. Since other builds may share the machine, only the long run enforces it, and repeats the
-     * measurement.
+     * Measures the time to the first write. The target of 12 s is enforced only in the long test run, with retries,
+     * because other builds may share the host.
      */
     @Test
     void startsFastAndLeavesNothing() {

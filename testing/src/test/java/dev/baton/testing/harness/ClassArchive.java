@@ -28,7 +28,7 @@ public final class ClassArchive {
         Path archive = DIRECTORY.resolve(kind + ".jsa").toAbsolutePath();
         try {
             Files.createDirectories(DIRECTORY);
-            // The JVM ignores an archive of an earlier build, because the jars have changed.
+            // Delete any archive from an earlier build. The JVM would ignore it, because the jars have changed.
             Files.deleteIfExists(archive);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

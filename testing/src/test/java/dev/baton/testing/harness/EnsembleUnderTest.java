@@ -199,8 +199,8 @@ public final class EnsembleUnderTest implements AutoCloseable {
     }
 
     /**
-     * Returns the address that one member uses for another. With proxies, an Apache server is given a closed election
-     * port for members with higher ids, since it would only ask them to connect back.
+     * Returns the address that one member uses for another. With proxies, an Apache ZooKeeper server is given a closed
+     * election port for members with higher ids, since it would only ask them to connect back to its real port.
      */
     private String address(int viewer, int member) {
         if (networks != null) {

@@ -46,7 +46,7 @@ public @interface OnBackEnds {
      */
     boolean simulated() default true;
 
-    /** Whether the simulator injects no faults of its own, as tests of exact steps or durations require. */
+    /** Whether the simulator must not inject random faults, because the test checks exact steps or durations. */
     boolean calm() default false;
 
     /** Selects the back ends of a test. */

@@ -22,7 +22,10 @@ class RegisterCheckTest {
     private static final int LONG_HISTORIES = FULL ? 200 : 50;
     private static final int EVIDENCE_MAX = 6;
 
-    /** Each value is written only once, and 0 is the register's initial value. */
+    /**
+     * Compares the check with a brute-force search on histories in which each value is written only once, and 0 is the
+     * initial value.
+     */
     @Test
     void decidesAsASearchThroughAllOrdersDoes() {
         int[] verdicts = new int[2];

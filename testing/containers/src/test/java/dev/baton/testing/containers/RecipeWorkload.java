@@ -33,10 +33,13 @@ final class RecipeWorkload {
     private static final Duration CALL_LIMIT = Duration.ofSeconds(5);
     private static final int CLIENTS = 3;
 
-    /** Without a pause, the clients would use the CPU time that members need to start. */
+    /** The pause between rounds, which leaves the servers enough CPU time to start. */
     private static final int PAUSE_MILLIS = 50;
 
-    /** The queue has room for 10,000 items, and {@link #finish} takes them one by one. */
+    /**
+     * The maximum number of items to queue. It is well below the queue's capacity, because {@link #finish} takes them
+     * one by one.
+     */
     private static final int QUEUED_MAX = 3_000;
 
     private static final String ITEMS = "/workload/items";
