@@ -21,7 +21,10 @@ class TextListener {
     fun print(text: String) = println(text)
 }
 
-/** A producer stores a value class as JSON, but the compiled listener takes a `String`, which would keep the quotes. */
+/**
+ * Tests listeners whose payload is a value class. A producer stores it as JSON, but the compiled listener takes a
+ * {@code String}, which would keep the quotes.
+ */
 class ValueClassPayloadTest {
     private fun start(listener: Class<*>) =
         AnnotationConfigApplicationContext(BatonAnnotationsAutoConfiguration::class.java, listener).close()

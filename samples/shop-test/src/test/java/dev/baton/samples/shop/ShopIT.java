@@ -25,7 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Builds a copy of the shop outside this repository, and kills instances and servers while customers order. */
 @Timeout(1800)
-@TestMethodOrder(MethodOrderer.MethodName.class) // the first test kills an instance that the others do not need
+// The tests run in name order, because the first kills an instance that the later ones do not need.
+@TestMethodOrder(MethodOrderer.MethodName.class)
 @EnabledIfSystemProperty(named = "baton.full", matches = "true")
 class ShopIT {
     @TempDir
@@ -111,7 +112,10 @@ class ShopIT {
         return customers.orders();
     }
 
-    /** Each run has a larger number than the last committed one, so the numbers give the order of the runs. */
+    /**
+     * Checks that no shipment was recorded with a stale fencing token. Shipment numbers increase with each commit, so
+     * they give the order of the runs.
+     */
     private static void noJobRanWithAnOldToken(Instance lastLeader) throws Exception {
         assertThat(shop.query("orders", Long.class, "select token from shipments order by number"))
                 .isSorted();
@@ -189,7 +193,7 @@ class ShopIT {
         await("the lock").atMost(Instance.PATIENCE).until(() -> inventory1.holds("stock:coffee"));
         inventory1.process().pause();
         try {
-            // It waits until the session of the first instance has expired.
+            // The other instance can write only after the paused one's session has expired.
             await("the next writer")
                     .atMost(Instance.PATIENCE)
                     .until(() -> inventory2

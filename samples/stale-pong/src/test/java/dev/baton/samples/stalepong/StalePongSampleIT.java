@@ -20,7 +20,8 @@ class StalePongSampleIT {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
         StalePong.Result result = new StalePong(out).run();
-        // On a busy machine Curator's connection can break. Curator then gets a signal, so the run shows nothing.
+        // Retry if Curator's holders did not overlap. On a loaded host, its connection can break, which warns its
+        // holder in time.
         for (int round = 1; round < ROUNDS_MAX && !result.curator().bothHeld(); round++) {
             assertThat(result.baton().bothHeld()).isFalse();
             result = new StalePong(out).run();
