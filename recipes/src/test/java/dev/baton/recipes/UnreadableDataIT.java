@@ -102,7 +102,7 @@ class UnreadableDataIT extends RecipeSuite {
         BatonClient owner = owner(on);
         BatonClient client = client(on);
         var copies = LocalCopy.openAll(client, path);
-        for (int i = 0; i < 3; i++) { // give the copies time to set their watches and find nothing
+        for (int i = 0; i < 3; i++) { // give the caches and views time to set their watches and find nothing
             client.sync(path);
             copies.get(LocalCopy.NEAR_CACHE).call();
         }

@@ -67,7 +67,7 @@ public final class TreeMirror {
         /** Only the names of the root's children, which take a single request. Their stats are all zeros. */
         CHILD_NAMES;
 
-        /** Returns whether the copy has only the children of the root. */
+        /** Returns whether only the children of the root are mirrored. */
         public boolean isChildren() {
             return this == CHILDREN || this == CHILD_NAMES;
         }
@@ -301,7 +301,7 @@ public final class TreeMirror {
             // The znode has been deleted in the meantime. A separate event reports the deletion.
             reports.resolve(path, null, null);
             if (scope == Scope.CHILDREN) {
-                forget(path); // if the znode is still in the copy, it has become unreadable
+                forget(path); // if the znode is still in the local copy, it has become unreadable, so remove it
             }
             return;
         }

@@ -104,13 +104,15 @@ final class HostCursor {
         consecutiveFailures++;
     }
 
-    /** Resets the backoff and starts a new round. */
+    /** Resets the backoff and starts a new round of attempts over all hosts. */
     void resetBackoff() {
         consecutiveFailures = 0;
         backedOffRounds = 0;
     }
 
-    /** Returns the backoff before the next attempt, which is zero except at the start of a new round. */
+    /**
+     * Returns the backoff before the next attempt, which is zero until every host has been tried in the current round.
+     */
     long backoffNanos() {
         int rounds = consecutiveFailures / hosts.size();
         if (rounds <= backedOffRounds) {

@@ -70,7 +70,7 @@ final class OperationQueue {
          */
         boolean needsProbe();
 
-        /** Records the reply to the watch mode probe. */
+        /** Records the reply to the request that tests whether the server supports several watch modes on one path. */
         void probed(ErrorCode code);
 
         /** Returns the request for an operation with a watch, or null if the server cannot support that watch. */
@@ -129,9 +129,9 @@ final class OperationQueue {
     }
 
     private boolean maySendWaiting() {
-        // Nothing may overtake a protected create whose outcome is being resolved. And after the server has rejected an
-        // unknown operation, it is about to close the connection, so a write sent now would end up with an unknown
-        // outcome.
+        // Send nothing while the client is finding out whether a protected create succeeded. Also send nothing after
+        // the server has rejected an unknown operation: it is about to close the connection, so a write would end up
+        // with an unknown outcome.
         if (resolving != null || userOperationsPaused || features.isCloseExpected()) {
             return false;
         }
@@ -210,8 +210,8 @@ final class OperationQueue {
             waiting.addFirst(operation);
             return false;
         }
-        // The watch mode probe is a checkWatches request, so skip it if the server lacks that operation. Such a server
-        // is too old to keep several watch modes on one path.
+        // The client tests for support of several watch modes with a checkWatches request. Skip the test if the server
+        // lacks that operation, since it is then too old to support them.
         if (mixesModes && features.isMissing(OpCode.CHECK_WATCHES)) {
             watches.probed(ErrorCode.UNIMPLEMENTED);
         }

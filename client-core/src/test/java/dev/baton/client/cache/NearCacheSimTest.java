@@ -89,7 +89,7 @@ class NearCacheSimTest {
         final Random random;
         final Totals totals;
         final TreeMap<String, Node> tree = new TreeMap<>();
-        /** The successive states of each path: an mzxid, or the marker for an absent znode. */
+        /** The successive states of each path: an mzxid, or a special value for an absent znode. */
         final Map<String, List<Long>> history = new HashMap<>();
         /** The index in the history of the newest state that a read has returned. */
         final Map<String, Integer> shown = new HashMap<>();

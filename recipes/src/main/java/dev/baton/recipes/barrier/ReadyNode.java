@@ -44,7 +44,7 @@ final class ReadyNode {
     /**
      * Creates a handle for the {@code ready} znode of a barrier.
      *
-     * @param member the znode of the member that makes announcements
+     * @param member the znode of this client's member, which must exist for it to write {@code ready}
      */
     ReadyNode(BatonClient client, String barrier, String member) {
         this.client = client;

@@ -196,7 +196,7 @@ public final class ConfigStore {
     @Incubating
     public CompletableFuture<RolloutResult> rollOutAsync(ConfigUpdate update, RolloutPlan plan) {
         Objects.requireNonNull(update, "update");
-        // Let each write take as long as a step, so that a short outage does not leave the version staged.
+        // Give each write the timeout of a rollout step, so that a short outage does not leave the version staged.
         ConfigStateUpdater patient =
                 new ConfigStateUpdater(updater.client().withTimeout(plan.stepTimeout()), updater.path());
         ConfigStore steps = new ConfigStore(patient, validator, maxHistory);

@@ -49,7 +49,9 @@ public final class RolloutPlan {
         this.soakTime = capped(Arguments.notNegative("soakTime", soakTime));
     }
 
-    /** Caps a step's timeout at one year, which is the client's limit for the step's requests. */
+    /**
+     * Caps a step's timeout at one year, because it is also used as a request timeout, and the client allows no more.
+     */
     private static Duration capped(Duration time) {
         return time.compareTo(YEAR) > 0 ? YEAR : time;
     }

@@ -81,7 +81,9 @@ final class ValuesJson {
         return Json.text(out -> out.writeString(text));
     }
 
-    /** Returns a JSON object or array as its original text, since a generator would round its numbers. */
+    /**
+     * Returns a JSON object or array as its original text, because parsing and rewriting it would round its numbers.
+     */
     private static String structure(JsonParser in, byte[] json) throws IOException {
         int from = (int) in.currentTokenLocation().getByteOffset();
         in.skipChildren();

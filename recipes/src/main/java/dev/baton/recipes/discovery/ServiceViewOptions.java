@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ServiceViewOptions {
     /**
-     * Retains suspects for 5 minutes if more than half of the instances vanish within 30 seconds. Uses no snapshot
-     * file.
+     * The default options: if more than half of the instances vanish within 30 seconds, the view retains them for 5
+     * minutes. No snapshot file is used.
      */
     public static final ServiceViewOptions DEFAULT = new ServiceViewOptions(new Values());
 

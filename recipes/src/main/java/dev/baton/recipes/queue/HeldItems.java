@@ -72,7 +72,7 @@ final class HeldItems {
     }
 
     /**
-     * Creates a slot for an item that is about to be claimed.
+     * Starts tracking an item that is about to be claimed.
      *
      * @param onChange called asynchronously when {@code Slot#enter} should be tried again
      */

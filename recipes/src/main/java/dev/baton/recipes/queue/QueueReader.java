@@ -109,8 +109,8 @@ final class QueueReader {
     /** A pending call that is waiting for an item. It calls {@link QueueReader#ended} when it completes. */
     interface Taker {
         /**
-         * Tries to take an item. Afterwards the taker calls {@link QueueReader#removed}, {@link QueueReader#putBack} or
-         * {@link QueueReader#offerAnother}.
+         * Tries to take an item. Afterwards the implementation must call {@link QueueReader#removed},
+         * {@link QueueReader#putBack} or {@link QueueReader#offerAnother}.
          */
         void offer(String name);
 
@@ -124,7 +124,7 @@ final class QueueReader {
     /**
      * Creates a reader that has not listed the queue yet.
      *
-     * @param layout the work queue's layout, or null for a simple queue, which has no claims or notes
+     * @param layout the work queue's layout, or null for a simple queue, which has no claims or item metadata
      */
     QueueReader(
             BatonClient client,
@@ -146,7 +146,7 @@ final class QueueReader {
         this.failureLog = new FailureLog(LOG, path);
     }
 
-    /** Offers the next item to a taker, as soon as there is one. */
+    /** Offers the next item to a waiting call, as soon as there is one. */
     void next(Taker taker) {
         context.execute(() -> enqueue(taker, takers::addLast));
     }
@@ -243,7 +243,7 @@ final class QueueReader {
         });
     }
 
-    /** Like {@link #removed}, but also puts this taker first in line for the next item. */
+    /** Like {@link #removed}, but also puts this call first in line for the next item. */
     void offerAnother(String name, Taker taker) {
         context.execute(() -> {
             unreserveAfterLostRace(name);
@@ -252,7 +252,7 @@ final class QueueReader {
         });
     }
 
-    /** Reports that a taker did not take an item, and offers it the first free item again. */
+    /** Reports that a call did not take the offered item, and offers it the first free item again. */
     void offerAgain(String name, Taker taker) {
         context.execute(() -> {
             unreserve(name);
@@ -268,7 +268,7 @@ final class QueueReader {
         });
     }
 
-    /** Like {@link #putBack}, but after a failed request, and also puts this taker first in line for the next item. */
+    /** Like {@link #putBack}, but after a failed request, and also puts this call first in line for the next item. */
     void putBackAndOfferAnother(String name, Taker taker) {
         context.execute(() -> {
             unreserve(name);
@@ -334,7 +334,10 @@ final class QueueReader {
         });
     }
 
-    /** Removes a taker whose call has completed. Offers do not scan for such takers, because thousands may be waiting. */
+    /**
+     * Removes a waiting call that has completed. Doing so here saves scanning thousands of waiting calls on every
+     * offer.
+     */
     void ended(Taker taker) {
         context.execute(() -> {
             expiring.remove(taker);
@@ -402,7 +405,7 @@ final class QueueReader {
         }
     }
 
-    /** Returns whether a taker is waiting, after dropping completed calls from the front of the queue. */
+    /** Returns whether any call is waiting for an item, after dropping completed calls from the front of the queue. */
     private boolean hasTaker() {
         while (!takers.isEmpty() && takers.element().hasEnded()) {
             takers.remove();
@@ -658,7 +661,7 @@ final class QueueReader {
         all.forEach(taker -> taker.fail(error));
     }
 
-    /** Closes the reader. Waiting takers and later ones fail. */
+    /** Closes the reader. Calls that are waiting for an item fail, as do later ones. */
     void close() {
         context.execute(() -> {
             closed = true;

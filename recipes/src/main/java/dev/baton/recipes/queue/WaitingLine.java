@@ -296,8 +296,8 @@ final class WaitingLine {
             return;
         }
         if (!isInFuture(turnUntil)) {
-            // The client whose turn it is has not claimed its item in time, so ignore all its tickets. It has stalled,
-            // or has died and its session has not expired yet.
+            // The client that is first in line has not claimed its item in time, so skip all its places in the line. It
+            // has stalled, or has died and its session has not expired yet.
             tickets.values().forEach(ticket -> ticket.ignored |= ticket.owner().equals(first.owner()));
         }
         wakeAt(turnUntil);
@@ -356,8 +356,8 @@ final class WaitingLine {
     }
 
     /**
-     * Appends the creation of a ticket to a transaction. The caller reports the outcome to {@link #created} or
-     * {@link #recoverAfter}.
+     * Appends to a transaction the creation of a ticket znode, which puts this client in line. The caller reports the
+     * outcome to {@link #created} or {@link #recoverAfter}.
      */
     Transaction join(Transaction transaction) {
         return transaction.create(nextPath(), null, TICKET);
@@ -398,7 +398,7 @@ final class WaitingLine {
         });
     }
 
-    /** Closes the line, after which {@link #adjust} deletes unused tickets immediately. */
+    /** Closes the line, after which {@link #adjust} immediately deletes the ticket znodes that no call is using. */
     void close() {
         closed = true;
         timer.cancel();

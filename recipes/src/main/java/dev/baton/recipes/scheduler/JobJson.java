@@ -110,8 +110,8 @@ final class JobJson {
                 }
             }
         }
-        // Require both fields. Other programs also store a "cursor" in a znode named "state", and an operator's command
-        // would overwrite it.
+        // Require both fields, so that another program's znode is not mistaken for a job's state and overwritten. Some
+        // programs also store a "cursor" in a znode named "state".
         if (cursor == null || history == null) {
             throw new IOException("the job state lacks its cursor or its history");
         }

@@ -59,7 +59,7 @@ final class FreePorts implements AutoCloseable {
 
     private boolean tryReserve(int port) {
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
-        // The probe never listens, because a child process could inherit it and block the port.
+        // Test the port without listening on it, because a child process could inherit the socket and block the port.
         try (Socket probe = new Socket()) {
             probe.setReuseAddress(true);
             probe.bind(address);

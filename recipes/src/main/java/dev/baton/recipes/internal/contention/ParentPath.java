@@ -123,9 +123,9 @@ final class ParentPath {
     }
 
     /**
-     * The most recent use of a lock name.
+     * The most recent use of a lock path.
      *
-     * @param pauses how many times the name was reused after being idle long enough to be deleted
+     * @param pauses how many times the path was reused after being idle long enough to be deleted
      */
     private record LastUse(int pathHash, long nanos, int pauses) {}
 

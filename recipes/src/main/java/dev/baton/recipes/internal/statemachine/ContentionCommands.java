@@ -17,7 +17,7 @@ public interface ContentionCommands {
         BUSY,
         /** The timeout has expired. */
         TIMEOUT,
-        /** The recipe no longer needs the admission. */
+        /** The recipe no longer wants the lock, permit or leadership. */
         CANCELLED,
         /** The client was closed. */
         CLOSED,

@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * waiting for, so late and duplicate events are harmless. Not thread-safe; the driver calls one method at a time.
  */
 public final class ContentionMachine implements SessionEvents {
-    /** The ticket value that means that no request is pending. */
+    /** The value of a ticket field when no such request is pending. Tickets match replies to their requests. */
     private static final int NONE = 0;
 
     private enum Phase {
@@ -319,7 +319,7 @@ public final class ContentionMachine implements SessionEvents {
     /** Reports the participants among the children of the parent. */
     public void listed(int ticket, List<String> names) {
         if (ticket == predecessorTicket) {
-            // This is the reply to watchChildren. Keep the ticket, because the watch event will carry it too.
+            // This is the reply to watchChildren. Keep the request's ticket, because the watch event will carry it too.
             failures = 0;
             rank(names);
         } else if (ticket == listTicket) {
@@ -552,7 +552,7 @@ public final class ContentionMachine implements SessionEvents {
         proceed();
     }
 
-    /** Sends the requests of the current phase, or stalls until the session is connected. */
+    /** Sends the requests of the current phase, or defers them until the session is connected. */
     private void proceed() {
         backoffTicket = NONE;
         stalled = !connected;

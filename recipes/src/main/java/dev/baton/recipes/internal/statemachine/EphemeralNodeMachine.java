@@ -566,7 +566,7 @@ public final class EphemeralNodeMachine implements SessionEvents {
         return owner != 0 && (owner == session || formerSessions.contains(owner));
     }
 
-    /** Begins a command that does not write the desired data, and returns its ticket. */
+    /** Begins a command that does not write the desired data, and returns the ticket that identifies its reply. */
     private int beginCommand() {
         commandTicket = ++lastTicket;
         commandSession = session;
@@ -575,7 +575,7 @@ public final class EphemeralNodeMachine implements SessionEvents {
         return commandTicket;
     }
 
-    /** Begins a command that writes the desired data, and returns its ticket. */
+    /** Begins a command that writes the desired data, and returns the ticket that identifies its reply. */
     private int beginWrite() {
         return beginWrite(known.version() + 1);
     }

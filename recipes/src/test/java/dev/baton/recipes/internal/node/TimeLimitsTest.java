@@ -51,7 +51,10 @@ class TimeLimitsTest {
     private static final Duration BRIEF = Duration.ofMillis(50);
     private static final String PATH = "/recipe";
 
-    /** If the client's threads stall, a call can time out with an unknown outcome, but not on every attempt. */
+    /**
+     * The number of attempts. If the client's threads stall, a call can time out with an unknown outcome, but not every
+     * time.
+     */
     private static final int ATTEMPTS_MAX = 5;
 
     private SilentServer silent;

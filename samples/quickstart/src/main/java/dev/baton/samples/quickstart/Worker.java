@@ -50,7 +50,8 @@ final class Worker implements Callable<Void> {
         try (BatonClient client = BatonClient.connect(options)) {
             Mutex mutex = Mutex.on(client, LOCK);
             for (int turn = 1; turn <= turns; turn++) {
-                // The worker that is cut off needs a successor, so the others save their last turn until then.
+                // Save the last turn until a worker has been cut off, so that there is always a successor to take over
+                // its lock.
                 if (turn == turns && !cutOff.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
                     throw new TimeoutException("no worker was cut off within " + PATIENCE.toSeconds() + " s");
                 }

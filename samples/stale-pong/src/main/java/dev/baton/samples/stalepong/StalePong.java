@@ -119,8 +119,8 @@ public final class StalePong {
             LockSupport.parkNanos(LOOK_NANOS);
         }
         Admission admission = admitted.get();
-        // Use the admission time as a fallback: the holder may have stopped between two checks, and the last check may
-        // have come after the admission.
+        // Unless both hold the lock, the first holder learned of the loss no later than the admission, even if polling
+        // noticed it only afterwards.
         long told = toldNanos == 0 || toldNanos - admission.nanos() > 0 ? admission.nanos() : toldNanos;
         return new Seen(
                 admission.bothHold() ? -1 : TimeUnit.NANOSECONDS.toMillis(told - cutNanos),

@@ -48,7 +48,7 @@ final class FollowedService implements AutoCloseable {
     }
 
     /** Returns the instances that are currently serving requests. */
-    @SuppressWarnings("ReferenceEquality") // at worst, an identity comparison repeats a conversion
+    @SuppressWarnings("ReferenceEquality") // comparing by identity can at worst cause an unnecessary conversion
     List<ServiceInstance> instances() {
         Converted known = latest;
         ServiceSnapshot snapshot = view.snapshot();

@@ -40,7 +40,7 @@ public record ActiveLock(
     /**
      * Records that this thread holds a lock, until {@link #released} is called.
      *
-     * @param hold the observation, which is stopped on release
+     * @param hold the Micrometer observation to stop on release
      */
     public static void held(String path, LockHandle handle, Observation hold) {
         ALL.put(handle, Entry.now(path, handle, hold));

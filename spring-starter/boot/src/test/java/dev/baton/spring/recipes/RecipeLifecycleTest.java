@@ -90,7 +90,8 @@ class RecipeLifecycleTest {
             return arguments -> {
                 assertThat(client.awaitConnected(PATIENCE)).isTrue();
                 for (int i = 0; i < 50; i++) {
-                    client.sync("/"); // A started latch would have created its znode after a few round trips.
+                    // Allow a few round trips, after which a started latch would have created its znode.
+                    client.sync("/");
                 }
                 events.add("runner, participants: " + latch.participants());
             };
