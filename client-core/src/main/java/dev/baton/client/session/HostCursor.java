@@ -33,7 +33,7 @@ final class HostCursor {
     /** Returns the hosts of the next attempt, best first. */
     List<HostPort> candidates() {
         List<HostPort> candidates = new ArrayList<>();
-        // Stop at the end of the round, because the next round must back off first.
+        // Stop at the end of a round over all hosts, because the next round must back off first.
         int count = Math.min(CANDIDATES_MAX, hosts.size() - consecutiveFailures % hosts.size());
         for (int i = 0; i < count; i++) {
             candidates.add(hosts.get((next + i) % hosts.size()));
@@ -41,7 +41,10 @@ final class HostCursor {
         return List.copyOf(candidates);
     }
 
-    /** Returns whether an even number of rounds over all hosts has failed since the last reply. */
+    /**
+     * Returns whether the number of failed rounds over all hosts since the last reply is even. This lets the client
+     * alternate between two kinds of handshake.
+     */
     boolean isEvenRound() {
         return consecutiveFailures / hosts.size() % 2 == 0;
     }
@@ -101,13 +104,15 @@ final class HostCursor {
         consecutiveFailures++;
     }
 
-    /** Resets the backoff and starts a new round. */
+    /** Resets the backoff and starts a new round of attempts over all hosts. */
     void resetBackoff() {
         consecutiveFailures = 0;
         backedOffRounds = 0;
     }
 
-    /** Returns the backoff before the next attempt, which is zero except at the start of a new round. */
+    /**
+     * Returns the backoff before the next attempt, which is zero until every host has been tried in the current round.
+     */
     long backoffNanos() {
         int rounds = consecutiveFailures / hosts.size();
         if (rounds <= backedOffRounds) {

@@ -58,7 +58,7 @@ class NearCacheSimTest {
                 throw new AssertionError("seed " + (base + i) + ": " + e.getMessage(), e);
             }
         }
-        // The test is useful only if the runs reach the difficult cases.
+        // Make sure that the random runs have actually exercised the difficult cases.
         assertThat(totals.hits).isGreaterThan(10 * SEEDS);
         assertThat(totals.requests).isGreaterThan(10 * SEEDS);
         assertThat(totals.breaks).isGreaterThan(SEEDS);
@@ -89,7 +89,7 @@ class NearCacheSimTest {
         final Random random;
         final Totals totals;
         final TreeMap<String, Node> tree = new TreeMap<>();
-        /** The successive states of each path: an mzxid, or the marker for an absent znode. */
+        /** The successive states of each path: an mzxid, or a special value for an absent znode. */
         final Map<String, List<Long>> history = new HashMap<>();
         /** The index in the history of the newest state that a read has returned. */
         final Map<String, Integer> shown = new HashMap<>();

@@ -51,7 +51,10 @@ final class QueueReader {
     /** The maximum time that waiting calls rely on watches and the local clock before the reader checks again. */
     private static final Duration RECHECK = Duration.ofMinutes(1);
 
-    /** The delay before a sweep. It is randomized, so that one consumer usually does the sweep for all. */
+    /**
+     * The delay before deleting the metadata of items that no longer exist. It is randomized, so that usually only one
+     * consumer does the work.
+     */
     private static final ExponentialBackoff SWEEP_BACKOFF =
             new ExponentialBackoff(Duration.ofSeconds(2), Duration.ofMinutes(5));
 
@@ -73,7 +76,7 @@ final class QueueReader {
     private QueueIndex index;
     private final Deque<Taker> takers = new ArrayDeque<>();
 
-    /** The takers that do not wait or have timed out, each with the action that completes it if no item is free. */
+    /** The calls that do not wait or have timed out, each with the action that completes it if no item is free. */
     private final Map<Taker, Runnable> expiring = new LinkedHashMap<>();
 
     /** The paths that had an event while the current listing was in flight, each mapped to whether it now exists. */
@@ -106,8 +109,8 @@ final class QueueReader {
     /** A pending call that is waiting for an item. It calls {@link QueueReader#ended} when it completes. */
     interface Taker {
         /**
-         * Tries to take an item. Afterwards the taker calls {@link QueueReader#removed}, {@link QueueReader#putBack} or
-         * {@link QueueReader#offerAnother}.
+         * Tries to take an item. Afterwards the implementation must call {@link QueueReader#removed},
+         * {@link QueueReader#putBack} or {@link QueueReader#offerAnother}.
          */
         void offer(String name);
 
@@ -121,7 +124,7 @@ final class QueueReader {
     /**
      * Creates a reader that has not listed the queue yet.
      *
-     * @param layout the work queue's layout, or null for a simple queue, which has no claims or notes
+     * @param layout the work queue's layout, or null for a simple queue, which has no claims or item metadata
      */
     QueueReader(
             BatonClient client,
@@ -143,13 +146,13 @@ final class QueueReader {
         this.failureLog = new FailureLog(LOG, path);
     }
 
-    /** Offers the next item to a taker, as soon as there is one. */
+    /** Offers the next item to a waiting call, as soon as there is one. */
     void next(Taker taker) {
         context.execute(() -> enqueue(taker, takers::addLast));
     }
 
     /**
-     * Offers an item to a taker that does not wait. It syncs first, because the reply arrives after the events for all
+     * Offers an item to a call that does not wait. Syncs first, so that the reader has received the events for all
      * items put before this call.
      *
      * @param giveUp completes the call without an item
@@ -200,7 +203,7 @@ final class QueueReader {
         return Objects.requireNonNull(line);
     }
 
-    /** Deletes the notes of items that no longer exist. The result indicates whether that succeeded. */
+    /** Deletes the metadata znodes of items that no longer exist. The result indicates whether that succeeded. */
     CompletableFuture<Boolean> sweep() {
         return Objects.requireNonNull(sweeper).sweep();
     }
@@ -240,7 +243,7 @@ final class QueueReader {
         });
     }
 
-    /** Like {@link #removed}, but also puts this taker first in line for the next item. */
+    /** Like {@link #removed}, but also puts this call first in line for the next item. */
     void offerAnother(String name, Taker taker) {
         context.execute(() -> {
             unreserveAfterLostRace(name);
@@ -249,7 +252,7 @@ final class QueueReader {
         });
     }
 
-    /** Reports that a taker did not take an item, and offers it the first free item again. */
+    /** Reports that a call did not take the offered item, and offers it the first free item again. */
     void offerAgain(String name, Taker taker) {
         context.execute(() -> {
             unreserve(name);
@@ -265,11 +268,11 @@ final class QueueReader {
         });
     }
 
-    /** Like {@link #putBack}, but after a failed request, and also puts this taker first in line for the next item. */
+    /** Like {@link #putBack}, but after a failed request, and also puts this call first in line for the next item. */
     void putBackAndOfferAnother(String name, Taker taker) {
         context.execute(() -> {
             unreserve(name);
-            dirty = true; // force a new listing, which backs off while requests fail; another offer would spin
+            dirty = true; // list the queue again, with backoff; offering the item again would be a busy loop
             enqueue(taker, takers::addFirst);
         });
     }
@@ -331,7 +334,10 @@ final class QueueReader {
         });
     }
 
-    /** Removes a taker whose call has completed. Offers do not scan for such takers, because thousands may be waiting. */
+    /**
+     * Removes a waiting call that has completed. Doing so here saves scanning thousands of waiting calls on every
+     * offer.
+     */
     void ended(Taker taker) {
         context.execute(() -> {
             expiring.remove(taker);
@@ -389,8 +395,8 @@ final class QueueReader {
             }
             takers.remove().offer(name);
         }
-        // Let calls give up only if no item is free. A remaining free item is reserved for another client's turn, but
-        // that client may have crashed, in which case the item will come to us.
+        // Let calls time out only if no item is free. If one is, another client is ahead of us in the waiting line; but
+        // that client may have crashed, in which case we will get the item.
         if (index.freeAt(0) == null) {
             expireTakers();
         }
@@ -399,7 +405,7 @@ final class QueueReader {
         }
     }
 
-    /** Returns whether a taker is waiting, after dropping completed calls from the front of the queue. */
+    /** Returns whether any call is waiting for an item, after dropping completed calls from the front of the queue. */
     private boolean hasTaker() {
         while (!takers.isEmpty() && takers.element().hasEnded()) {
             takers.remove();
@@ -409,7 +415,7 @@ final class QueueReader {
 
     private void expireTakers() {
         expiring.entrySet().removeIf(call -> {
-            // if it is not in the list, it is already trying to take an offered item
+            // A taker that is not in the list is already trying to take an offered item, so let it finish.
             boolean waiting = takers.remove(call.getKey());
             if (waiting) {
                 call.getValue().run();
@@ -421,7 +427,7 @@ final class QueueReader {
     private void scheduleRechecks() {
         String first = index.firstScheduled();
         if (first != null && index.dueMillis(first) != timerDueMillis) {
-            // The item may only appear not to be due because our clock is slow, so compare it with the server's.
+            // The next item is not due yet by our clock, so check that clock against the server's.
             dueTimeCheck.compareForDelay(ZnodePath.child(path, first), 0);
             timerDueMillis = index.dueMillis(first);
             long wait = Math.min(RECHECK.toMillis(), Math.max(1, timerDueMillis - dueTimeCheck.nowMillis()));
@@ -461,8 +467,8 @@ final class QueueReader {
             credentials = context.addAuthListener(this::refresh);
             states = context.addStateListener(change -> {
                 generation++;
-                // Stop offering known names. A request would wait for the next connection, by which time the name may
-                // belong to a different item.
+                // Offer no more items until the queue has been listed again. A request would wait for the next
+                // connection, by which time the name may belong to a different item.
                 dirty = true;
                 if (change.state().isFinal()) {
                     cancelTimers(); // do not let a timer outlive the client
@@ -564,7 +570,8 @@ final class QueueReader {
         if (!created && event.type() != WatchEventType.NODE_DELETED) {
             return;
         }
-        // Notes refer to the czxid of the queue's znode, which we learn only from a listing.
+        // List the queue again if its znode was created or deleted. Item metadata refers to that znode's czxid, which
+        // we learn only from a listing.
         dirty |= layout != null && event.path().equals(path);
         if (listing) {
             changedWhileListing.put(event.path(), created);
@@ -654,7 +661,7 @@ final class QueueReader {
         all.forEach(taker -> taker.fail(error));
     }
 
-    /** Closes the reader. Waiting takers and later ones fail. */
+    /** Closes the reader. Calls that are waiting for an item fail, as do later ones. */
     void close() {
         context.execute(() -> {
             closed = true;

@@ -28,8 +28,8 @@ final class FollowedService implements AutoCloseable {
         this.latest = convert(view.snapshot());
         AtomicBoolean hadInstances = new AtomicBoolean(!isUnknown());
         view.addListener(snapshot -> {
-            // Finding no instances for an unknown service does not count as a change. Otherwise a listener that looks
-            // up many such names would keep triggering itself as their views are evicted and recreated.
+            // Do not report a change for a service that has no instances and had none. Otherwise a listener that looks
+            // up many unknown names would keep triggering itself as their views are evicted and recreated.
             boolean hasInstances = !snapshot.instances().isEmpty();
             if (hadInstances.getAndSet(hasInstances) || hasInstances) {
                 onChange.run();
@@ -48,7 +48,7 @@ final class FollowedService implements AutoCloseable {
     }
 
     /** Returns the instances that are currently serving requests. */
-    @SuppressWarnings("ReferenceEquality") // at worst, an identity comparison repeats a conversion
+    @SuppressWarnings("ReferenceEquality") // comparing by identity can at worst cause an unnecessary conversion
     List<ServiceInstance> instances() {
         Converted known = latest;
         ServiceSnapshot snapshot = view.snapshot();

@@ -23,7 +23,7 @@ public record ActiveLock(
     /** All active locks, keyed by lock handle or, for a waiting thread, by a unique object. */
     private static final Map<Object, Entry> ALL = new ConcurrentHashMap<>();
 
-    /** A lock and the observation that lasts while it is held. */
+    /** A lock, together with the Micrometer observation that lasts while it is held. */
     private record Entry(ActiveLock lock, Observation hold) {
         static Entry now(String path, @Nullable LockHandle handle, Observation hold) {
             return new Entry(new ActiveLock(path, Thread.currentThread().getName(), Instant.now(), handle), hold);
@@ -40,7 +40,7 @@ public record ActiveLock(
     /**
      * Records that this thread holds a lock, until {@link #released} is called.
      *
-     * @param hold the observation, which is stopped on release
+     * @param hold the Micrometer observation to stop on release
      */
     public static void held(String path, LockHandle handle, Observation hold) {
         ALL.put(handle, Entry.now(path, handle, hold));
