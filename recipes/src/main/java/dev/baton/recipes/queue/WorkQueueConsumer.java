@@ -195,7 +195,10 @@ public final class WorkQueueConsumer implements AutoCloseable {
         }
         CallbackFuture.awaited(item.failAsync(error))
                 .exceptionally(failure -> {
-                    LOG.warn("cannot record a failed attempt, so it will be treated as a consumer crash: item={}", item, failure);
+                    LOG.warn(
+                            "cannot record a failed attempt, so it will be treated as a consumer crash: item={}",
+                            item,
+                            failure);
                     return null;
                 })
                 .join();

@@ -51,7 +51,7 @@ public final class TransactionCheck {
             throw new IllegalStateException("the lock " + path
                     + " would be released before the current transaction commits, and its next holder would not see the"
                     + " changes. Acquire the lock first, and begin the transaction while holding it. Alternatively, use a"
- + " LockRegistry lock, which is released only after the transaction completes");
+                    + " LockRegistry lock, which is released only after the transaction completes");
         }
     }
 

@@ -56,7 +56,7 @@ final class ConfigCheck {
         this.server = server;
     }
 
-        /** Describes a failure to read a file. The JDK's message for a missing or unreadable file is just its path. */
+    /** Describes a failure to read a file. The JDK's message for a missing or unreadable file is just its path. */
     private static String reasonOf(Exception failure) {
         if (failure instanceof NoSuchFileException missing) {
             return missing.getFile() + " does not exist.";

@@ -125,7 +125,7 @@ class BatonMainTest {
                 .isEqualTo(ExitCode.NOT_CONNECTED);
     }
 
-        @Test
+    @Test
     void usageErrorsNameTheArgumentAndWhatWasExpected() {
         assertThat(errorsOf("member", "remove", "x")).contains("Invalid value for NUMBER: 'x' is not a valid integer");
         assertThat(errorsOf("log", "foo")).contains("Unknown subcommand 'foo': expected one of ", "blame");
@@ -135,7 +135,8 @@ class BatonMainTest {
     private String errorsOf(String... words) {
         StringWriter errors = new StringWriter();
         Settings settings = new Settings(Map.of(), Path.of("/nonexistent"));
-        assertThat(BatonMain.run(settings, new PrintWriter(out), new PrintWriter(errors, true), words)).isEqualTo(ExitCode.USAGE);
+        assertThat(BatonMain.run(settings, new PrintWriter(out), new PrintWriter(errors, true), words))
+                .isEqualTo(ExitCode.USAGE);
         return errors.toString();
     }
 
