@@ -83,8 +83,8 @@ public record ConsistencyToken(long zxid) {
     }
 
     /**
-     * Applies the operation timeout to a read. The caller's future completes on the callback thread, so a blocked
-     * callback could otherwise delay it indefinitely.
+     * Applies the operation timeout to the future of a read. That future completes on the callback thread, so without a
+     * timeout a blocked callback could delay it indefinitely.
      */
     private static <T> CompletableFuture<T> inTime(BatonClient client, CompletableFuture<T> answer) {
         CompletableFuture<T> result = Futures.unwrapFailures(answer);
@@ -112,8 +112,9 @@ public record ConsistencyToken(long zxid) {
      * Sends a sync followed by the read, and repeats both if the server was still behind or the session has changed.
      *
      * @param atLeast the zxid that the server must have reached after a plain sync
-     * @param quorum whether to use a quorum check instead of a plain sync. The read is then accepted even if the server
-     *     has not reached {@code atLeast}: no newer data exists, so the token may come from another ensemble
+     * @param quorum whether to send a no-op write, which needs a quorum, instead of a plain sync. The read is then
+     *     accepted even if the server has not reached {@code atLeast}, since no newer data exists; the token may have
+     *     come from another ensemble
      */
     private static <T> CompletableFuture<T> behindSync(
             BatonClient client, Supplier<CompletableFuture<T>> read, long atLeast, boolean quorum) {

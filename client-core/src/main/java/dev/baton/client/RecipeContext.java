@@ -270,8 +270,8 @@ public final class RecipeContext {
     }
 
     /**
-     * Starts a chain of requests like {@link #call(Supplier)}. Once the call is cancelled, the chain sends nothing
-     * more, not even a request that is waiting for a connection, so it must not include any cleanup.
+     * Starts a chain of requests like {@link #call(Supplier)}. After a cancellation, no further request of the chain is
+     * sent, not even one that is waiting for a connection, so do not rely on the chain for cleanup.
      *
      * @param requests must send all requests through the client passed to it
      */

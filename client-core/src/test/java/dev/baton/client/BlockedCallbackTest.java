@@ -61,8 +61,8 @@ class BlockedCallbackTest {
     }
 
     /**
-     * Only the first blocking call waits for a blocked watcher. It has to, because its result may reflect the change
-     * that the watcher is handling.
+     * If a watcher blocks, only the first blocking call waits for it until the call's timeout. That call has to wait,
+     * because its result may reflect the change that the watcher is still handling.
      */
     @Test
     void onlyOneBlockingCallWaitsUntilItsTimeoutForAWatcherThatBlocks() throws InterruptedException {

@@ -57,7 +57,7 @@ class ClientDriverTest {
                 FakeServer second = new FakeServer(FakeServer::wellBehaved);
                 BatonClient client = BatonClient.connect(options(first.address() + "," + second.address()))) {
             assertThat(client.getData("/x").data()).containsExactly(1, 2, 3);
-            // The client may try the first server again, but only after each attempt to reach the second one.
+            // The client may retry the first server, but not more often than it connects to the second one.
             await("the attempts of the client")
                     .atMost(SECONDS_30)
                     .until(() -> first.accepted.get() > 0 && first.accepted.get() <= second.accepted.get());
@@ -311,8 +311,8 @@ class ClientDriverTest {
         List<String> told = new CopyOnWriteArrayList<>();
         CompletableFuture<Void> asked = new CompletableFuture<>();
         FakeServer.Script once = connection -> {
-            // Hold back the handshake until the test is ready. Otherwise the listeners could receive the event before
-            // they are closed, and the reply could arrive before a thread waits for it.
+            // Hold back the handshake until the test is ready, so that the connection is not established before the
+            // listeners are set up, and the reply does not arrive before the test waits for it.
             asked.join();
             connection.handshake();
             connection.serveOne();

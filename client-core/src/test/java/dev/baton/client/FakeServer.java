@@ -125,8 +125,8 @@ public final class FakeServer implements AutoCloseable {
     }
 
     /**
-     * Like {@code wellBehaved}, but answers no request until this future completes. Needed by tests that add a callback
-     * to a call's result, since the callback would run on the test thread if the reply arrived first.
+     * Like {@code wellBehaved}, but answers no request until the given future completes. This lets a test attach a
+     * callback to a call's result before the reply arrives; otherwise the callback would run on the test thread.
      */
     public static Script wellBehavedAfter(CompletableFuture<?> asked) {
         return connection -> {

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Timeout;
 class ReconnectTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     /**
-     * The limit for the median reconnection time. On an idle host, it stays below 150 ms. The default limit allows for
-     * a loaded host, and is still half of the 2.1 s that other clients need.
+     * The maximum acceptable median reconnection time. On an idle host the median is below 150 ms. The default allows
+     * for a loaded host, and is still half of the 2.1 s that other ZooKeeper clients need.
      */
     private static final long MEDIAN_MILLIS_MAX = Long.getLong("baton.reconnect.median.millis", 1_000);
 
@@ -194,7 +194,7 @@ class ReconnectTest {
             }
             boolean resumed = connection.handshake().sessionId() == 77;
             while (!electing.get() && connection.serveOne()) {
-                // Keep serving until the leader has stopped or the session has expired.
+                // Keep serving until the simulated election begins or the session is closed.
             }
             ended.addAndGet(resumed && !electing.get() ? 1 : 0);
         };

@@ -62,14 +62,14 @@ public final class NearCache implements AutoCloseable {
     private final AtomicBoolean asking = new AtomicBoolean();
 
     /**
-     * Whether the cache is receiving watch events (live), and its epoch, which changes whenever events may have been
-     * missed. An entry is valid only if it was read in the current epoch and the cache is live.
+     * Whether the cache is currently receiving watch events (live), and its epoch, which changes whenever events may
+     * have been missed. A cache entry is valid only if the cache is live and the entry was read in the current epoch.
      */
     private record Trust(long epoch, boolean live) {}
 
     /**
-     * A read result and the cache epoch in which it was requested, which shows whether events may have been missed
-     * since. The stat is null if the znode did not exist.
+     * The result of reading a znode, and the cache's epoch when the read was sent. If the epoch has changed since,
+     * events may have been missed. The stat is null if the znode did not exist.
      */
     record Entry(@Nullable Stat stat, byte @Nullable [] data, long epoch) {}
 
@@ -292,9 +292,9 @@ public final class NearCache implements AutoCloseable {
         source.getDataAsync(path).whenComplete((node, error) -> {
             if (error == null || error instanceof NoNodeException) {
                 Entry read = entryOf(node, asked);
-                // Replies and events are normally handled in server order. But if the reply arrived before this
-                // callback was attached, it is handled on the calling thread, possibly after the event that should have
-                // invalidated it. In that case, cache it only if no event has arrived in between.
+                // Replies and events are normally handled in server order. But a reply that arrived before this
+                // callback was attached is handled on the calling thread, possibly after a later event for the znode.
+                // Cache such a reply only if no event has arrived since the read was sent.
                 entries.asMap().compute(path, (unused, former) -> {
                     boolean inOrder = attached.get() || events.get() == eventsBefore;
                     return inOrder && isCurrent(read) ? read : former;

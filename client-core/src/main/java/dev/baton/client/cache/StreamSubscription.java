@@ -99,8 +99,8 @@ final class StreamSubscription implements Flow.Subscription, TreeMirrorDriver.Li
     }
 
     /**
-     * Returns the zxid at which the gap starts if this item is dropped: that of the last transaction whose changes the
-     * subscriber is certain to have received.
+     * Returns the zxid from which to report a gap if the given item is dropped. This is the last transaction whose
+     * changes the subscriber is certain to have received.
      */
     private static long lastZxidBefore(StreamItem item, long otherwise) {
         if (item instanceof Change change && change.zxid() > 0) {

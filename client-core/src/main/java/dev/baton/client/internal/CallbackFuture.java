@@ -44,8 +44,9 @@ public final class CallbackFuture<T> extends CompletableFuture<T> {
         });
         result.whenComplete((value, error) -> {
             source.cancel(false); // no-op unless the user completed or cancelled the returned future
-            // If the result is stuck behind a blocked callback, undo it now. Otherwise a lock that the user has given
-            // up on would stay held until the callback thread is free.
+            // The source may have succeeded while the delivery of its result is stuck behind a blocked callback. Undo
+            // that result now, or a lock that the user no longer wants would stay held until the callback thread is
+            // free.
             if (!source.isCompletedExceptionally() && !result.awaited && !result.claimed.getAndSet(true)) {
                 undo.accept(source.join());
             }
@@ -59,8 +60,9 @@ public final class CallbackFuture<T> extends CompletableFuture<T> {
     }
 
     /**
-     * Unwraps a future like {@link #sourceOf}, for a thread that is about to block on the result. The callback thread
-     * then no longer completes the wrapper, which remains useful only for cancelling the call.
+     * Returns the source of a {@code CallbackFuture}, for a thread that is about to block on the source directly. The
+     * {@code CallbackFuture} is then no longer completed on the callback thread, and is useful only for cancelling the
+     * call.
      */
     public static <T> CompletableFuture<T> awaited(CompletableFuture<T> future) {
         if (future instanceof CallbackFuture<T> result) {

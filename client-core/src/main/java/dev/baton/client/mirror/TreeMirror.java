@@ -84,8 +84,8 @@ public final class TreeMirror {
     /** The paths that are being read in response to an event. */
     private final Set<String> pendingReads = new TreeSet<>();
     /**
-     * The paths that a resync found changed while a read triggered by an event was in flight for them. The change is
-     * reported when that read completes.
+     * The paths that the resync skipped because a watch event had already triggered a read of them. Their changes are
+     * reported when those reads complete.
      */
     private final Set<String> deferred = new TreeSet<>();
 
@@ -206,11 +206,12 @@ public final class TreeMirror {
         deferred.clear();
         uncompared.clear();
         unlisted.clear();
-        // Changes that were waiting for their reads will never be reported, so a later gap must start before them.
+        // The changes that were still waiting for their znodes to be read will never be reported, so the next gap that
+        // the mirror reports must start before the first of them.
         completeZxid = Math.min(completeZxid, reports.firstOpenZxid() - 1);
         for (String path : reports.abandon()) {
-            // This creation was never reported, so take it out of the parent's count of child changes. The next resync
-            // finds the znode as a new child and counts it again.
+            // This znode's creation was never reported, so take it out of the parent's count of child changes. The next
+            // resync will find the znode as a new child and count it again.
             copy.countChildren(path, -1);
         }
     }
@@ -234,7 +235,8 @@ public final class TreeMirror {
             return;
         }
         advanceZxid(event.zxid());
-        if (uncompared.remove(path)) { // the child list predates this event, so apply its entry first
+        // this child was listed before the event but has not been processed yet, so process it first
+        if (uncompared.remove(path)) {
             onCompared(path, NO_STAT, null, out);
         }
         switch (event.type()) {
@@ -259,16 +261,16 @@ public final class TreeMirror {
         denied.remove(path);
         boolean known = copy.get(path) != null || reports.isOpen(path);
         copy.countChildren(path, 1);
-        // Report a gap if the znode was deleted before the resync finished. It may have changed during the
-        // disconnection, and those changes can no longer be read.
+        // Report a gap if a znode is deleted during a resync. The znode may have changed during the disconnection, and
+        // those changes can no longer be read.
         if (level == Level.RESYNCING && syncedOnce && !reports.beginsWithCreation(path)) {
             TreeCopy.Node gone = copy.get(path);
             reports.add(gap(path, gone == null ? completeZxid : gone.stat().mzxid(), eventZxid));
         }
         reports.resolve(path, null, null);
         copy.removeSubtree(path);
-        // Until the initial load finishes, subscribers know only the znodes in the copy. Do not report the deletion of
-        // one that they have never seen.
+        // Until the initial load finishes, report a deletion only if the mirror already knew of the znode. Subscribers
+        // have never heard of any other.
         if (known || syncedOnce) {
             reports.add(new Change(ChangeType.DELETED, path, eventZxid, null, null));
         }
@@ -312,8 +314,8 @@ public final class TreeMirror {
             forget(path, stat.czxid());
             before = null;
         }
-        // If the mirror received the znode's creation event, it has missed none of its changes. A new znode without
-        // that event is not in its parent's count of child changes yet, so add it.
+        // If the mirror received the znode's creation event, it has missed none of the znode's changes. If a new znode
+        // appeared without that event, add it to its parent's count of child changes now.
         boolean creationSeen = before == null && reports.beginsWithCreation(path);
         if (before == null && !recreated && !creationSeen) {
             copy.countChildren(path, 1);
@@ -343,9 +345,10 @@ public final class TreeMirror {
     }
 
     /**
-     * Returns how many child creations and deletions to record as seen for a znode that has just been read. This is the
-     * stat's cversion if the mirror is live or has seen the znode's creation. Otherwise it is the previous count, so
-     * that the resync can still detect missed child changes by comparing it with the cversion.
+     * Returns the number of child creations and deletions that the mirror should consider known for a znode that it has
+     * just read. This is the stat's cversion if the mirror is live or has seen the znode's creation. Otherwise the
+     * previous count is kept, so that the resync can still detect missed child changes by comparing that count with the
+     * cversion.
      */
     private int childOps(TreeCopy.@Nullable Node before, boolean creationSeen, Stat stat) {
         if (level == Level.LIVE || creationSeen) {
@@ -411,8 +414,9 @@ public final class TreeMirror {
                 boolean expected = copy.get(ask.path()) != null;
                 forget(ask.path());
                 if (expected && !ask.path().equals(root) && unlisted.remove(ZnodePath.parent(ask.path()))) {
-                    // A child is missing although its parent's stat showed no change, so the ensemble was rebuilt with
-                    // different children. List the parent's children, which the resync had skipped.
+                    // A known child has disappeared although its parent's stat showed no change, which means that the
+                    // ensemble was rebuilt with different children. The resync had skipped listing the parent, so list
+                    // it now.
                     list(ZnodePath.parent(ask.path()), out);
                 }
             }
@@ -522,15 +526,15 @@ public final class TreeMirror {
         differing += unknown;
         TreeCopy.Node self = copy.get(path);
         int known = self == null ? 0 : self.childOps();
-        // cversion counts every creation and deletion of a child. If it does not match the differences found, a child
-        // came and went during the disconnection.
+        // cversion counts every creation and deletion of a child. If it has advanced by a different amount than the
+        // listing explains, the mirror has missed changes, such as a child that came and went during the disconnection.
         if (syncedOnce && stat.cversion() - known != differing) {
             reports.add(gap(path, completeZxid, replyZxid));
         }
         if (self != null && isSameZnode(self.stat(), stat)) {
             boolean sameData = isSameWrite(self.stat(), stat);
-            // Do not count the newly discovered children as seen child changes yet. Each is counted when its creation
-            // is reported.
+            // Leave the newly discovered children out of the znode's count of known child changes for now. Each is
+            // counted when its creation is reported.
             copy.put(path, sameData ? stat : self.stat(), self.data(), stat.cversion() - unknown);
         }
     }

@@ -20,7 +20,10 @@ public sealed interface TreeMirrorInput {
         RESUME
     }
 
-    /** The client has connected. The mirror must add its watch again unless the session has survived. */
+    /**
+     * Signals that the client has connected. The mirror must add its watch again unless the session is the same as
+     * before.
+     */
     record Up(boolean sameSession) implements TreeMirrorInput {
         @Override
         public Kind kind() {

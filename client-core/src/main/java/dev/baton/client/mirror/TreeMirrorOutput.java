@@ -34,8 +34,8 @@ public sealed interface TreeMirrorOutput {
     }
 
     /**
-     * Asks the driver to read a znode and to report the result as an {@code Answer} input, unless the request's epoch
-     * is over by then.
+     * Asks the driver to read a znode and to report the result as an {@code Answer} input, unless the request has
+     * become outdated by then, as it does after a disconnection.
      *
      * @param forSync whether the read is part of a resync rather than triggered by an event
      */

@@ -5,7 +5,7 @@ import dev.baton.wire.op.OpResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives the result of an {@link Operation}. The state machine never completes it itself. The driver calls
+ * Receives the result of an {@link Operation}. The state machine never calls this interface itself; its driver calls
  * {@link #succeed} or {@link #fail} exactly once, on the callback thread or on the event loop.
  */
 public interface Completion {

@@ -36,25 +36,25 @@ final class FrameDispatcher {
     }
 
     /**
-     * Returns the highest zxid of any reply that came while all watches were registered. After a reconnection, the client asks for the events it has missed since
-     * this zxid. An event's zxid would not do, because more events of the same transaction may follow it, whereas a
-     * reply comes after all events of its zxid.
+     * Returns the highest zxid of any reply that arrived while all watches were registered. After a reconnection, the
+     * client asks for the events it has missed since this zxid. The zxid of a watch event would not be safe for that,
+     * because more events of the same transaction may follow, whereas a reply comes after all events of its zxid.
      */
     long zxidAnswered() {
         return zxidAnswered;
     }
 
     /**
-     * Returns the zxid that the server must reach so that this session sees no older data than the client's earlier
-     * sessions did, or 0 if it has reached it.
+     * Returns the highest zxid that the client's earlier sessions have seen, or 0 if the current session has already
+     * caught up with it. Until then, the server could return older data than the client has read before.
      */
     long zxidToCatchUp() {
         return zxidSeen < zxidOfEarlierSessions ? zxidOfEarlierSessions : 0;
     }
 
     /**
-     * Records that the server is up to date, so that the client stops waiting for it to reach the zxids that earlier
-     * sessions have seen.
+     * Records that the server is known to be up to date. The client then no longer requires it to reach the highest
+     * zxid of earlier sessions.
      */
     void caughtUp() {
         zxidOfEarlierSessions = 0;
@@ -97,9 +97,9 @@ final class FrameDispatcher {
     }
 
     /**
-     * Records the zxid of a reply as the point from which to ask for missed events after a reconnection. Replies are
-     * ignored while watches are still being re-registered, which a ping reply can overtake: the server has not sent the
-     * events of the remaining watches yet.
+     * Records the zxid of a reply as the point from which to ask for missed events after a reconnection. Does nothing
+     * while watches are still being re-registered, because a ping reply can arrive before the server has sent the
+     * missed events for the remaining watches.
      */
     private void answered(long zxid) {
         if (watches.isReregistered()) {
@@ -119,8 +119,8 @@ final class FrameDispatcher {
             return ReplyEffect.NONE;
         }
         answered(header.zxid());
-        // Reset the reconnection backoff on a reply rather than on the handshake. Otherwise it would never grow with a
-        // server that grants sessions and then drops them.
+        // Reset the reconnection backoff on a reply rather than on the handshake. Otherwise the backoff would never
+        // grow if a server accepts the handshake and then drops the connection every time.
         hosts.resetBackoff();
         if (header.xid() == ReservedXids.PING) {
             return keepalive.takePong() ? ReplyEffect.NONE : violation("an unexpected ping reply");

@@ -42,8 +42,8 @@ final class HostCursor {
     }
 
     /**
-     * Returns whether the number of failed rounds over all hosts since the last reply is even. This lets the client
-     * alternate between two kinds of handshake.
+     * Returns whether the client has tried all hosts an even number of times since the last reply. The client uses this
+     * to alternate between two kinds of handshake from one round of attempts to the next.
      */
     boolean isEvenRound() {
         return consecutiveFailures / hosts.size() % 2 == 0;

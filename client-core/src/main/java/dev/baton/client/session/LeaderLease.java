@@ -38,8 +38,9 @@ final class LeaderLease {
 
     private static final long NONE = -1;
 
-    // A ring buffer of answered requests, oldest first. The follower has reported the entries below index "reported" to
-    // the leader, and the leader is known to have received the reports for those below "proven".
+    // A ring buffer of answered requests, oldest first. For the entries below index "reported", the follower has sent
+    // its session activity report to the leader. For those below "proven", the leader is known to have received that
+    // report.
     private final long[] sentNanos = new long[REPLIES_MAX];
     private final long[] answeredNanos = new long[REPLIES_MAX];
     private final long[] reportedNanos = new long[REPLIES_MAX];
@@ -96,8 +97,9 @@ final class LeaderLease {
     }
 
     /**
-     * Records a reply that came through a leader, possibly a deposed one. It shows that the follower has sent its
-     * activity report for sufficiently old requests (stage 2 in the class comment).
+     * Records a reply that came through a leader, possibly a deposed one. The reply proves that the follower has
+     * reported some of the session's activity to the leader: all requests that were answered at least one reporting
+     * period before {@code sentAtNanos} (stage 2 in the class comment).
      */
     void synced(long sentAtNanos, long nowNanos) {
         while (reported < count && answeredNanos[slot(reported)] <= sentAtNanos - reportingPeriodNanos()) {
@@ -110,15 +112,16 @@ final class LeaderLease {
      * lease (stage 3 in the class comment).
      */
     void committed(long sentAtNanos, long nowNanos) {
-        // The commit shows that the leader has not been deposed, so a handshake that resumed the session on this
-        // connection now extends the lease.
+        // The commit shows that the leader has not been deposed. If the session was resumed on this connection, the
+        // lease can therefore start at the time of that handshake.
         startNanos = Math.max(startNanos, resumedNanos);
         // Extend the lease only for requests that the follower had reported before this write was sent. Only those
         // reports are certain to have reached the leader ahead of the write.
         while (proven < reported && reportedNanos[slot(proven)] <= sentAtNanos) {
             startNanos = Math.max(startNanos, sentNanos[slot(proven++)]);
         }
-        // Like a sync, a committed write also shows that the follower has reported earlier requests.
+        // Like a sync, a committed write also proves that the follower has reported earlier session activity to the
+        // leader.
         synced(sentAtNanos, nowNanos);
     }
 

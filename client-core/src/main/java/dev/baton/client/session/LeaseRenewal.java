@@ -21,8 +21,8 @@ final class LeaseRenewal {
     private static final double SUFFICIENT_FRACTION = 0.4;
 
     /**
-     * The fraction of the session timeout at which a shrinking lease triggers an extra renewal. It is just below the
-     * minimum that regular renewals maintain.
+     * An extra renewal is sent when the remaining lease falls to this fraction of the session timeout. The value is
+     * just below the minimum that regular renewals maintain.
      */
     private static final double LOW_FRACTION = 0.3;
 
@@ -85,8 +85,9 @@ final class LeaseRenewal {
     }
 
     private long regularDueNanos() {
-        // Postpone a regular renewal if the application's writes have kept the lease long enough. Do not postpone it
-        // after an extra renewal, or it would come too late and make another extra renewal necessary, over and over.
+        // Postpone a regular renewal if the application's writes have already extended the lease. The exception is the
+        // first regular renewal after an extra one: if postponed, it would come too late and cause another extra
+        // renewal, over and over.
         return regular
                 ? Math.max(nextRegularNanos, lease.expiryNanos() - fractionOfTimeout(SUFFICIENT_FRACTION))
                 : nextRegularNanos;
@@ -118,9 +119,9 @@ final class LeaseRenewal {
         if (phase == Phase.SYNCING && accepted) {
             phase = Phase.SYNCED;
             if (regular) {
-                // Schedule the next renewal from the time of this reply, not from the send time. The next sync must
-                // come a full reporting period later to prove that the follower has reported this activity to the
-                // leader.
+                // Schedule the next renewal from the time of this reply, not from the send time. Followers report
+                // session activity to the leader periodically, and the next sync proves that this renewal was reported
+                // only if it is sent a full period later.
                 nextRegularNanos = nowNanos + lease.reportingPeriodNanos();
             }
             return;

@@ -35,21 +35,28 @@ public final class Operation {
         /** No lookup or probe is needed; the original request is sent. */
         NONE,
         /**
-         * The reply to a protected create was lost. The client must look for the znode before sending anything else.
+         * The reply to a protected create was lost. The client must find out whether the znode was created before it
+         * sends anything else.
          */
         NEEDED,
         /**
-         * The client has sent a quorum check before looking for the znode, because the new server may not have applied
-         * the create yet.
+         * The reply to a protected create was lost, and the client has sent a no-op write to make its current server
+         * catch up with the leader. Only then can it tell whether the znode was created.
          */
         CHECKING_QUORUM,
-        /** The client is listing the parent's children to look for the znode. */
+        /**
+         * The reply to a protected create was lost, and the client is listing the parent's children to find out whether
+         * the znode was created.
+         */
         LISTING,
-        /** The client has found the znode and is reading its stat. */
+        /**
+         * The reply to a protected create was lost. The client has found the created znode among its parent's children
+         * and is reading its stat.
+         */
         READING_STAT,
         /**
-         * The server may have closed the connection because it does not support this kind of create. The client finds
-         * out by sending a create of the same kind that has no effect.
+         * The connection was lost during a kind of create that the server may not support. To find out whether that was
+         * the cause, the client sends a create of the same kind that has no effect.
          */
         PROBING_CREATE,
         /** The client is probing whether the server supports several watch modes on one path. */
@@ -68,8 +75,8 @@ public final class Operation {
     Resolution resolution = Resolution.NONE;
     int xid;
     /**
-     * The opcode of the request that was last sent for this operation. During a {@link Resolution}, it is that of the
-     * lookup or probe.
+     * The opcode of the request that was last sent for this operation. It differs from the user's request while, for
+     * example, the client is looking up the outcome of a create or probing the server's features.
      */
     OpCode wireOp;
 
@@ -225,7 +232,7 @@ public final class Operation {
         return !mayChangeData();
     }
 
-    // compare by identity: only the client's own quorum check is known to change nothing
+    // compare by identity: QuorumCheck.REQUEST is the only write known to change nothing
     @SuppressWarnings("ReferenceEquality")
     private boolean mayChangeData() {
         return request.op().isWrite() && request != QuorumCheck.REQUEST;

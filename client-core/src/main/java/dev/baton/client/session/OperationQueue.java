@@ -202,8 +202,9 @@ final class OperationQueue {
         // reads. Replies are matched in order, so send these alone.
         OpCode op = operation.request().op();
         boolean overtakes = readOnly && (op.isWrite() || op == OpCode.SYNC);
-        // Also send an operation alone if it mixes watch modes, because its request depends on which watches exist. The
-        // same goes for one that the server may not support, so that a closed connection can be blamed on it.
+        // Also send an operation alone if its path has watches of other modes, because the request to send depends on
+        // which watches exist. Likewise if the server may not support the operation, so that a closed connection can be
+        // attributed to it.
         operation.isolated = operation != resolving && (mixesModes || overtakes || features.isSuspect(requiredOp));
         if (operation.isolated && !inFlight.isEmpty()) {
             draining = operation;
@@ -225,7 +226,8 @@ final class OperationQueue {
 
     private boolean mayBatch(Operation operation) {
         if (features.isMissing(OpCode.MULTI_READ)) {
-            batcher.disable(); // permanently, since another try could cost another connection
+            // stop batching for good, because retrying multiRead could make the server disconnect again
+            batcher.disable();
         }
         return batcher.canBatch(operation) && (inFlight.isEmpty() || !features.isSuspect(OpCode.MULTI_READ));
     }
@@ -501,9 +503,9 @@ final class OperationQueue {
                 operation.resolution = Operation.Resolution.NEEDED;
                 retries.add(operation);
             } else if (features.isSuspect(operation.requiredOp) || features.isMissing(operation.requiredOp)) {
-                // The server may have closed the connection because it does not support this kind of create. If so,
-                // nothing was created and the caller can fall back to another kind, so find out before reporting an
-                // unknown outcome.
+                // The server may have closed the connection because it does not support this kind of create. In that
+                // case nothing was created, and the caller can fall back to another kind. Probe the server's support
+                // before reporting an unknown outcome.
                 operation.resolution = Operation.Resolution.PROBING_CREATE;
                 retries.add(operation);
             } else {

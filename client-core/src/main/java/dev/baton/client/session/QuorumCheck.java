@@ -13,8 +13,9 @@ import java.util.List;
  */
 public final class QuorumCheck {
     /**
-     * The transaction to send. It is committed even if its check fails, so neither a chroot nor permissions matter. It
-     * checks a znode that stays readable when the root is protected, which keeps failures out of audit logs.
+     * A transaction that only checks that {@code /zookeeper/config} exists. It goes through a quorum even if the check
+     * fails, so neither a chroot nor permissions matter. That znode stays readable when the root is protected, which
+     * keeps failures out of audit logs.
      */
     public static final Multi.Request REQUEST = new Multi.Request(List.of(new Check.Request("/zookeeper/config", -1)));
 

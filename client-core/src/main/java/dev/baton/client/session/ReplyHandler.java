@@ -83,8 +83,8 @@ final class ReplyHandler {
     }
 
     /**
-     * Dispatches an event to its watchers, unless the close request is next in line for a reply. At that point the
-     * server is deleting the session's ephemeral znodes, and their owners must not mistake that for a lost lock.
+     * Dispatches an event to its watchers, unless the oldest unanswered request is closeSession. At that point the
+     * server is deleting the session's ephemeral znodes, and recipes must not mistake those deletions for lost locks.
      */
     void onEvent(WatcherEvent event, long eventZxid, SessionOutbox out) {
         Operation due = operations.oldest();
@@ -97,8 +97,9 @@ final class ReplyHandler {
     ReplyEffect onReply(ReplyHeader header, WireReader body, long zxid, SessionOutbox out) {
         boolean unimplemented = header.err() == ErrorCode.UNIMPLEMENTED.code();
         if (unimplemented) {
-            // Apache ZooKeeper sends this reply immediately, ahead of earlier replies, and then closes the connection.
-            // So look the operation up by xid before the order check below, which may fail.
+            // Apache ZooKeeper sends UNIMPLEMENTED immediately, ahead of the replies to earlier requests, and then
+            // closes the connection. So look the operation up by xid first, before the reply is rejected for being out
+            // of order.
             failUnsupported(operations.inFlight(header.xid()), zxid, out);
         }
         Operation operation = match(header.xid());
@@ -127,8 +128,8 @@ final class ReplyHandler {
             return ReplyEffect.SESSION_GONE;
         }
         keepalive.updateLease(operation, code, body, out);
-        // No caller is waiting for a lease renewal or for an operation that has already timed out. Their replies only
-        // update the keepalive, the lease and the watches.
+        // No caller is waiting for a lease renewal or for an operation that has already timed out. For these, only the
+        // client's record of its watches still needs updating.
         if (operation.isDone() || keepalive.renewal().owns(operation)) {
             watches.onLateReply(operation, code, out);
             return ReplyEffect.NONE;
@@ -303,8 +304,9 @@ final class ReplyHandler {
         if (operation.isCloseSession()) {
             return ReplyEffect.CLOSED;
         }
-        // An internal multi is the quorum check that makes the server catch up with what an earlier session has seen.
-        // The quorum checks of lease renewals never reach this method.
+        // This multi is the no-op write that the client sends at the start of a new session, so that reads cannot
+        // return older data than the previous session saw. If it succeeded, the server has caught up. Lease renewals
+        // send the same request, but their replies are handled elsewhere.
         if (operation.request() instanceof Multi.Request) {
             return code == ErrorCode.OK ? ReplyEffect.CAUGHT_UP : ReplyEffect.NONE;
         }
@@ -316,8 +318,8 @@ final class ReplyHandler {
             saslToken = Sasl.Response.read(body).token();
             return ReplyEffect.SASL_ANSWER;
         }
-        // The only other internal request is the re-registration of watches. If it failed, watchers would silently miss
-        // events, so drop the connection and register them on the next one.
+        // Any other internal request re-registers watches. If it failed, watchers would silently miss events, so drop
+        // the connection and register the watches on the next one.
         if (code != ErrorCode.OK) {
             violation = code + " in reply to the re-registration of watches";
             return ReplyEffect.VIOLATION;
@@ -344,7 +346,8 @@ final class ReplyHandler {
             operation.stage = Operation.Stage.DONE;
             out.add(new SessionOutput.Complete(operation, null, zxid));
         } else if (code == ErrorCode.NO_WATCHER && watches.onNoWatcher(operation, out)) {
-            // The server no longer has the watch, but the client had a watcher to remove, so the removal has succeeded.
+            // The server no longer has the watch, but the client has removed its own watcher, so report the removal as
+            // successful.
             complete(operation, EmptyResponse.INSTANCE, zxid, out);
         } else if (code == ErrorCode.MARSHALLING_ERROR && operation.wireOp() == OpCode.ADD_WATCH) {
             // Apache ZooKeeper reports any exception as MARSHALLING_ERROR. For addWatch, it means that the server's
@@ -415,8 +418,9 @@ final class ReplyHandler {
 
     private void onStatReply(Operation operation, ErrorCode code, WireReader body, long zxid, SessionOutbox out) {
         if (code == ErrorCode.NO_NODE && isEphemeral((CreateRequest) operation.request())) {
-            // The znode was deleted after the listing, so create it again. A persistent znode may be a message that
-            // another client has consumed, and must not be created twice.
+            // The created znode was deleted after the client found it in the listing. Create it again only if it is
+            // ephemeral: a persistent znode may be a message that another client has consumed, and must not be created
+            // twice.
             operations.continueResolving(operation, Operation.Resolution.NONE);
         } else if (code == ErrorCode.OK) {
             Stat stat = Exists.Response.read(body).stat();

@@ -76,8 +76,8 @@ final class ServerFeatures {
     }
 
     /**
-     * Returns the operation that the server must support to execute a request. For a transaction, this is an optional
-     * operation that it contains, if any.
+     * Returns the opcode that the server must support to execute a request. If the request is a transaction with a step
+     * that some servers do not support, the result is the opcode of the first such step.
      */
     static OpCode neededBy(OpRequest request) {
         if (request instanceof Multi.Request multi) {
@@ -134,7 +134,10 @@ final class ServerFeatures {
         return closes.containsKey(op) && isOptional(op);
     }
 
-    /** Returns whether the last frame rejected an unsupported operation, so the server will probably disconnect. */
+    /**
+     * Returns whether the server's last reply rejected an unsupported operation, in which case the server will probably
+     * close the connection.
+     */
     boolean isCloseExpected() {
         return closeExpected;
     }
@@ -171,8 +174,8 @@ final class ServerFeatures {
      */
     void disconnected(Iterable<Operation> inFlight, SessionOutbox out) {
         boolean explained = closeExpected;
-        // Blame the closed connection once on each opcode in flight. Opcodes that a server has answered before cannot
-        // be the cause, so they start out in the set and are skipped.
+        // Treat each distinct opcode in flight as a possible cause of the disconnection. Skip opcodes that a server has
+        // answered before, since those are known to be supported.
         Set<OpCode> seen = EnumSet.copyOf(answered);
         long largest = 0;
         for (Operation operation : closeExpected ? List.<Operation>of() : inFlight) {
@@ -187,8 +190,9 @@ final class ServerFeatures {
             explained = true;
             closedDuringLargeRequest(largest, out);
         }
-        // No request explains this disconnection, so the server may have been upgraded or reconfigured. Try the
-        // unsupported operations again, but mark them as unsupported as soon as they cause one more disconnection.
+        // No request explains this disconnection, so the server may have been restarted with a new version or
+        // configuration. Allow the unsupported operations again, but mark each as unsupported if it causes one more
+        // disconnection.
         if (!explained) {
             largeCloses = 0;
             rejectedBytes = Long.MAX_VALUE;
@@ -210,7 +214,8 @@ final class ServerFeatures {
         OpCode op = operation.requiredOp;
         if (isOptional(op)) {
             // With several requests in flight, any of them could have made the server close the connection. So count
-            // the disconnection against this operation only if it was sent alone; otherwise just mark it as suspect.
+            // the disconnection against this operation only if it was sent alone. Otherwise just mark the operation as
+            // suspect, so that it is sent alone next time.
             if (closes.merge(op, operation.isolated ? 1 : 0, Integer::sum) >= CLOSES_MAX) {
                 markMissing(op, out);
             }

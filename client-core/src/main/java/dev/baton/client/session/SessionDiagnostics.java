@@ -44,8 +44,8 @@ final class SessionDiagnostics {
      * @param earlierZxid the zxid that the server has not reached; 0 if there is none
      */
     void reportIfRewound(long earlierZxid, long zxid, SessionOutbox out) {
-        // Do not warn if the zxid's counter is 0. A new leader reports the start of its epoch as its zxid, but that is
-        // not a transaction, so its followers can legitimately have a lower one.
+        // Do not warn if the lower 32 bits of the earlier zxid are 0. A new leader reports such a zxid for the start of
+        // its epoch, but no transaction has it, so the followers' zxids can legitimately be lower.
         if ((int) earlierZxid != 0) {
             out.add(SessionOutput.Trace.warn(
                     "zxids went backwards from 0x" + Long.toHexString(earlierZxid) + " to 0x" + Long.toHexString(zxid)

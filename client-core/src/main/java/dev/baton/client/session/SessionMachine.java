@@ -222,9 +222,9 @@ public final class SessionMachine {
         if (!readOnlyAllowed || frames.zxidToCatchUp() == 0) {
             return credentials.request(frames.zxidSeen(), readOnlyAllowed);
         }
-        // A read-only server may be behind what earlier sessions have seen, and cannot catch up. Send their highest
-        // zxid, so that such a server refuses the connection. A rebuilt ensemble would refuse that zxid forever,
-        // though, so every other round over the hosts omits it and accepts only writable servers.
+        // A read-only server may be behind what earlier sessions have seen, and cannot catch up. Send the highest zxid
+        // of those sessions, so that such a server refuses the connection. A rebuilt ensemble would refuse that zxid
+        // forever, though, so in alternate rounds of attempts, omit the zxid and accept only writable servers.
         return hosts.isEvenRound()
                 ? credentials.request(frames.zxidToCatchUp(), /* readOnlyAllowed= */ true)
                 : credentials.request(frames.zxidSeen(), /* readOnlyAllowed= */ false);
@@ -239,7 +239,7 @@ public final class SessionMachine {
     private void onHandshake(SessionInput.Frame frame, long now, SessionOutbox out) {
         if (now >= keepalive.sessionDeadlineNanos()) {
             // The session has already expired by the client's clock, so do not resume it even if the server has kept
-            // it. The deadline check at the end of this step declares it lost.
+            // it. The next deadline check reports the session as lost.
             return;
         }
         ConnectResponse response = frames.handshake(frame);
@@ -249,9 +249,9 @@ public final class SessionMachine {
             // we asked for a new one. A refusal loses nothing, so it is just a failed attempt.
             if (credentials.id() != 0) {
                 if (frames.zxidSeen() == 0) {
-                    // The server that opened this session never answered a request, as happens when it rejects the
-                    // ensemble name. Going back to it would open and lose one session after another, so open the next
-                    // session on the server that has just reported the expiry.
+                    // The server that opened the expired session never answered a request, as happens when it rejects
+                    // the ensemble name. Going back to that server would lose one session after another, so open the
+                    // next session on the server that has just reported the expiry.
                     hosts.prefer(connection.host());
                 }
                 if (!closing) {
@@ -276,8 +276,8 @@ public final class SessionMachine {
         operations.connected(readOnly);
         long timeoutNanos = response.timeoutMillis() * NANOS_PER_MILLI;
         if (resumed) {
-            // A server with different limits may grant a longer timeout than the first one did, but a new leader still
-            // uses the timeout that was logged when the session was opened. Only the shorter one is safe.
+            // A server with different limits may grant a longer session timeout than the server that opened the
+            // session, but a new leader would still use the original timeout. So keep the shorter of the two.
             timeoutNanos = Math.min(timeoutNanos, keepalive.timeoutNanos());
         }
         keepalive.opened(timeoutNanos, connection.handshakeSentNanos(), now);
@@ -349,8 +349,8 @@ public final class SessionMachine {
         int before = hosts.size();
         hosts.update(newHosts);
         if (connection.isUp()) {
-            // Updating the list has reset the host cursor. Move it past the connected server again, so that the next
-            // attempt starts with a different one.
+            // Updating the list has reset the position in it. Advance past the connected server again, so that the next
+            // connection attempt starts with a different server.
             hosts.reached(connection.host());
             rebalancer.hostsChanged(connection.host(), before, now);
         }
@@ -389,7 +389,8 @@ public final class SessionMachine {
             features.heard();
             applyEffect(frames.frame(frame, out), now, out);
             if (features.isCloseExpected() && connection.isUp() && !keepalive.isPingOutstanding()) {
-                // Ping, so that requests can resume once the reply shows that the server keeps the connection open.
+                // The server has rejected an unsupported operation and may be about to disconnect, so sending is
+                // paused. Send a ping: a reply shows that the connection is still open, and requests can resume.
                 keepalive.ping(now, out);
             }
             return;
@@ -482,8 +483,8 @@ public final class SessionMachine {
         if (!connection.isEnded()) {
             connection.reconnectToClose(now, closeDeadlineNanos);
         }
-        // If the client is still connecting or authenticating, neither branch applies, and restoreSessionState() sends
-        // the close request later.
+        // If the client is still connecting or authenticating, nothing is sent now; restoreSessionState() sends the
+        // close request once the connection is ready.
         if (!connection.isConnected() && !canCloseSession()) {
             completeClose("the client was closed while disconnected", out);
         } else if (connection.isUp() && !sasl.isInProgress()) {
@@ -524,8 +525,8 @@ public final class SessionMachine {
             return;
         }
         if (wasUp) {
-            // A request in flight can be the cause only if the server closed the connection. This must run before
-            // connectionLost(), which clears the list of those requests.
+            // A request in flight can have caused the disconnection only if the server closed the connection. Record
+            // this before calling connectionLost(), which clears the requests in flight.
             features.disconnected(closedBy == ClosedBy.PEER ? operations.inFlight() : List.of(), out);
         }
         dropConnection();
@@ -638,8 +639,8 @@ public final class SessionMachine {
     }
 
     private void fireDeadlines(long now, SessionOutbox out) {
-        // Session expiry comes first, so that nothing below pings, renews or reconnects for a session that has already
-        // expired. It also lets pending operations fail with the expiry instead of their own timeout.
+        // Check for session expiry first, so that the client does not ping, renew or reconnect for a session that has
+        // already expired. This also makes pending operations fail with the expiry instead of their own timeout.
         if (now >= keepalive.sessionDeadlineNanos()) {
             expireSession(
                     ConnectionStateReason.EXPIRED_LOCALLY,

@@ -148,8 +148,8 @@ final class WatchManager implements OperationQueue.WatchIndex {
     }
 
     /**
-     * Handles a {@code NO_WATCHER} reply by removing the client's own record of the watch. Returns whether there was
-     * one.
+     * Handles a {@code NO_WATCHER} reply to a removal by removing the client's own record of the watch. Returns whether
+     * the client had such a record.
      */
     boolean onNoWatcher(Operation operation, SessionOutbox out) {
         WatchUpdate watch = operation.watch();
@@ -256,9 +256,9 @@ final class WatchManager implements OperationQueue.WatchIndex {
 
     /**
      * Returns the request to send if the path has watches of other modes and the server stores only one mode per path.
-     * The server keeps the mode that reports the most events, and the registry distributes them to all watchers.
-     * Returns null if no single mode serves all watchers, because a recursive watch does not report changes to the
-     * child list.
+     * The server is left with the mode that reports the most events, and the client passes each event to the matching
+     * watchers. Returns null if no single mode serves all watchers, which can happen because a recursive watch does not
+     * report changes to the child list.
      */
     private static @Nullable OpRequest requestForSharedMode(Operation operation, WatchUpdate watch, Set<Table> others) {
         String path = operation.serverPathOrRoot();
@@ -306,7 +306,7 @@ final class WatchManager implements OperationQueue.WatchIndex {
     private boolean isNeededByOthers(WatchUpdate removal, String path, Collection<Operation> inFlight) {
         Set<Table> tables = WatchRegistry.tablesOf(type(removal));
         if (registry.hasMoreThan(inFlight.size() + 1, tables, path)) {
-            return true; // the removals in flight are too few to remove every watcher, so skip the scan
+            return true; // the path has more watchers than the requests in flight could remove, so skip the scan
         }
         Set<Watcher> leaving = new LinkedHashSet<>();
         leaving.add(watcher(removal));

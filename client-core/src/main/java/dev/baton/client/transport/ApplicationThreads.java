@@ -77,8 +77,9 @@ public final class ApplicationThreads {
             thread.setDaemon(true);
             return thread;
         };
-        // The inherited context refers to the class loader of every method on the caller's stack, even without a
-        // security manager. A privileged action cuts the stack off here.
+        // A new thread inherits an access control context that refers to the class loader of every method on the
+        // caller's stack, even without a security manager. Create the thread in a privileged action, which keeps the
+        // caller's stack out of that context.
         return INHERITS_ACCESS_CONTEXT ? java.security.AccessController.doPrivileged(create) : create.run();
     }
 

@@ -108,17 +108,18 @@ final class CallbackThreadPool implements Executor {
         }
 
         /**
-         * Waits for work, and returns false if the idle timeout elapses. To avoid a lost wakeup, the thread enters
-         * {@code idle} before it leaves {@code searching}, and then checks the queue once more. It therefore sees any
-         * task added earlier, and whoever adds one later finds it in {@code idle}.
+         * Waits for work, and returns false if the idle timeout elapses. To avoid a lost wakeup, the thread adds itself
+         * to the idle list before it stops counting as searching for work, and then checks the task queue once more. It
+         * therefore sees any task that was added earlier, and a thread that adds a task later finds it in the idle
+         * list.
          */
         private boolean sleep() {
             called = false;
             idle.addFirst(this);
             searching.decrementAndGet();
             if (!tasks.isEmpty() && searching.compareAndSet(0, 1)) {
-                // A task has arrived and no thread is searching, so take it instead of sleeping. Winning the
-                // compareAndSet means that no other thread is about to remove this one from the idle list.
+                // A task has arrived and no other thread is looking for work, so take the task instead of sleeping. If
+                // the compareAndSet succeeds, no other thread is about to remove this thread from the idle list.
                 idle.removeFirstOccurrence(this);
                 return true;
             }

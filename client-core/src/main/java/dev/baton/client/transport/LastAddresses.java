@@ -38,9 +38,9 @@ public final class LastAddresses implements NameLookup {
             if (TEMPORARY.stream().anyMatch(text::endsWith)) {
                 undecided.add(host);
             } else if (!text.equals(host)) {
-                // The name server has answered that the host does not exist, so stop falling back. A message that is
-                // just the host name says nothing new: the JDK is replaying the previous failure, which it caches for
-                // ten seconds.
+                // The name server has answered that the host does not exist, so stop using its last known addresses. An
+                // exception whose message is just the host name is not such an answer: the JDK is replaying the
+                // previous failure, which it caches for ten seconds.
                 undecided.remove(host);
             }
             List<InetAddress> known = last.get(host);

@@ -139,8 +139,9 @@ final class SerialCallbackExecutor {
 
     /**
      * Returns a future that completes when all watch events and state changes queued so far have been delivered. A
-     * caller cancels it to report that a callback is blocked. The executor then logs where the callback is stuck, and
-     * returns completed futures until the next event is delivered, so that other callers do not wait too.
+     * caller cancels the future to report that a callback is blocked. The executor then logs where the callback is
+     * stuck. Until the next event is delivered, this method returns completed futures, so that other callers do not
+     * wait too.
      */
     CompletableFuture<@Nullable Void> eventsDelivered() {
         CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
@@ -251,8 +252,8 @@ final class SerialCallbackExecutor {
             done++;
             left = batchCount.decrementAndGet();
         } while (left > 0 && done < BATCHES_PER_TASK);
-        // Once the queue is empty, another thread may already have started delivering callbacks, so clear the field
-        // only if it still refers to this thread.
+        // Once the queue is empty, another thread may already have started delivering callbacks. So clear the record of
+        // the running thread only if it still refers to this thread.
         RUNNER.compareAndSet(this, current, null);
         if (left > 0) {
             start();

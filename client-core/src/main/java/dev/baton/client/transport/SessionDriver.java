@@ -44,8 +44,8 @@ import org.slf4j.Logger;
  */
 public final class SessionDriver {
     /**
-     * The lower bound of the in-flight limit for recipes and caches. They send groups of up to hundreds of requests and
-     * retry each group as a whole, so under a limit smaller than the group they would retry forever.
+     * The lowest allowed in-flight limit for recipes and caches. They send groups of up to hundreds of requests and
+     * retry each group as a whole, so they would retry forever if the limit were smaller than a group.
      */
     private static final int LIBRARY_LIMIT_MIN = 8_192;
 
@@ -84,7 +84,7 @@ public final class SessionDriver {
 
     private final LoopTasks tasks = new LoopTasks();
 
-    /** Runs tasks in place of the event loop after the loop has shut down along with its last client. */
+    /** Runs tasks that are submitted after the event loop has shut down, which happens when its last client closes. */
     private final Executor afterLoop = new SerialWorker(application.workers());
 
     private final AtomicBoolean drainScheduled = new AtomicBoolean();
@@ -173,8 +173,8 @@ public final class SessionDriver {
             scheduleDrain();
             return;
         }
-        // The caller is one of this client's event loop tasks. Bypass the submission queue, so that the request is sent
-        // ahead of any that were submitted after that task.
+        // The caller is one of this client's event loop tasks. Bypass the submission queue, so that this request is
+        // sent ahead of the requests that other threads submitted after that task.
         outgoing.add(operation);
         if (!draining) {
             scheduleDrain();
@@ -517,8 +517,8 @@ public final class SessionDriver {
     private void deliver(PendingCallbacks callbacks) {
         // Count the watch events first: a thread woken by a reply must know how many earlier events to wait for.
         callbackExecutor.announce(callbacks.events());
-        // Run the event loop's callbacks first. They forward some calls to the callback thread, such as a recipe's
-        // reaction to a state change, and those must run before the application's own callbacks.
+        // Run the event loop's callbacks first. They may queue work for the callback thread, such as a recipe's
+        // reaction to a state change, and that work must run before the application's own callbacks.
         callbackExecutor.deliverOnEventLoop(callbacks.onEventLoop());
         if (!callbacks.forCallbackThread().isEmpty()) {
             callbackExecutor.offer(callbacks.forCallbackThread());
@@ -635,8 +635,8 @@ public final class SessionDriver {
             if (timer != null) {
                 timer.cancel(false);
             }
-            // A pause in reading sets drainScheduled without scheduling a task, and the loop may shut down before the
-            // pause is over. Clear the flag, or later submissions would never be drained.
+            // Pausing reads sets drainScheduled without scheduling a task, and the event loop may shut down before
+            // reading resumes. Clear the flag, or later submissions would never be processed.
             drainScheduled.set(false);
             scheduleDrain();
             SharedEventLoops.release(loop);
@@ -668,7 +668,7 @@ public final class SessionDriver {
         @Override
         public void readingPaused() {
             // Pretend that a drain of the submission queue is scheduled, so that submitting threads do not wake the
-            // event loop. It drains the queue after the pause anyway.
+            // event loop. The loop drains the queue anyway when reading resumes.
             drainScheduled.set(true);
         }
 

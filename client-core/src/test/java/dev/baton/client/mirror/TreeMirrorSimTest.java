@@ -60,7 +60,8 @@ class TreeMirrorSimTest {
         // Make sure that the random runs have actually exercised the difficult cases.
         assertThat(gaps).isGreaterThan(SEEDS);
         assertThat(resyncs).isGreaterThan(SEEDS);
-        assertThat(changes).isGreaterThan((scope.isChildren() ? 3 : 10) * SEEDS); // fewer if only children are mirrored
+        // the mirror reports fewer changes if it tracks only the root's children
+        assertThat(changes).isGreaterThan((scope.isChildren() ? 3 : 10) * SEEDS);
     }
 
     private record Done(long zxid, ChangeType type, String path) {}
@@ -127,7 +128,7 @@ class TreeMirrorSimTest {
             if (scope.isChildren()) {
                 checkChangesLeadToTheCopy();
             }
-            if (scope != TreeMirror.Scope.CHILD_NAMES) { // names alone have no zxids to check against
+            if (scope != TreeMirror.Scope.CHILD_NAMES) { // a mirror of child names has no zxids to check
                 checkNothingMissed();
             }
         }

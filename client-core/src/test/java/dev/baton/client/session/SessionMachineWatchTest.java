@@ -171,8 +171,8 @@ class SessionMachineWatchTest {
     }
 
     /**
-     * Watches must be re-registered even if the request is so large that the client suspects its size of causing the
-     * disconnections.
+     * Watches must be re-registered on every connection, even if the client suspects that the large re-registration
+     * request is what makes the server disconnect.
      */
     @Test
     void watchesAreReRegisteredHoweverOftenTheConnectionBreaksDuringIt() {

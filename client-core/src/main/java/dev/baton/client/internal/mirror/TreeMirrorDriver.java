@@ -547,8 +547,9 @@ public final class TreeMirrorDriver implements AutoCloseable {
     }
 
     /**
-     * Returns whether to treat a failed read as a missing znode. When only a znode's children are mirrored, a child
-     * whose data exceeds the frame limit is skipped in this way. An oversized child list is still a failure.
+     * Returns whether to treat a failed read as a missing znode. Besides a znode that does not exist, this applies to a
+     * child whose data exceeds the frame limit, if only the root's children are mirrored. An oversized child list is
+     * still a failure.
      */
     private boolean countsAsMissing(TreeMirrorOutput.Ask ask, Throwable error) {
         if (scope.isChildren()
