@@ -44,8 +44,8 @@ class AbandonedRequestsIT extends RecipeSuite {
         String first = client.create(path + "/job-", null, PROTECTED).path();
         link.blackHole(FaultProxy.Direction.TO_SERVER);
         CompletableFuture<CreateResult> second = client.createAsync(path + "/job-", null, PROTECTED);
-        // Wait for a later request to time out. Requests are sent in order, so the create is then certain to be in
-        // flight.
+        // Wait for a later request to time out. Requests are sent in order, so the create above is then certain to be
+        // in flight.
         assertThatThrownBy(() -> client.withTimeout(Duration.ofMillis(50)).exists(path))
                 .isInstanceOf(DeadlineExceededException.class);
 

@@ -38,8 +38,8 @@ class BlockedCallbacksIT extends RecipeSuite {
 
     /** Blocks the callback thread until the end of the test. */
     private void blockCallbacks(BatonClient client) throws InterruptedException {
-        // Make a blocking call first, which returns only after all pending events have been delivered. Otherwise later
-        // calls would wait for those events.
+        // Make a blocking call first, which returns only after all pending events have been delivered. Otherwise those
+        // events would be stuck behind the blocked callback, and later calls would wait for them.
         client.exists("/");
         CountDownLatch blocked = new CountDownLatch(1);
         closing(release::countDown);
@@ -87,8 +87,8 @@ class BlockedCallbacksIT extends RecipeSuite {
     }
 
     /**
-     * Not run in the simulator, whose client delivers replies and events through one queue, so that a call would wait
-     * for the blocked callback.
+     * Blocking calls must complete promptly while a callback is blocked. This test does not run in the simulator, whose
+     * client delivers replies and events through one queue.
      */
     @ParameterizedTest
     @OnBackEnds(slow = true, simulated = false)

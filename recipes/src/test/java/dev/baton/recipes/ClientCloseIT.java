@@ -175,7 +175,10 @@ class ClientCloseIT extends RecipeSuite {
                 () -> store.staged().isPresent());
     }
 
-    /** Checks that a call's write is undone, whether the call is cancelled before or after the reply to that write. */
+    /**
+     * Cancels a call and closes its client, and checks that the call's write is undone. The call is cancelled once
+     * before and once after the reply to that write.
+     */
     private void cancelAndClose(
             BackEnd kind, OpCode write, Function<BatonClient, CompletableFuture<?>> start, Callable<Boolean> isWritten)
             throws Exception {

@@ -82,8 +82,8 @@ class DeposedLeaderIT extends RecipeSuite {
                         .allMatch(held -> held.isActive().getAsBoolean()));
 
         ensemble.deposeLeader();
-        // Kill the old leader before the clients close, or each would wait for it to confirm that its session is
-        // closed.
+        // Kill the old leader before the clients close. Otherwise each client would wait in vain for that server to
+        // confirm that its session is closed.
         closing(oldLeader::kill);
 
         awaitAnswer(current);
@@ -114,12 +114,12 @@ class DeposedLeaderIT extends RecipeSuite {
         return tests;
     }
 
-    /** Returns calls that complete with true if they act on the state of the old leader. */
+    /** Returns recipe calls that complete with true if they wrongly act on the stale data of the deposed leader. */
     private Map<String, Function<BatonClient, CompletableFuture<Boolean>>> wrongDecisions(
             CompletableFuture<ConsistencyToken> token) {
         Map<String, Function<BatonClient, CompletableFuture<Boolean>>> calls = new LinkedHashMap<>();
-        // The next two calls wait for longer than the request timeout, to verify that their retries also check for a
-        // quorum.
+        // The next two calls have a timeout longer than the request timeout, so they must retry. Their retries must not
+        // trust the deposed leader either.
         calls.put(
                 "caller passes a closed barrier",
                 client -> DistributedBarrier.on(client, path + "/barrier").awaitAsync(BRIEF.multipliedBy(3)));
@@ -167,7 +167,10 @@ class DeposedLeaderIT extends RecipeSuite {
         return new Competitor(client, path + "/" + holder, first, Duration.ZERO, this::closing);
     }
 
-    /** Returns the result of a call, or false if it failed, which is acceptable because it cannot reach a quorum. */
+    /**
+     * Returns the result of a call, or false if the call failed. Failing is acceptable, because the client cannot reach
+     * a quorum.
+     */
     private static boolean isTrue(CompletableFuture<Boolean> call) throws Exception {
         try {
             return get(call);

@@ -96,8 +96,8 @@ enum Holder {
             case COHORT_LOCK -> lock(CohortLock.of(Mutex.on(client, path), 3).acquireAsync(FOREVER), held);
             case SEMAPHORE -> lock(DistributedSemaphore.on(client, path, 1).acquireAsync(FOREVER), held);
             case LOCKED_TASK, MULTI_LOCKED_TASK -> {
-                // Make the second competitor wait for the part of the multi-lock that learns of a loss last, which is
-                // the worst case.
+                // The first competitor holds a multi-lock, and the second waits for its last part. That part learns of
+                // a loss last, which is the worst case.
                 FencedLock lock = this == MULTI_LOCKED_TASK && self.first()
                         ? MultiLock.of(List.of(Mutex.on(client, path + "/a"), Mutex.on(client, path + "/b")))
                         : Mutex.on(client, path + "/b");

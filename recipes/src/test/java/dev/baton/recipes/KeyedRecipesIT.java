@@ -221,7 +221,8 @@ class KeyedRecipesIT extends RecipeSuite {
 
         operator.create(path + "/fixed", null);
         for (String name : List.of(path + "/new", path + "/fixed")) {
-            // Retry, because after a long stall the client no longer counts the previous use as recent.
+            // Retry, because after a long stall the client no longer assumes that the parent znode from the previous
+            // acquisition still exists.
             await().atMost(LIMIT).pollDelay(Duration.ZERO).untilAsserted(() -> {
                 useOnce(client, name);
                 requests.take();
@@ -417,7 +418,8 @@ class KeyedRecipesIT extends RecipeSuite {
         link.loseReply(1);
         assertThatThrownBy(() -> useOnce(unlucky, "/reply-lost")).isInstanceOf(IllegalArgumentException.class);
 
-        // The client deletes parents in order, so once this one is gone it has dealt with all the others.
+        // The client deletes parent znodes in order, so once the parent of this last lock is gone, it has dealt with
+        // all earlier ones.
         useOnce(client, path + "/last");
         awaitLeft(
                 operator,
@@ -461,8 +463,8 @@ class KeyedRecipesIT extends RecipeSuite {
                     .isNotEmpty();
         }
 
-        // The counter needs no child to keep its znode alive if it created that znode itself, and cannot add one if the
-        // ACL forbids children.
+        // A counter normally adds a child to keep its znode from being removed as a container. It does not if it
+        // created the znode itself, or if the ACL forbids children.
         client.create(path + "/given", null, CreateOptions.DEFAULT.withAcl(anyoneMay(Perms.READ | Perms.WRITE)));
         for (String name : List.of("/given", "/own")) {
             DistributedCounter counter = DistributedCounter.on(client, path + name);
@@ -513,8 +515,8 @@ class KeyedRecipesIT extends RecipeSuite {
         BatonClient operator = client(on);
         operator.create(path, null, WITH_PARENTS);
         try (BatonClient client = client(on)) {
-            // The first, fast rate gives the znode a TTL that is too short for the permits reserved at the second, slow
-            // rate.
+            // The first limiter's fast rate gives the znode a short TTL, which would expire before the permit reserved
+            // by the second, much slower limiter is used up.
             DistributedRateLimiter.on(client, path + "/slowed", Rate.of(1, Duration.ofMillis(1)))
                     .acquire(LIMIT);
             DistributedRateLimiter.on(client, path + "/slowed", Rate.of(2, Duration.ofHours(1)))
@@ -567,7 +569,8 @@ class KeyedRecipesIT extends RecipeSuite {
         for (String name : List.of("curator-wins", "baton-wins", "curator-loses", "baton-loses", "own")) {
             first.add(Mutex.on(creator, path + "/" + name).acquire(LIMIT));
         }
-        // Once this client has found that the parent exists, it assumes so next time and sends no create for it.
+        // Let the slow client find that the parent znode exists. On its next attempt it assumes that this is still
+        // true, and does not create the parent.
         assertThat(Mutex.on(slow, path + "/baton-loses").tryAcquire()).isEmpty();
         await().atMost(LIMIT).until(() -> operator.countDescendants(path + "/baton-loses") == 1);
         slowLink.hold(Direction.TO_SERVER);

@@ -153,8 +153,8 @@ class RecreatedZnodeIT extends RecipeSuite {
     }
 
     /**
-     * Takes item B, and recreates the emptied queue with items C and D, so that D gets the name that B had. This
-     * happens to a queue that Curator created as a container.
+     * Takes item B, and recreates the emptied queue with items C and D, so that D gets the name that B had. The same
+     * happens if the queue's znode is a container, as Curator creates it, and the server removes it.
      */
     private void takeBAndRecreateWithCAndD(BackEnd on) throws Exception {
         try (SimpleQueue<String> other = SimpleQueue.on(observer(on), path, DataCodec.utf8())) {

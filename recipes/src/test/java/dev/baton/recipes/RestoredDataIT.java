@@ -134,8 +134,8 @@ class RestoredDataIT extends RecipeSuite {
 
         BatonClient client = closing(BatonClient.connect(options));
 
-        // The wrong ensemble opens a session before it checks the ensemble name, so the first request can fail with an
-        // expired session.
+        // The client tries the wrong ensemble first, which opens a session before it checks the ensemble name. The
+        // first request can therefore fail with an expired session.
         var firstAnswer = await().atMost(LIMIT)
                 .ignoreException(SessionExpiredException.class)
                 .until(() -> client.exists("/orders"), answer -> true);

@@ -82,7 +82,8 @@ class SharedJarsIT extends RecipeSuite {
 
     private Reference<ClassLoader> deployAndClose(Feature feature) throws Exception {
         Deployment deployment = deploy(feature.name(), feature);
-        // A second application keeps alive any shared thread that the first one has started.
+        // Let a second application use the library, which keeps alive any shared thread that the first application has
+        // started.
         closing(Mutex.on(client(RealBackEnd.BATON), path + "/other-" + feature).acquire(LIMIT));
         deployment.client().close();
         return deployment.loader();
@@ -101,8 +102,8 @@ class SharedJarsIT extends RecipeSuite {
     }
 
     /**
-     * The first application to use the shared jars must be unloadable, even though Netty retains the exception that
-     * explains why no native transport is available, and with it the classes in its stack trace.
+     * The first application to use the shared jars must be unloadable. The risk is that Netty permanently keeps an
+     * exception if no native transport is available, and its stack trace can reference the application's classes.
      */
     @Test
     void theApplicationThatInitializesTheSharedJarsCanBeUnloaded() throws Exception {

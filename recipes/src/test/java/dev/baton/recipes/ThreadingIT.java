@@ -355,7 +355,7 @@ class ThreadingIT extends RecipeSuite {
         DistributedCounter counter = DistributedCounter.on(client(on), path);
         CompletableFuture<Void> queued = new CompletableFuture<>();
         CompletableFuture<CompletableFuture<?>> cancelled = new CompletableFuture<>();
-        // The calls that arrive during this one share the next write.
+        // Keep the first update running, so that the next two updates queue up and share one write.
         var first = counter.updateAndGetAsync(
                 value -> queued.thenApply(done -> value + 1).join());
         cancelled.complete(counter.updateAndGetAsync(value -> value + 100));

@@ -20,8 +20,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 class ThreadsTest {
     /**
-     * The time within which all threads must exit. It is less than the second for which idle threads normally stay
-     * alive.
+     * The time within which all threads must exit. It is shorter than the one-second keep-alive time of idle threads.
      */
     private static final long NANOS_MAX = 900_000_000;
 

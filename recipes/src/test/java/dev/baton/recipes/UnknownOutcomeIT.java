@@ -133,8 +133,8 @@ class UnknownOutcomeIT extends RecipeSuite {
     }
 
     /**
-     * A delete from an earlier session can arrive late. The test drops it, and applies it manually after the client has
-     * found the item in its new session.
+     * An item must not be lost if a delete from an earlier session arrives late. The test drops the delete request, and
+     * simulates its late arrival after the client has found the item in its new session.
      */
     @ParameterizedTest
     @OnBackEnds(slow = true, simulated = false)
@@ -172,8 +172,8 @@ class UnknownOutcomeIT extends RecipeSuite {
     }
 
     /**
-     * Withdrawing from a barrier must increment its znode's version, so that a conditional write of the arrival that is
-     * still in flight fails.
+     * Withdrawing from a barrier must increment the version of the barrier's znode, so that the write that records the
+     * arrival fails if it is still in flight.
      */
     @ParameterizedTest
     @OnBackEnds(slow = true, simulated = false)

@@ -75,8 +75,8 @@ class WatchesLeftIT extends RecipeSuite {
     }
 
     /**
-     * A participant that acquired the lock has received all its events, so the client has no watches to remove and
-     * sends no request.
+     * The watches of a participant that acquired the lock have all fired, so the client must not send any request to
+     * remove watches.
      */
     @ParameterizedTest
     @OnBackEnds

@@ -192,7 +192,10 @@ public final class DistributedRateLimiter {
         }
     }
 
-    /** Fails a call that is still waiting for a batch if it has timed out, and otherwise sets a timer to check again. */
+    /**
+     * Fails a call that is waiting for permits to be reserved if it has timed out. Otherwise sets a timer to check
+     * again.
+     */
     private void endIfExpired(Waiter waiter) {
         if (!waiters.contains(waiter)) {
             return;
@@ -242,8 +245,8 @@ public final class DistributedRateLimiter {
             states.close();
             if (result.isCancelled()) {
                 context.execute(() -> {
-                    // Reuse the cancelled call's permit only while its batch of reserved permits is current. Adding it
-                    // to a later batch would exceed the burst.
+                    // Reuse the cancelled call's permit only if it belongs to the current batch of reserved permits.
+                    // Adding it to a later batch would exceed the burst size.
                     if (validFromMicros == batch && !requesting) {
                         permits++;
                         serve();
@@ -282,7 +285,8 @@ public final class DistributedRateLimiter {
 
             @Override
             public boolean noOpHoldsForLaterStates() {
-                // a newer state can only have fewer permits left, so a refusal based on a stale read still holds
+                // a later state can only have fewer permits left, so denying permits based on a stale read is still
+                // correct
                 return true;
             }
 
@@ -348,8 +352,9 @@ public final class DistributedRateLimiter {
             deleteOnExpiry(outcome.node());
         }
         if (!request.learning() && outcome.written()) {
-            // If the znode expired and was recreated between the read and the write, this write has overwritten the
-            // record of another client's batch, and must not grant a second one.
+            // Use the reserved permits only if the write went to the same znode that was read. If the znode expired and
+            // was recreated in between, the write has overwritten another client's reservation, and using the permits
+            // would exceed the rate.
             if (!outcome.before().exists()
                     || outcome.before().czxid() == outcome.node().czxid()) {
                 addBatch(request.fromMicros());
@@ -368,8 +373,8 @@ public final class DistributedRateLimiter {
     }
 
     /**
-     * Schedules the deletion of the limiter's znode for when it expires, unless a client writes it again. The client
-     * does this itself because Apache ZooKeeper disables TTL znodes by default.
+     * Schedules the limiter's znode to be deleted when it expires, unless it is written again before then. The client
+     * deletes the znode itself because Apache ZooKeeper disables TTL znodes by default.
      */
     private void deleteOnExpiry(NodeSnapshot node) {
         if (Gcra.timeToLiveOf(node) != null) {

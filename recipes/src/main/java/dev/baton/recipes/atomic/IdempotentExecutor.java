@@ -269,7 +269,8 @@ public final class IdempotentExecutor {
                                 .completeExceptionally(new ResultNotStoredException(context(storing), error));
                         if (storing.mayBeStored()) {
                             // An earlier attempt to store the result may have been applied since the last lookup, so
-                            // check once more. Now that the lock is gone, no further attempt can succeed.
+                            // look for the result once more. No attempt can succeed from now on, because the lock is
+                            // gone.
                             lookUp(storing, notStored);
                         } else {
                             notStored.run();
@@ -293,8 +294,8 @@ public final class IdempotentExecutor {
     }
 
     /**
-     * Chooses the error to report after creating the parent znode has failed: that failure if it is permanent, and the
-     * original error otherwise.
+     * Chooses the error to report after an attempt to create the parent znode: the error of that attempt if it is
+     * permanent, and the original error otherwise.
      */
     private static Throwable refusalOr(@Nullable Throwable parentFailure, Throwable otherwise) {
         Throwable cause = parentFailure == null ? otherwise : CallbackFuture.unwrapped(parentFailure);

@@ -106,7 +106,8 @@ public final class DistributedCyclicBarrier {
         }
 
         /**
-         * Returns whether a phase has completed and included the given arrival, or null if the data is inconclusive.
+         * Returns whether the given phase has completed and counted the given arrival, or null if the znode's data no
+         * longer shows that.
          */
         @Nullable
         Boolean hasEndedWith(String id, long itsPhase, boolean certain) {
@@ -208,10 +209,11 @@ public final class DistributedCyclicBarrier {
         void store() {
             long deadline = System.nanoTime() + RecipeContext.nanos(timeout);
             Duration limit = Waits.allowingReplies(client, timeout);
-            // Keep a closing client open until a cancelled arrival has been withdrawn, which may first require the
-            // reply to the arrival.
+            // If the call is cancelled, delay closing the client until its arrival at the barrier has been withdrawn.
+            // That may first require the reply to the write that records the arrival.
             result.whenComplete((ended, error) -> context.delayCloseUntil(finished));
-            // A cancelled call must not arrive late, because that could complete the phase for the others.
+            // Do not send the arrival once the call is cancelled, because a late arrival could complete the phase for
+            // the other parties.
             BatonClient view = context.clientUntil(result::isCancelled);
             NodeUpdate.runAsync(view, "arrive", path, this, NodeUpdate.WriteIdentity.DISTINCT, limit)
                     .whenComplete((settled, error) -> {
@@ -237,7 +239,8 @@ public final class DistributedCyclicBarrier {
          */
         private boolean hasEnded(NodeSnapshot snapshot, long czxid) {
             State state = State.of(snapshot);
-            // A recreated or restored znode reuses phase numbers, so its phase could complete without this party.
+            // Fail if the znode was recreated or restored from a backup. It then reuses phase numbers, so the phase
+            // could complete without this party.
             if (snapshot.czxid() != czxid || Boolean.FALSE.equals(state.wasCounted(id, phase))) {
                 throw new OutcomeUnknownException(
                         Failures.context("await barrier", path, client),
@@ -286,9 +289,9 @@ public final class DistributedCyclicBarrier {
             NodeUpdate.Change removal = snapshot -> {
                 State state = State.of(snapshot);
                 if (!state.arrived().contains(id)) {
-                    // The write that records the arrival may still be applied: it may be waiting for the parent znodes,
-                    // or belong to an abandoned session that has not expired yet. Rewrite the znode unchanged, so that
-                    // the version check of that write fails.
+                    // The write that records the arrival may still be applied: it may be waiting for the parent znodes
+                    // to be created, or belong to an abandoned session that has not expired yet. Rewrite the znode with
+                    // the same data, which changes its version and so makes that write fail.
                     return stored ? null : state.bytes();
                 }
                 // From here on, the znode may no longer record the arrival, even if the reply to this removal is lost.

@@ -57,7 +57,7 @@ public final class DoubleBarrierEntry implements AutoCloseable {
      */
     private CompletableFuture<@Nullable Void> announcing = CompletableFuture.completedFuture(null);
 
-    /** Whether the {@code ready} znode is known to let all the members that this client counted enter. */
+    /** Whether the {@code ready} znode is known to exist and to admit all the members that this client has counted. */
     private boolean announced;
 
     @SuppressWarnings("NullAway.Init") // the node field is initialized by enter()
@@ -112,10 +112,10 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     }
 
     /**
-     * Counts the members. The last one to arrive sees all the others, because its listing is at least as recent as its
-     * own znode, and creates {@code ready}. Other members that see everyone enter as well, but create {@code ready}
-     * only if it is still missing after a while, or before they leave. This avoids a burst of failing writes, each of
-     * which costs the server as much as a successful one.
+     * Counts the members that have arrived. The last member to arrive is certain to see all the others, and creates the
+     * {@code ready} znode. Any other member that sees everyone enters too, but creates {@code ready} only if it is
+     * still missing after a while or when that member leaves. This avoids a burst of failing creates, each of which
+     * costs the server as much as a successful write.
      */
     private void count(long own) {
         client.getChildrenAsync(path).whenComplete((children, error) -> {
@@ -167,8 +167,8 @@ public final class DoubleBarrierEntry implements AutoCloseable {
             } else if (certain) {
                 onAnnounced();
             } else {
-                // Creating the ready znode may have failed. Wait for another member to create it, or for the next
-                // recount of the members to try again.
+                // The ready znode may not have been created. Wait until another member creates it, or until this client
+                // counts the members again and retries.
                 awaitReady();
             }
             return null;
@@ -267,8 +267,8 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     /**
      * What remains of the barrier after all members have left.
      *
-     * @param onlyReady whether {@code ready} is the only child. Otherwise it does not exist, or a member of the next
-     *     round may need it
+     * @param onlyReady whether {@code ready} is the only child. If false, either {@code ready} does not exist or a
+     *     member of the next round may need it
      * @param version the version of the barrier's znode
      */
     private record Remains(boolean onlyReady, int version) {
@@ -287,7 +287,7 @@ public final class DoubleBarrierEntry implements AutoCloseable {
 
     /**
      * Waits until the other members have left. The member whose name sorts first then removes the {@code ready} znode.
-     * If it fails to, all members try.
+     * If that member does not, all the others try to remove it.
      */
     private void awaitGone(Set<String> others, CompletableFuture<Remains> departure) {
         if (departure.isDone()) {
@@ -319,8 +319,8 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     }
 
     /**
-     * Lists the children again, and lets the {@code ready} znode be removed only if no members are present. Otherwise
-     * the next round has begun and may need it.
+     * Lists the children again, and triggers the removal of the {@code ready} znode if it is the only child. If members
+     * are present, the next round has begun and may need that znode.
      */
     private void cleanUpIfNecessary(CompletableFuture<Remains> departure) {
         client.getChildrenAsync(path).whenComplete((children, error) -> {
@@ -350,8 +350,8 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     }
 
     /**
-     * Removes the {@code ready} znode if no members remain. Members that left earlier did not remove it, because this
-     * member was still present.
+     * Removes the {@code ready} znode if no members remain after this member has left. Members that left earlier could
+     * not remove {@code ready}, because this member was still present.
      */
     private void cleanUpAfter(CompletableFuture<Void> removal) {
         removal.thenCompose(done -> Requests.retry(
@@ -374,8 +374,9 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     /** Removes this member's znode, first creating {@code ready} if other members may still be waiting for it. */
     private CompletableFuture<Void> removeNode() {
         if (left.isDone() || announced || !entered.isDone() || entered.isCompletedExceptionally()) {
-            // No other member depends on us to create the ready znode, so delete our znode immediately. If leave() has
-            // just requested the member list, the server executes that request first, so the list still includes us.
+            // No other member depends on us to create the ready znode, so delete our own znode immediately. If leave()
+            // has just requested the member list, the server executes that request before the delete, so the list still
+            // includes us.
             left.complete(null);
             return node.closeAsync();
         }
@@ -384,8 +385,8 @@ public final class DoubleBarrierEntry implements AutoCloseable {
                     if (!there) {
                         announceReady();
                     }
-                    // Wait until the ready znode has been created. That can take several requests, none of which can
-                    // succeed once our own znode is gone.
+                    // Wait until the ready znode has been created. That can take several requests, and they succeed
+                    // only while our own member znode exists.
                     return announcing;
                 })
                 .thenCompose(done -> {

@@ -123,8 +123,8 @@ final class ConfigStateUpdater {
         long deadline = System.nanoTime() + RecipeContext.nanos(Arguments.positive(timeout));
         Attempt attempt = new Attempt(change, deadline);
         attempt.result.whenComplete((version, error) -> {
-            // The undo can start while the write is still in flight, because the server executes a session's requests
-            // in order.
+            // It is safe to start undoing the change while its write is still in flight, because the server executes a
+            // session's requests in order.
             if (error != null && (attempt.writing || attempt.unresolved != null)) {
                 undo.run();
             }
@@ -194,9 +194,9 @@ final class ConfigStateUpdater {
         if (attempt.result.isDone()) {
             return;
         }
-        // An earlier write of this version has an unknown outcome. Retrying is safe as long as its version number is
-        // still free, because both writes claim that number and only one can succeed. Otherwise, find out who took the
-        // number.
+        // An earlier attempt to write this configuration version has an unknown outcome. Retrying is safe as long as
+        // its version number is still free, because both writes claim that number and only one can succeed. If the
+        // number is taken, find out whether the earlier attempt took it.
         Next lost = attempt.unresolved;
         if (lost != null && lost.isNew() && now.last() >= lost.version().number()) {
             findOut(
@@ -210,8 +210,8 @@ final class ConfigStateUpdater {
             return;
         }
         ConfigState state = now.after(attempt.taken);
-        // If the znode has been deleted, restore it even if nothing else changes. Otherwise instances would keep using
-        // a version that was staged before the deletion.
+        // If the znode with the current configuration has been deleted, recreate it even if nothing else changes.
+        // Otherwise instances would keep using a version that was staged before the deletion.
         boolean restore = snapshot.bytes().length == 0 && now.last() > 0;
         // Run the change off the event loop, because it calls the user's validator and update function.
         context.offload(() -> attempt.change.apply(state), attempt.result)
@@ -226,8 +226,8 @@ final class ConfigStateUpdater {
     }
 
     /**
-     * Completes a change that writes nothing, once a quorum has confirmed the state on which it is based. Without a
-     * write, there is no version check to reveal that a deposed leader answered the read.
+     * Completes a change that needs no write, after re-reading the state with a quorum sync. A write's version check
+     * would reveal a stale read from a deposed leader, but without a write, the read has to be confirmed.
      */
     private void endWithoutWrite(Attempt attempt, int number, NodeSnapshot basis, Runnable end) {
         NodeWatch.readConfirmedAsync(clientFor(attempt), current(), true).whenComplete((confirmed, error) -> {
@@ -281,11 +281,12 @@ final class ConfigStateUpdater {
     }
 
     /**
-     * Looks in the history for a version whose write has an unknown outcome. The id shows whether the version found is
-     * ours.
+     * Looks in the history for a version whose write has an unknown outcome, and compares ids to tell whether the entry
+     * with that number is ours.
      *
-     * @param ifAbsent runs if no version has this number. That proves nothing: the write may still arrive if the client
-     *     replaced its session before the server expired it, or the version may have been pruned
+     * @param ifAbsent runs if the history has no version with this number. The outcome is then still unknown: the
+     *     version may have been pruned, or the write may still arrive from an abandoned session that has not expired
+     *     yet
      */
     private void findOut(Attempt attempt, int number, ConfigVersion own, Runnable ifAbsent) {
         Requests.retry(

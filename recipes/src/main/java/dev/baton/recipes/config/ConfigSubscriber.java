@@ -80,7 +80,8 @@ public final class ConfigSubscriber implements AutoCloseable {
         } catch (Throwable e) {
             LOG.warn("an instance failed to apply a version instance={} number={}", instance.id(), version.number(), e);
             String message = String.valueOf(e);
-            // The server would reject an oversized acknowledgement, and the rollout would keep waiting for it.
+            // Truncate the message. The server would reject an oversized acknowledgement, and the rollout would keep
+            // waiting for this instance.
             message = message.substring(0, Math.min(MESSAGE_CHARS_MAX, message.length()));
             answer = new Acknowledgement(instance, version.number(), false, message);
         }

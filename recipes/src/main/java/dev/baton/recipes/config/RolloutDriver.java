@@ -126,8 +126,8 @@ final class RolloutDriver implements RolloutMachine.Commands {
     }
 
     /**
-     * Confirms the end of a soak period with a quorum sync. The absence of events does not prove that the instances are
-     * healthy; the sync ensures that this client has heard about every lost instance.
+     * Confirms the end of a soak period with a quorum sync. A lack of watch events does not prove that all instances
+     * are still running; the sync ensures that this client has received the events for any that were lost.
      */
     private void confirmSoak(int ticket) {
         context.quorumSync(updater.path())
@@ -186,8 +186,9 @@ final class RolloutDriver implements RolloutMachine.Commands {
     }
 
     /**
-     * Excludes the instances that restarted during the soak time. An instance that crashes and comes back within its
-     * session timeout never vanishes; it just replaces its acknowledgement and applies the version again.
+     * Returns the acknowledgements without those of instances that restarted during the soak time. An instance that
+     * crashes and comes back within its session timeout never appears to vanish; it just applies the version again and
+     * replaces its acknowledgement.
      */
     private Acknowledgements withoutRestarted(RolloutMonitor.Report report) {
         return new Acknowledgements(

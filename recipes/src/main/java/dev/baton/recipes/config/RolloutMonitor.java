@@ -113,8 +113,9 @@ final class RolloutMonitor implements AutoCloseable {
     }
 
     /**
-     * Returns the path of the first acknowledgement that this client may not read, or of their parent; null if all are
-     * readable. Reports omit such acknowledgements, even though they may be failures.
+     * Returns the first path that this client is not permitted to read, either an acknowledgement or the parent of the
+     * acknowledgements; null if there is no such path. Progress reports omit unreadable acknowledgements, even though
+     * they may report failures.
      */
     @Nullable
     String unreadable() {
@@ -159,8 +160,8 @@ final class RolloutMonitor implements AutoCloseable {
                 new RolloutMonitor(updater, number, listener, () -> result.completeExceptionally(updater.closed()));
         result.whenComplete((done, error) -> monitor.close());
         Runnable giveUp = () -> {
-            // Check for unreadable acknowledgements here too, because the listener is never called if none of them is
-            // readable.
+            // Check for unreadable acknowledgements here too, because the listener is never called if all
+            // acknowledgements are unreadable.
             String unreadable = monitor.unreadable();
             if (unreadable == null) {
                 result.complete(known[0]);

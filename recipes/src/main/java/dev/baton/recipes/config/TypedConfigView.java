@@ -85,7 +85,8 @@ public final class TypedConfigView<T> implements AutoCloseable {
     @CheckReturnValue
     public CompletableFuture<Optional<T>> ready() {
         RecipeContext context = view.context();
-        // Complete the future on the conversion worker, behind the task that converts this version.
+        // Complete the future on the worker thread that converts versions, so that it completes only after the first
+        // version has been converted.
         return context.call(() -> Futures.composed(
                 CallbackFuture.awaited(view.ready()),
                 read -> CompletableFuture.supplyAsync(this::value, worker)

@@ -67,8 +67,9 @@ final class MassExpiryGuard {
             vanished.poll();
         }
         int before = present.size() + vanished.size();
-        // Check for a mass expiry only when another instance has vanished unexpectedly. An instance that was closed
-        // also raises the vanished fraction, by shrinking the total, but does not indicate a registry failure.
+        // Check for a mass expiry only when another instance has vanished unexpectedly. Closing an instance
+        // deliberately also raises the fraction of vanished instances, by shrinking the total, but does not indicate a
+        // registry failure.
         if (moreVanished && before >= INSTANCES_MIN && vanished.size() > expiryFraction * before) {
             for (Vanished one : vanished) {
                 suspects.putIfAbsent(one.instance().id(), one);

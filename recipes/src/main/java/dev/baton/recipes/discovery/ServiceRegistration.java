@@ -191,7 +191,7 @@ public final class ServiceRegistration implements AutoCloseable {
 
     /**
      * Returns the data to write for a queued update. If an operator has edited the znode since the update was queued,
-     * this is the merged result, because the update's original data would undo the edit.
+     * returns the current merged data instead of the update's own data, which would undo the edit.
      */
     private synchronized byte[] unlessEdited(byte[] json, int editsBefore) {
         return edits == editsBefore ? json : InstanceJson.write(entry);
@@ -284,8 +284,8 @@ public final class ServiceRegistration implements AutoCloseable {
     }
 
     /**
-     * Handles instance data that this registration did not write. An operator's edit is adopted. From data left by this
-     * process's previous run, only the {@code enabled} field is adopted.
+     * Handles instance data that this registration did not write. An operator's edit is adopted. If the data was left
+     * by this process's previous run, only its {@code enabled} field is adopted.
      */
     private synchronized byte[] onEdit(byte @Nullable [] own, byte[] found, Consumer<byte[]> agreed) {
         try {

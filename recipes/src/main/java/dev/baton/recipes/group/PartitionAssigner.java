@@ -210,8 +210,8 @@ public final class PartitionAssigner implements AutoCloseable {
     }
 
     /**
-     * Warns if the members disagree about the list of partitions. The leader assigns those in its own list, and a
-     * member claims only those that it knows too.
+     * Warns if the members disagree about the list of partitions. The leader assigns the partitions in its own list,
+     * but a member claims an assigned partition only if it is in the member's list too.
      */
     private void warnIfPartitionsDiffer(Set<String> assigned) {
         // The assignment is empty until the leader has seen a member.
@@ -323,8 +323,8 @@ public final class PartitionAssigner implements AutoCloseable {
     }
 
     /**
-     * Updates {@link #held()} and then calls the listener. Both are deferred to a later task, so that the list is
-     * copied only once for all the partitions that a new assignment revokes.
+     * Updates {@link #held()} and then calls the listener. Both happen in a later task, so that the list of held
+     * partitions is copied only once even if a new assignment revokes many partitions.
      */
     private void notifyListener(Runnable call) {
         heldIsOutdated = true;

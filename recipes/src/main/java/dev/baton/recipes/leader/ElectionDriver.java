@@ -113,7 +113,7 @@ final class ElectionDriver implements ElectionMachine.Commands {
             gone.whenComplete((done, error) -> checker.stop());
         }
         ListenerRegistration closeStep = context.beforeClose(() -> {
-            // An empty event is enough: after every event, the driver checks whether the client is closing.
+            // Post an empty event, because the driver checks after every event whether the client is closing.
             post(() -> {});
             return CompletableFuture.completedFuture(null);
         });
@@ -134,8 +134,8 @@ final class ElectionDriver implements ElectionMachine.Commands {
     }
 
     CompletableFuture<Leadership> elected() {
-        // Return a held leadership immediately. Otherwise ask the event loop, because only it can tell whether a
-        // leadership whose lease has run out is over.
+        // If the leadership is currently held, return it immediately. Otherwise ask the event loop, which alone can
+        // tell whether a leadership with an expired lease has ended.
         return leadership()
                 .filter(Leadership::isHeld)
                 .map(CompletableFuture::completedFuture)
@@ -175,8 +175,8 @@ final class ElectionDriver implements ElectionMachine.Commands {
             return;
         }
         context.execute(() -> {
-            // Only extend the cooldown of the previous leadership. If a new one has begun since the call, the caller
-            // did not mean to resign from it.
+            // Only extend the cooldown after the previous leadership. If a new leadership has begun since resign() was
+            // called, the caller did not mean to resign from it.
             if (lastLeadership != null && leadership == null) {
                 resign(lastLeadership, cooldown, EndReason.RESIGNED);
             }
@@ -194,8 +194,8 @@ final class ElectionDriver implements ElectionMachine.Commands {
     private void post(Runnable event) {
         context.execute(() -> {
             event.run();
-            // Stop the state machine if the client is closing. A participant in the election would detect that itself,
-            // but there is none during a cooldown or while the health check is failing.
+            // Stop the state machine if the client is closing. An active candidacy would detect that by itself, but
+            // there is no candidacy during a cooldown or while the health check is failing.
             if (run == null && (context.isClosing() || client.state().isFinal())) {
                 machine.stop(EndReason.CLIENT_CLOSED);
             }
@@ -219,9 +219,9 @@ final class ElectionDriver implements ElectionMachine.Commands {
 
     private ContentionSpec spec() {
         byte[] data = options.id().getBytes(StandardCharsets.UTF_8);
-        // Use the admission rule for writers, which lists the participants again before admitting one. The election
-        // needs that listing because the previous leader may have stepped down when a participant from an incompatible
-        // client library joined.
+        // Use the admission rule for writers, which always lists the participants again before admitting one. The
+        // previous leader may have stepped down because a participant from an incompatible client library joined, and
+        // only a new listing reveals that participant.
         return ContentionSpec.of(path, options.layout().label(), AdmissionRule.WRITER, true, FOREVER)
                 .withData(() -> data);
     }

@@ -125,8 +125,8 @@ final class ElectionMachine {
             phase = Phase.PAUSING;
             commands.pause();
         } else {
-            // The participant had already withdrawn when the rejection arrived, and no other event will report that it
-            // has finished.
+            // The participant had already withdrawn when the server's rejection arrived. No other event will report
+            // that its candidacy has finished, so do that here.
             finished();
         }
     }

@@ -120,7 +120,8 @@ public final class LeaderView implements AutoCloseable {
         // Compare the znode paths as well as the tokens. A rebuilt ensemble reuses tokens, but paths are unique.
         boolean same = seen.map(Participant::path).equals(leader.map(Participant::path))
                 && seen.map(Participant::fencingToken).equals(leader.map(Participant::fencingToken));
-        // For the same leader, keep the id that we already know, because a revocation request can overwrite it.
+        // If the leader is unchanged, keep the id that we already know, because a revocation request can overwrite the
+        // id in the leader's znode.
         Optional<Participant> next =
                 same ? leader.map(known -> known.withValue(seen.flatMap(Participant::value))) : seen;
         if (closed || known && next.equals(leader)) {

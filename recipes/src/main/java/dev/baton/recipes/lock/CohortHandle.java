@@ -105,8 +105,8 @@ final class CohortHandle extends DerivedHandle {
     @Override
     public CompletableFuture<Void> releaseAsync() {
         release();
-        // Wait for the znode's deletion only if the shared lock has been released, rather than handed to another
-        // member.
+        // Wait for the znode to be deleted only if the shared lock has been released. If the lock was handed to another
+        // member, the znode stays.
         return shared.state() == LockState.RELEASED ? shared.releaseAsync() : CompletableFuture.completedFuture(null);
     }
 

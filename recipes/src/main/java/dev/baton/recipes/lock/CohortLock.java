@@ -185,13 +185,13 @@ public final class CohortLock implements FencedLock {
     }
 
     /**
-     * Returns whether revocation of the shared lock has been requested. It asks the handle every time, because a cached
-     * future could complete later than the one that the holder has seen.
+     * Returns whether revocation of the shared lock has been requested. This method gets a new future from the handle
+     * on every call, because a cached future could complete later than the future that the lock holder is watching.
      */
     private static boolean isRevoked(LockHandle handle) {
         CompletableFuture<Void> requested = handle.revocationRequested();
-        // Test the future by trying to complete it. That also detaches it from the handle, which would otherwise retain
-        // one future per hand-over.
+        // Try to complete the future, which fails if revocation has already completed it. Completing it also detaches
+        // it from the handle, which would otherwise retain one future per hand-over.
         return requested instanceof CallbackFuture
                 ? !CallbackFuture.awaited(requested).complete(null)
                 : requested.isDone();

@@ -92,7 +92,7 @@ public final class DistributedReadWriteLock {
     @CheckReturnValue
     public LockHandle downgrade(LockHandle writer) {
         LockHandle reader = context.awaitRead("downgrade", path, () -> downgradeAsync(writer));
-        // Release the write lock here too, since this thread may wake up before the event loop has released it.
+        // Release the write lock here too, since this thread may wake up before the event loop has released that lock.
         writer.release();
         return reader;
     }
@@ -104,8 +104,8 @@ public final class DistributedReadWriteLock {
     @CheckReturnValue
     public CompletableFuture<LockHandle> downgradeAsync(LockHandle writer) {
         if (writer instanceof DerivedHandle) {
-            // A downgrade releases the writer's handle, which here would pass the write lock to the cohort's next
-            // member, or release the other parts of a multi-lock.
+            // Reject the handle of a cohort lock or a multi-lock. A downgrade releases the writer's handle, which would
+            // pass the write lock to the cohort's next member, or release the other parts of the multi-lock.
             throw new IllegalArgumentException(
                     "cannot downgrade the handle of a cohort lock or a multi-lock; acquire writeLock() directly: "
                             + writer);

@@ -218,8 +218,9 @@ public final class LockInspector {
         }
 
         /**
-         * Returns a semaphore's permits without those that its first waiter may have created in advance. The znodes do
-         * not record the limit. The console's {@code queues.js} applies the same rule.
+         * Returns the permits of a semaphore that have been granted, omitting the permit znodes that the first waiter
+         * may have created in advance. This is a guess, because the znodes do not record the limit. The console's
+         * {@code queues.js} applies the same rule.
          */
         private static List<LockParticipant> granted(List<LockParticipant> permits, List<LockParticipant> waiters) {
             if (waiters.isEmpty()) {
@@ -231,8 +232,9 @@ public final class LockInspector {
                 LockParticipant permit = permits.get(i);
                 boolean mayBeRequested =
                         permit.sessionId() == first.sessionId() && permit.fencingToken() > first.fencingToken();
-                // Curator requests one permit at a time, while Baton requests several at once, all with the same owner.
-                // The oldest of several permits is always granted, unless the limit is zero.
+                // Curator requests one permit at a time, so only its newest permit znode can be pending. Baton requests
+                // several permits at once, all with the same owner. If there are several permit znodes, the oldest is
+                // always granted, unless the limit is zero.
                 boolean isOfSameOwner =
                         first.owner().isPresent() && first.owner().equals(permit.owner());
                 if (!mayBeRequested || i < permits.size() - 1 && (i == 0 || !isOfSameOwner)) {

@@ -50,8 +50,9 @@ final class LockParticipants {
     }
 
     /**
-     * Deletes the znode, expecting the version that was read together with the token. Baton and Curator never reuse a
-     * name; the version guards against another library recreating a znode with the same name.
+     * Deletes a participant's znode, expecting the version that was read when its token was checked. Baton and Curator
+     * never reuse a znode name, but the version guards against another library that recreates a znode with the same
+     * name.
      */
     private static CompletableFuture<Boolean> delete(BatonClient client, LockParticipant holder, int version) {
         return client.deleteAsync(holder.path(), DeleteOptions.DEFAULT.withVersion(version))
@@ -61,8 +62,8 @@ final class LockParticipants {
                     if (cause instanceof NoNodeException) {
                         return CompletableFuture.completedFuture(false);
                     }
-                    // Either a revocation request changed the data in the meantime, or the znode belongs to another
-                    // participant.
+                    // A version mismatch means that either a revocation request has changed the data, or the znode now
+                    // belongs to another participant. Start over to find out which.
                     return cause instanceof BadVersionException
                             ? remove(client, holder)
                             : CompletableFuture.failedFuture(cause);

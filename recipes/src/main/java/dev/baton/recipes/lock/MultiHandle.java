@@ -82,8 +82,8 @@ final class MultiHandle extends DerivedHandle {
     }
 
     /**
-     * Returns the largest fencing token of the parts. For semaphore permits, one token is valid for all of them,
-     * because no other participant's znode is created in between.
+     * Returns the largest fencing token of the parts. For semaphore permits, this token is valid for all of the
+     * handle's permits, because no other participant's znode is created between them.
      */
     @Override
     public long fencingToken() {

@@ -112,8 +112,8 @@ public final class MultiLock implements FencedLock {
     }
 
     /**
-     * The acquisition of one lock and its derived result. Both are kept because cancelling the result would not cancel
-     * the acquisition.
+     * The future that acquires one lock, and the result derived from it. Both are kept because cancelling the result
+     * would not cancel the acquisition.
      */
     private record Pending(CompletableFuture<?> acquisition, CompletableFuture<Optional<LockHandle>> result) {}
 

@@ -33,7 +33,7 @@ final class NodeHandle implements LockHandle {
                 node.revocation().thenRun(() -> part.giveUpAfter(grace, LostReason.REVOKED));
             }
             if (parts.isEmpty()) {
-                // apply the time limits to the first part only, because losing one part loses all of them
+                // apply the hold limits only to the first znode, because losing one znode loses all of them
                 part.limitHold(options);
             }
             parts.add(part);

@@ -50,7 +50,10 @@ final class PermitAcquisition {
     /** The result, which is empty if the acquisition gives up without an error. */
     private final CompletableFuture<Optional<LockHandle>> outcome = new CompletableFuture<>();
 
-    /** The pending wait, either for the limit or for the head of the queue. */
+    /**
+     * The pending wait, either until the semaphore's limit is known or until this acquisition is at the head of the
+     * queue.
+     */
     private @Nullable CompletableFuture<?> waiting;
 
     private @Nullable Turn turn;
@@ -189,8 +192,8 @@ final class PermitAcquisition {
         }
         ContentionDriver waiter = turn != null ? turn.drivers.get(0) : semaphore.headOfQueue();
         leave();
-        // Build the timeout report only after the tasks that leave() has queued, so that it does not count this
-        // acquisition as a holder.
+        // Build the timeout report only after the tasks queued by leave() have run, so that the report does not count
+        // this acquisition as a holder.
         semaphore
                 .monitor()
                 .context()
@@ -227,8 +230,8 @@ final class PermitAcquisition {
                 return false;
             }
             if (early && place == null) {
-                // The permits were created before we reached the head of the queue. Return them, or the acquisitions
-                // ahead of us would wait forever.
+                // The permit znodes were created before we reached the head of the queue. Delete them, or the
+                // acquisitions ahead of us would wait forever.
                 returnPermits();
                 return false;
             }
@@ -252,7 +255,7 @@ final class PermitAcquisition {
                 return;
             }
             if (early && place == null) {
-                returnPermits(); // keep waiting in the queue; a persistent error will surface there too
+                returnPermits(); // keep waiting in the queue, which also reports the error if it persists
             } else if (early && reason == NotAdmittedReason.BUSY) {
                 take(place);
             } else if (reason == NotAdmittedReason.BUSY && !waits) {

@@ -173,7 +173,7 @@ sealed class QueueLock implements FencedLock permits Mutex {
         return lock instanceof MultiLock several ? several.forCaller(keptByCaller) : lock;
     }
 
-    /** Describes who holds a lock that a thread in a cohort is waiting for. */
+    /** Describes who holds the given lock, for a thread that is waiting for it as a member of a cohort. */
     static CompletableFuture<String> describeHolder(FencedLock lock, Thread caller) {
         return isBuiltIn(lock)
                 ? TimeoutReport.ofFirstBlocked(partsOf(lock), caller)

@@ -42,8 +42,8 @@ final class TimeoutReport {
      */
     static CompletableFuture<String> ofLock(
             BatonClient client, String path, ContentionDriver waiter, @Nullable Object thread) {
-        // Read the waiter's znode name now, because it is cleared when the waiter gives up. A waiter in a cohort lock
-        // may not have a name yet.
+        // Read the name of the waiter's znode now, because the name is cleared when the waiter gives up. With a cohort
+        // lock, the znode may not have been created yet.
         String nameAtTimeout = waiter.ownName();
         return describe(
                 client,

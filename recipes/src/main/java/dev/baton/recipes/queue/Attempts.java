@@ -52,8 +52,8 @@ record Attempts(int count, int forgiven, Phase phase, String error) {
         return maxAttempts != Integer.MAX_VALUE
                 && switch (phase) {
                     case FINISHED -> count - forgiven >= maxAttempts;
-                    // The item was the only one in progress when its consumer crashed, so it is the likely cause of the
-                    // earlier crashes too, and all attempts count.
+                    // The item was the only one in progress when its consumer crashed, so it probably caused the
+                    // earlier crashes too. Count all of its attempts.
                     case ALONE -> count >= maxAttempts;
                     case SHARED -> false;
                 };

@@ -174,8 +174,9 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
                 return;
             }
             recheck.cancel();
-            // Check again that the item is still claimable. Watch events arrive before replies, so the index now
-            // reflects any retry delay that was written together with the attempt history we have just read.
+            // Check again that the item is still claimable. We have just read its attempt history, and watch events
+            // arrive before replies, so the index now includes any retry delay that was written together with that
+            // history.
             if (hasEnded() || !reader.isCurrent(index) || !index.isClaimable(name)) {
                 leave();
                 reader.offerAgain(name, ClaimAttempt.this);
@@ -232,8 +233,8 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
             for (ItemNote delay : delays) {
                 claim = claim.delete(layout.pathOf(delay));
             }
-            // Create the holder znode first and the claim znode last, because other consumers use their watch events to
-            // recognize the start and the end of this transaction.
+            // The transaction creates the holder znode first and the claim znode last, because other consumers
+            // recognize its start and end by the watch events for these two znodes.
             claim = reader.line()
                     .redeem(name, claim)
                     .create(claimPath, id.getBytes(StandardCharsets.US_ASCII), WorkQueue.CLAIM);
@@ -320,7 +321,8 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
             }
             slot.hold(item);
             queue.leaseRenewer.add(item);
-            // A closing client has already released the items it held, so release this one here; nobody else would.
+            // A closing client has already released the items that it held, so it would never release this newly
+            // claimed item. Do that here.
             if (queue.context.isClosing()) {
                 item.release();
                 reader.next(ClaimAttempt.this);
@@ -365,8 +367,8 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
                     error instanceof ServerErrorException rejected ? rejected.opIndex() : ServerErrorException.NO_INDEX;
             boolean missing = error instanceof NoNodeException;
             if (slot != null && operation >= ownOperations) {
-                // The transaction failed while recording that this client's other item no longer runs alone. That
-                // item's znodes are gone, so retry without this step.
+                // The transaction failed at the step that marks this client's other item as no longer being processed
+                // alone. That item's znodes are gone, so retry without that step.
                 slot.neighborIsMarked();
                 startOver();
             } else if (missing
@@ -376,8 +378,8 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
                 layout.parentIsMissing();
                 startOver();
             } else if (missing && !delays.equals(index.delaysOf(name))) {
-                // The znode that records the item's delay is gone, because the producer has replaced its temporary
-                // marker with the permanent record.
+                // A znode that recorded the item's delay has been replaced in the meantime, as when the producer swaps
+                // its temporary marker for the permanent record. Retry with the new one.
                 startOver();
             } else if (missing || error instanceof NodeExistsException || error instanceof BadVersionException) {
                 // Another consumer claimed or removed the item first.
@@ -401,7 +403,8 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
                         if (error != null) {
                             tryAgain(CallbackFuture.unwrapped(error));
                         } else if (holder.isPresent()) {
-                            // The claim succeeded. Undo it, so that the attempt does not count, and start over.
+                            // The claim succeeded, although its reply was lost. Undo the claim, so that the attempt
+                            // does not count, and start over.
                             giveUp(claimOf(holder.get()), null);
                         } else {
                             leave();

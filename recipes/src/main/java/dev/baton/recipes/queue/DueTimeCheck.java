@@ -49,8 +49,8 @@ final class DueTimeCheck {
     }
 
     /**
-     * Compares a consumer's clock with the creation time of its claim znode. The clock matters in every kind of queue,
-     * because it determines when failed items are retried.
+     * Compares a consumer's clock with the creation time of its claim znode. The consumer's clock matters in every kind
+     * of queue, because it determines when failed items are retried.
      */
     void compareWithClaim(String node, Stat created, long beforeMillis) {
         if (created.ctime() == 0) {

@@ -22,17 +22,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class HeldItems {
     /**
-     * How long an item whose consumer has crashed before may block the client's other items in order to be processed
-     * alone. The limit applies separately to waiting for the others and to processing the item. It does not apply to an
-     * item's last attempt.
+     * How long an item whose consumer has crashed before may block the client's other items, so that it is processed
+     * alone. The limit applies twice: to the wait for the other items to finish, and to the processing of this item. It
+     * does not apply to an item's last attempt.
      */
     private static final long ISOLATION_TIMEOUT_NANOS = Duration.ofSeconds(10).toNanos();
 
     enum Isolation {
         NONE,
         /**
-         * The item should be processed alone, so that another crash does not abort other items. Only a consumer's
-         * handlers wait for that, because a caller of {@code take} may itself hold other items and would deadlock.
+         * The item should be processed alone, so that another crash does not abort other items. This applies only to
+         * items for a consumer's handlers; a caller of {@code take} may itself hold other items, and would deadlock
+         * waiting for them.
          */
         PREFERRED,
         /** The item must run alone, because this attempt decides whether it becomes a dead letter. */
@@ -54,7 +55,7 @@ final class HeldItems {
     private final CompletableFuture<Void> emptyAfterClose = new CompletableFuture<>();
 
     /**
-     * The item that the ensemble may have recorded as the only one held by this client, or null. That record must be
+     * The item that may be recorded in the ensemble as the only item held by this client, or null. That record must be
      * updated before the client claims a second item.
      */
     private @Nullable Slot sole;
@@ -83,9 +84,9 @@ final class HeldItems {
     }
 
     /**
-     * Releases the items that the application has taken, so that their attempts do not count. Items held by handlers
-     * are left to their consumers, which release them when the handler returns; a handler that never returns may be the
-     * reason why the process is exiting.
+     * Releases the items that the application has taken, so that their attempts do not count. An item that a handler is
+     * processing is released by its consumer when the handler returns. It is not released here, because a handler that
+     * never returns may be the reason why the process is exiting.
      */
     private CompletableFuture<Void> releaseAll() {
         dropLostItems();
@@ -100,17 +101,17 @@ final class HeldItems {
     }
 
     /**
-     * Returns how long a shutdown waits for an item to be released. This is zero while disconnected: the only benefit
-     * of the release is that the attempt does not count.
+     * Returns how long a shutdown waits for an item to be released. The result is zero while disconnected, since
+     * waiting for a reconnection is not worth it: the release only keeps the attempt from being counted.
      */
     static Duration releaseTimeout(BatonClient client) {
         return client.state() == ConnectionState.CONNECTED ? Duration.ofSeconds(5) : Duration.ZERO;
     }
 
     /**
-     * Forgets the items that the application took in earlier sessions and may never finish. An item in a handler still
-     * counts as held until the handler returns, because it could still crash the process, and other items must not be
-     * blamed for that.
+     * Forgets the items that the application took in earlier sessions and may never finish. An item that a handler is
+     * processing still counts as held until the handler returns, because the item could still crash the process, and
+     * other items must not be blamed for the crash.
      */
     private void dropLostItems() {
         if (session != client.sessionId()) {
@@ -160,9 +161,9 @@ final class HeldItems {
         /** Checks whether the item may be claimed now. If so, the claim must be sent in the same event loop task. */
         Admission enter() {
             dropLostItems();
-            // Claim nothing while the client is closing, because the closed session would look like a crash. Also wait
-            // while the client's only item is being claimed or finished: the new claim has to update that item's
-            // znodes, and would probably fail.
+            // Claim nothing while the client is closing, because closing the session would look like a consumer crash.
+            // Also wait while the only item held by this client is being claimed or finished: a new claim has to update
+            // that item's znodes, and would probably fail.
             if (context.isClosing() || (sole != null && (sole.item == null || sole.ending))) {
                 return Admission.SOON;
             }

@@ -46,9 +46,9 @@ record ItemClaim(
     }
 
     /**
-     * Returns a transaction that fails unless the client holds the item, applies some changes, and deletes the claim.
-     * The claim is deleted last, because consumers receive the events in this order and would otherwise try to claim an
-     * item that only appears to be free.
+     * Returns a transaction that applies the given changes and deletes the claim, and fails unless the client holds the
+     * item. The claim is deleted last, because other consumers receive the events in operation order and would
+     * otherwise try to claim an item that only appears to be free.
      */
     Transaction endWith(BatonClient client, Transaction changes) {
         return client.transaction()
@@ -58,8 +58,9 @@ record ItemClaim(
     }
 
     /**
-     * Commits a transaction, falling back to its essential part if the server rejects it. For example, it must still be
-     * possible to acknowledge an item after an operator has deleted the queue's state.
+     * Commits a transaction. If the server rejects it, commits a smaller transaction with only the essential operations
+     * instead. For example, it must still be possible to acknowledge an item after an operator has deleted the queue's
+     * metadata.
      */
     static CompletableFuture<TransactionResult> commit(Transaction whole, Transaction essential) {
         return whole.commitAsync()
@@ -80,7 +81,10 @@ record ItemClaim(
         return removeAsync(client, /* giveBack= */ false);
     }
 
-    /** Deletes the znodes, unless their session is gone. Never deletes another client's claim. */
+    /**
+     * Deletes the claim and holder znodes, unless the session that owns them is gone. Never deletes another client's
+     * claim.
+     */
     private CompletableFuture<Void> removeAsync(BatonClient client, boolean giveBack) {
         CompletableFuture<Void> result = new CompletableFuture<>();
         Requests.retry(client, REMOVAL_TIMEOUT, () -> removeOnceAsync(client, giveBack))
@@ -99,8 +103,8 @@ record ItemClaim(
             return CompletableFuture.completedFuture(null);
         }
         Transaction none = client.transaction();
-        // Keep the znode that records the attempts even if the count is back to zero. Recreating it would reuse version
-        // numbers, which claims rely on to detect concurrent attempts.
+        // Keep the znode that records the attempts even if the count is back to zero. Deleting and recreating it would
+        // reuse its version numbers, and consumers rely on those to detect concurrent attempts.
         Transaction changes = giveBack ? none.setData(attemptsPath, before.encode()) : none;
         return client.existsAsync(path)
                 .thenCompose(stat -> stat.isPresent() && stat.get().czxid() == token

@@ -46,8 +46,8 @@ final class ItemRemoval {
     CompletableFuture<Boolean> start() {
         String name = ZnodePath.name(item);
         CompletableFuture<Boolean> removal = remove();
-        // List the item's metadata znodes without waiting for the removal, so that the list cannot include those of a
-        // later item with the same name.
+        // List the item's metadata znodes right away instead of after the removal's reply, so that the list cannot
+        // include the metadata of a later item with the same name.
         CompletableFuture<List<ItemNote>> notes = layout.listNotes(layout.shardOf(name))
                 .thenApply(all ->
                         all.stream().filter(note -> note.item().equals(name)).toList());
@@ -61,8 +61,9 @@ final class ItemRemoval {
         long session = client.sessionId();
         return Futures.unwrapFailures(Requests.retry(client, TIMEOUT, this::attempt)
                 .handle((outcome, error) -> {
-                    // After a lost reply, finding the item claimed settles the outcome only within the same session. A
-                    // removal sent in an earlier session may still arrive after the claim has been released.
+                    // After a lost reply, finding the item claimed proves that it was not removed only if the session
+                    // is unchanged. A removal sent in an earlier session may still arrive after the claim has been
+                    // released.
                     boolean settled =
                             outcome == Outcome.REMOVED || (outcome == Outcome.CLAIMED && client.sessionId() == session);
                     if (outcomeUnknown && !settled) {

@@ -46,8 +46,8 @@ final class QueueIndex {
     private final Set<ItemNote> outdatedNotes = new HashSet<>();
 
     /**
-     * The temporary delay markers that have not been matched to an item yet, each with the czxid that it shares with
-     * its item.
+     * The temporary delay markers that have not been matched to an item yet, each mapped to its czxid. A marker and its
+     * item are created in one transaction, so they have the same czxid.
      */
     private final Map<ItemNote, Long> unmatchedMarkers = new LinkedHashMap<>();
 

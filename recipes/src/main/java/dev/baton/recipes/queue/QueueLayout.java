@@ -196,8 +196,8 @@ final class QueueLayout {
     }
 
     /**
-     * Returns the path of the queue's claims from the data of its state znode, adjusting for a writer that had a
-     * different chroot.
+     * Returns the parent path of the queue's claims, as recorded in the queue's state znode. The path is adjusted if
+     * the client that recorded it had a different chroot.
      */
     private static String claimPathOf(String queue, String description) {
         String[] paths = description.split("\n", -1);

@@ -76,7 +76,10 @@ final class QueueReader {
     private QueueIndex index;
     private final Deque<Taker> takers = new ArrayDeque<>();
 
-    /** The calls that do not wait or have timed out, each with the action that completes it if no item is free. */
+    /**
+     * The pending {@code poll} and {@code take} calls that must not wait any longer, each mapped to the action that
+     * completes the call if no item is free.
+     */
     private final Map<Taker, Runnable> expiring = new LinkedHashMap<>();
 
     /** The paths that had an event while the current listing was in flight, each mapped to whether it now exists. */
@@ -218,8 +221,8 @@ final class QueueReader {
     }
 
     /**
-     * Applies a timeout to a waiting call. Even a short timeout allows the first check of the queue to finish, so the
-     * call never misses an item that a non-waiting call would get.
+     * Applies a timeout to a call that is waiting for an item. Even with a short timeout, the queue is checked once
+     * before the call gives up, so the call never misses an item that a non-waiting call would get.
      *
      * @param giveUp completes the call without an item
      */
@@ -236,14 +239,17 @@ final class QueueReader {
     void removed(String name) {
         context.execute(() -> {
             unreserve(name);
-            // The watch event arrives before the reply, so the index normally no longer shows the item as free. If it
-            // still does, list the queue again rather than offer the same item in a loop.
+            // Watch events arrive before replies, so the index normally already shows that the item is gone or claimed.
+            // If it still shows the item as free, list the queue again rather than offer the same item in a loop.
             dirty |= index.isFree(name);
             serve();
         });
     }
 
-    /** Like {@link #removed}, but also puts this call first in line for the next item. */
+    /**
+     * Reports that the offered item has been removed or claimed by another client, and puts the given taker first in
+     * line for the next item.
+     */
     void offerAnother(String name, Taker taker) {
         context.execute(() -> {
             unreserveAfterLostRace(name);
@@ -252,7 +258,10 @@ final class QueueReader {
         });
     }
 
-    /** Reports that a call did not take the offered item, and offers it the first free item again. */
+    /**
+     * Reports that the given taker did not take the offered item, and puts that taker first in line for the next free
+     * item.
+     */
     void offerAgain(String name, Taker taker) {
         context.execute(() -> {
             unreserve(name);
@@ -268,7 +277,10 @@ final class QueueReader {
         });
     }
 
-    /** Like {@link #putBack}, but after a failed request, and also puts this call first in line for the next item. */
+    /**
+     * Reports that the attempt to take the offered item must be repeated, for example because a request failed. The
+     * item keeps its place in the queue, and the given taker is put first in line for the next free item.
+     */
     void putBackAndOfferAnother(String name, Taker taker) {
         context.execute(() -> {
             unreserve(name);
@@ -278,8 +290,8 @@ final class QueueReader {
     }
 
     /**
-     * Puts an item back once its claim is deleted. Offers are suspended until then, because the next call would
-     * otherwise overtake the deletion and get a later item.
+     * Makes an item available again once its claim has been deleted. No items are offered until then, because the next
+     * taker would otherwise get a later item while the deletion is still in flight.
      *
      * @return a future that completes when the item can be offered again
      */
@@ -395,8 +407,8 @@ final class QueueReader {
             }
             takers.remove().offer(name);
         }
-        // Let calls time out only if no item is free. If one is, another client is ahead of us in the waiting line; but
-        // that client may have crashed, in which case we will get the item.
+        // Let waiting calls time out only if no item is free. A free item at this point is reserved for a client ahead
+        // of us in the waiting line, but that client may have crashed, in which case we will get the item.
         if (index.freeAt(0) == null) {
             expireTakers();
         }
@@ -415,7 +427,8 @@ final class QueueReader {
 
     private void expireTakers() {
         expiring.entrySet().removeIf(call -> {
-            // A taker that is not in the list is already trying to take an offered item, so let it finish.
+            // A taker that is no longer in the list of waiting takers is already trying to take an offered item, so let
+            // it finish.
             boolean waiting = takers.remove(call.getKey());
             if (waiting) {
                 call.getValue().run();
@@ -467,8 +480,8 @@ final class QueueReader {
             credentials = context.addAuthListener(this::refresh);
             states = context.addStateListener(change -> {
                 generation++;
-                // Offer no more items until the queue has been listed again. A request would wait for the next
-                // connection, by which time the name may belong to a different item.
+                // Offer no more items until the queue has been listed again. A request to take an item would wait for
+                // the next connection, by which time the item's name may belong to a different item.
                 dirty = true;
                 if (change.state().isFinal()) {
                     cancelTimers(); // do not let a timer outlive the client

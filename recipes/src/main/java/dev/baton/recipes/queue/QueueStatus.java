@@ -79,7 +79,7 @@ public record QueueStatus(String path, int depth, int claimed, int delayed, Opti
 
     /**
      * Finds the creation time of the oldest item that still exists. Consumers are constantly removing the oldest items,
-     * so each miss skips twice as many as the previous one.
+     * so whenever an item turns out to be gone, the search skips ahead twice as far as before.
      */
     private static CompletableFuture<Optional<Instant>> oldest(BatonClient client, String path, List<String> items) {
         CompletableFuture<Optional<Instant>> oldest = CompletableFuture.completedFuture(Optional.empty());

@@ -53,8 +53,8 @@ final class QueueWriter {
     private long admitted;
 
     /**
-     * How many of the items that passed the size check have been sent or abandoned. The others are not yet included in
-     * the queue size that the server reports.
+     * The number of items that have passed the size check and have since been sent or abandoned. Items that have passed
+     * the check but are still unsent are missing from the queue size that the server reports.
      */
     private long sent;
 
@@ -169,8 +169,8 @@ final class QueueWriter {
     }
 
     /**
-     * Counts items as pending again after their create has failed, so that size checks already in flight include them
-     * too.
+     * Counts items as unsent again after the request to create them has failed, so that size checks in progress include
+     * those items too.
      */
     private void readmit(int items) {
         admitted += items;
@@ -268,8 +268,8 @@ final class QueueWriter {
     private CompletableFuture<Void> checkSize(int items, boolean confirmed) {
         long sentBefore = sent;
         return (confirmed ? confirmedSize() : sizeBeforePut(items)).thenCompose(stored -> {
-            // Concurrent puts all read the same queue size, so each must also count the items that passed the check
-            // before it.
+            // Concurrent puts all read the same queue size, so each put must also count the unsent items that earlier
+            // puts are about to add.
             long size = stored + admitted - sentBefore;
             if (size + items <= maxItems) {
                 admitted += items;

@@ -306,8 +306,9 @@ public final class SimpleQueue<T> implements AutoCloseable {
     }
 
     /**
-     * Puts an item back in its old place. A suffix keeps the order but makes the name new, because another consumer may
-     * still have a request for the old name in flight, and a recreated parent reuses the old number.
+     * Puts a removed item back in its old place. The znode gets its old name plus a unique suffix, which keeps the
+     * order. The old name itself is not safe: another consumer may still have a request for it in flight, and a
+     * recreated parent reuses sequence numbers.
      */
     private CompletableFuture<Void> recreate(String name, byte[] item) {
         int suffix = name.indexOf(RESTORED);
@@ -435,8 +436,8 @@ public final class SimpleQueue<T> implements AutoCloseable {
                 readAhead.clear();
             }
             CompletableFuture<NodeData> read = readAhead.remove(name);
-            // Do not trust a prefetched read if the sequence counter is exhausted: a producer that ignores the limit
-            // gives all further items the same name.
+            // Do not use a prefetched read if the sequence counter is exhausted, because a producer that keeps adding
+            // items then gives them all the same name.
             if (read == null || read.isCompletedExceptionally() || QueuePosition.isExhausted(name)) {
                 read = read(name);
             }
@@ -463,8 +464,8 @@ public final class SimpleQueue<T> implements AutoCloseable {
             long session = client.sessionId();
             client.deleteAsync(ZnodePath.child(path, name)).whenComplete((deleted, error) -> {
                 if (error == null && generation != reader.generation()) {
-                    // A delete identifies a znode only by path, so it may have hit a new item after another client took
-                    // this one.
+                    // The queue may have been recreated. A delete identifies a znode only by path, so it may have
+                    // removed a new item with the same name after another client took the item that we read.
                     outcomeUnknown(name, bytes(item));
                 } else if (error == null) {
                     taken(name, bytes(item));
@@ -529,9 +530,9 @@ public final class SimpleQueue<T> implements AutoCloseable {
         }
 
         /**
-         * Retries a removal in a new session. The original request may still arrive, because the client may have
-         * abandoned its session before the server expired it, so only a successful retry proves that it did not remove
-         * the item.
+         * Retries the removal of an item in a new session. The original request may still arrive, because the client
+         * may have abandoned its session before the server expired it. So only a successful retry proves that the
+         * original request did not remove the item.
          */
         private void deleteInNewSession(String name, byte[] item) {
             long generation = reader.generation();

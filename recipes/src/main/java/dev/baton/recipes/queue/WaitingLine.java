@@ -54,8 +54,8 @@ final class WaitingLine {
     private static final long LINGER_NANOS = Duration.ofMillis(100).toNanos();
 
     /**
-     * How long after seeing another client claim an item this client keeps waiting in line for items, even when some
-     * are free.
+     * How long this client considers the queue contended after seeing another client claim an item. During that time it
+     * joins the waiting line instead of taking a free item directly.
      */
     private static final long CONTENTION_NANOS = Duration.ofSeconds(5).toNanos();
 
@@ -63,7 +63,7 @@ final class WaitingLine {
         final String name;
         final boolean own;
 
-        /** The item that this client is claiming with this place in line. */
+        /** The item that this client is claiming with this ticket, or null if the ticket is unused. */
         @Nullable
         String item;
 
@@ -152,7 +152,8 @@ final class WaitingLine {
     void remove(String name, int claims) {
         if (tickets.remove(name) != null && isInFuture(claimEventsUntil)) {
             // In a busy queue, the item reserved for a stalled client would fall far behind before the reservation
-            // times out. So also skip a waiting client once it has been overtaken more often than there are consumers.
+            // times out. So also skip a waiting client once the number of claims that have overtaken it exceeds the
+            // number of consumers by a small margin.
             int consumers = tickets.size() + claims + 1;
             for (Ticket earlier : tickets.headMap(name).values()) {
                 earlier.ignored |= !earlier.own && ++earlier.overtaken > consumers + 2;
@@ -161,8 +162,9 @@ final class WaitingLine {
     }
 
     /**
-     * Reports the first watch event of a transaction that claims an item. Until the last one arrives, the consumer may
-     * have left the line while its item still looks free, which would pair all later consumers with the wrong items.
+     * Reports the first watch event of a transaction that claims an item. Until that transaction's last event arrives,
+     * the claiming consumer may have left the line while its item still looks free, which would pair all later
+     * consumers with the wrong items.
      */
     void claimBegins() {
         claimEventsUntil = System.nanoTime() + TURN_NANOS;
@@ -188,12 +190,12 @@ final class WaitingLine {
             if (ticket.isIdle()) {
                 return ahead;
             }
-            // Do not count our own busy tickets as ahead of us, because the items we are claiming with them no longer
+            // Do not count our own tickets that are already being used to claim an item, because those items no longer
             // count as free.
             ahead += ticket.own || ticket.ignored ? 0 : 1;
         }
-        // We have no unused ticket, and so no place in line. Take the first item anyway if there is no competition, or
-        // while tickets cannot be created.
+        // We have no unused ticket znode, and so no place in the waiting line. Take the first item anyway if no other
+        // consumer is competing for it, or if tickets cannot be created at the moment.
         boolean needsTicket = ahead > 0 || creating > 0 || isInFuture(contendedUntil);
         return needsTicket && !isInFuture(disabledUntil) ? NOT_YET : 0;
     }
@@ -219,8 +221,8 @@ final class WaitingLine {
         Ticket ticket = ticketOf(item);
         if (ticket != null) {
             ticket.item = null;
-            // This ticket keeps losing its item to other clients, which probably skip it because it once missed its
-            // turn. Replace it with a new one.
+            // Other clients keep claiming the items that this ticket znode should get, probably because it once missed
+            // its turn and they now ignore it. Replace it with a new ticket.
             if (lostRace && ++ticket.lostRaces >= LOST_RACES_MAX) {
                 delete(ticket);
             }
@@ -296,8 +298,8 @@ final class WaitingLine {
             return;
         }
         if (!isInFuture(turnUntil)) {
-            // The client that is first in line has not claimed its item in time, so skip all its places in the line. It
-            // has stalled, or has died and its session has not expired yet.
+            // The client that is first in line has not claimed its item in time, so ignore all of that client's
+            // tickets. Either it has stalled, or it has died and its session has not expired yet.
             tickets.values().forEach(ticket -> ticket.ignored |= ticket.owner().equals(first.owner()));
         }
         wakeAt(turnUntil);

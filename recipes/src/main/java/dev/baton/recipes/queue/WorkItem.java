@@ -363,8 +363,9 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
                 leaveSlot();
                 result.complete(null);
             } else {
-                // The caller can no longer release the item, so remove the claim, which would otherwise last as long as
-                // the session. Count the attempt, or an item that cannot be acknowledged would be redelivered forever.
+                // The operation failed, and the caller can no longer release the item. Remove the claim, which would
+                // otherwise last as long as the session. Count the attempt, or an item that cannot be acknowledged
+                // would be redelivered forever.
                 claim.abandonAsync(client).thenRun(() -> {
                     leaveSlot();
                     queue.reader.putBack(id());
@@ -449,8 +450,8 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
         private void commit() {
             WaitingLine line = queue.reader.line();
             boolean withTicket = joinsLine;
-            // Join the waiting line for the next item only in the first attempt. If that attempt's outcome is unknown,
-            // recoverAfter() finds out whether we have joined.
+            // Join the waiting line for the next item only in the first attempt to commit. If that attempt's outcome is
+            // unknown, recoverAfter() finds out whether we have joined.
             joinsLine = false;
             ItemClaim.commit(withTicket ? line.join(whole) : whole, essential).whenComplete((done, wrapped) -> {
                 if (wrapped == null) {
@@ -483,8 +484,8 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
 
         private void failed(Throwable error) {
             outcomeUnknown |= Failures.isOutcomeUnknown(error);
-            // The claim is lost if the holder znode, the item or the claim znode is missing. Any other missing znode is
-            // merely the parent for item metadata or dead letters.
+            // The claim is lost if the holder znode, the item or the claim znode is missing. If any other znode is
+            // missing, it is just a parent of item metadata or dead letters, and the claim is intact.
             if (error instanceof NoNodeException missing
                     && (missing.opIndex() <= (keepsItem ? 0 : 1) || missing.opIndex() == essential.size() - 1)) {
                 claimLost();
@@ -513,8 +514,9 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
         }
 
         /**
-         * Determines whether the transaction committed. Only this transaction or the loss of the session deletes the
-         * claim, so it committed if the claim is gone and the session is unchanged.
+         * Determines whether the transaction committed after its reply was lost. The claim znode is deleted only by
+         * this transaction or with the session, so the transaction committed if the claim is gone and the session is
+         * unchanged.
          */
         private void lookUp() {
             Requests.retry(client, ACK_TIMEOUT, () -> {

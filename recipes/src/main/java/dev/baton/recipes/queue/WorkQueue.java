@@ -89,8 +89,8 @@ public final class WorkQueue<T> implements AutoCloseable {
         this.options = options;
         this.codec = codec;
         this.order = options.order();
-        // Give the reader its own check for clock skew. The reader can only detect a slow clock, so it must not use up
-        // the once-a-minute check that puts and claims share.
+        // Give the reader its own check for clock skew. The check runs at most once a minute, and the reader can detect
+        // only a slow clock, so it must not displace the more thorough checks of puts and claims.
         DueTimeCheck whileWaiting = new DueTimeCheck(this.client, path, order.hasDueTimes(), options.clockMillis());
         this.reader = new QueueReader(
                 this.client, path, layout, name -> name.startsWith(PREFIX), order.comparator(), whileWaiting);

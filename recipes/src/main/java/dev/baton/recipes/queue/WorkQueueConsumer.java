@@ -102,7 +102,8 @@ public final class WorkQueueConsumer implements AutoCloseable {
                 try {
                     processNext(source, handler);
                 } catch (InterruptedException e) {
-                    // Only close() stops a consumer. Any other interrupt was meant for a handler that has returned.
+                    // Only close() stops a consumer, so keep running. Any other interrupt was meant for a handler that
+                    // has already returned.
                     LOG.debug("a consumer thread was interrupted path={} closed={}", path, isClosed());
                 }
             }

@@ -69,8 +69,8 @@ final class JobControl {
             }
 
             /**
-             * Returns true if the job is already paused or resumed as requested, and null otherwise. In that case the
-             * outcome is unknown: the change may have been applied and then reverted by another operator.
+             * Returns true if the later state is paused or resumed as requested. Otherwise returns null, meaning that
+             * the outcome is unknown: the change may have been applied and then reverted by another operator.
              */
             @Override
             public @Nullable Boolean isAppliedIn(NodeSnapshot later) {
@@ -134,8 +134,8 @@ final class JobControl {
             if (ids.contains(id)) {
                 return true;
             }
-            // The state keeps only the latest request ids. If ours is missing, that proves that our write failed only
-            // if no id has been dropped since the write.
+            // The job's state keeps only the latest request ids. The absence of our id proves that our write failed
+            // only if no id has been dropped since that write.
             boolean complete = earlier.isEmpty() ? ids.size() < JobState.REQUEST_IDS_MAX : ids.contains(earlier.get(0));
             return complete ? Boolean.FALSE : null;
         }

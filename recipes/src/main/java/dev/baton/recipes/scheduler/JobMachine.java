@@ -119,8 +119,8 @@ final class JobMachine {
     private boolean delayed;
 
     /**
-     * Whether this instance's registration is visible to other instances. It must not change the job's schedule before
-     * that, or they would change it back.
+     * Whether this instance's registration is visible to other instances. Until then, this instance must not change the
+     * job's schedule, or the others would change it back.
      */
     private boolean registered;
 
@@ -133,7 +133,9 @@ final class JobMachine {
      */
     private boolean verified;
 
-    /** Whether the last write includes the next scheduled time, as computed by this instance. */
+    /**
+     * Whether the most recent write of the job's state included the next scheduled time, as computed by this instance.
+     */
     private boolean writesNextTime;
 
     /** Whether a live instance has the schedule that is in effect, according to the last read. */
@@ -205,8 +207,8 @@ final class JobMachine {
         } else if (phase == Phase.READING) {
             plan(state, nowMillis);
         } else if (phase == Phase.REVIEWING && state == null) {
-            // A new job has no history that shows whether our clock or the server's is right. Start from the earlier
-            // one, so that the job cannot be stalled by a start time in the future.
+            // A new job has no history that shows whether our clock or the server's is right. Start from whichever
+            // shows the earlier time, so that the job cannot be stalled by a start time in the future.
             initialize(nowMillis + Math.min(0, serverOffsetMillis));
         } else if (phase == Phase.REVIEWING && state != null) {
             offsetMillis = trustedOffset(state, nowMillis);
@@ -276,8 +278,8 @@ final class JobMachine {
     }
 
     /**
-     * Returns whether exactly one run is due and both the old and the new schedule include its time. A schedule change
-     * at that moment must not drop that run.
+     * Returns whether exactly one run is due, at a time that is part of both the old and the new schedule. Changing the
+     * schedule must not drop such a run.
      */
     private boolean isPendingInBothSchedules(JobState state, long nowMillis) {
         long next = state.plan().nextMillis();
@@ -290,9 +292,9 @@ final class JobMachine {
     }
 
     /**
-     * Chooses between this instance's clock and the server's. The earlier one wins, so that a fast clock on either side
-     * never starts a run early. But if the job has already run well past the earlier clock, that clock is the wrong
-     * one, and following it would stall the job.
+     * Chooses between this instance's clock and the server's, and returns the offset to apply. The clock that shows the
+     * earlier time wins, so that a fast clock on either side never starts a run early. But if the job has already run
+     * at a time well ahead of that clock, that clock must be wrong, and following it would stall the job.
      */
     private long trustedOffset(JobState state, long localMillis) {
         long earlier = Math.min(0, serverOffsetMillis);
@@ -317,8 +319,8 @@ final class JobMachine {
     }
 
     /**
-     * Goes back to waiting if it is clear that no run is due. Otherwise takes the job's lock, so that the decision can
-     * be checked against the server's time.
+     * Goes back to waiting if it is clear that no run is due. Otherwise takes the job's lock, which also reveals the
+     * server's time, so that the decision does not rest on the local clock alone.
      */
     private void plan(@Nullable JobState state, long nowMillis) {
         long idle = state == null || needsAttention(state, nowMillis) ? 0 : idleMillis(state, nowMillis);
@@ -385,9 +387,9 @@ final class JobMachine {
     }
 
     /**
-     * Returns whether the job's last handled time lies in the future by both the local and the server's clock, and must
-     * be reset. That is not the case if just the next occurrence has run early: the job is not stalled then, and a
-     * reset would run it twice.
+     * Returns whether the job's last handled scheduled time lies in the future by both the local and the server's
+     * clock, and must be reset. Returns false if only the next occurrence has run early: the job is not stalled then,
+     * and a reset would run that occurrence twice.
      */
     private boolean mustRewind(JobState state, long nowMillis) {
         return isInFuture(state, nowMillis)
@@ -412,8 +414,8 @@ final class JobMachine {
             waitIdle(idle);
             return;
         }
-        // Derive the due time from the value computed above. Calling the schedule function again could fail and yield a
-        // time that is not due.
+        // Derive the due time from the idle time that was just computed. Calling the schedule function again could fail
+        // and yield a time that is not due.
         long next = nowMillis + idle;
         long latest = spec.misfire() == MisfirePolicy.RUN_ALL || spec.hasFixedDelay()
                 ? next
@@ -512,8 +514,8 @@ final class JobMachine {
 
     /** Reports that the state was written. */
     void committed() {
-        // Once we have stored our own next scheduled time, stop comparing our schedule against it. Otherwise a
-        // nondeterministic schedule function would look like an endless series of schedule changes.
+        // Once we have stored the next scheduled time ourselves, stop comparing our schedule with the stored time.
+        // Otherwise a nondeterministic schedule function would look like an endless series of schedule changes.
         verified |= writesNextTime;
         switch (phase) {
             case BEGINNING -> run(Objects.requireNonNull(currentRun));
@@ -588,8 +590,8 @@ final class JobMachine {
 
     private void write(Phase next, JobState state, long nowMillis) {
         phase = next;
-        // Do not overwrite the stored next scheduled time until we have compared it with our own, because a mismatch is
-        // the only sign that a schedule function has changed.
+        // Do not overwrite the stored next scheduled time until we have compared it with the time that our schedule
+        // yields, because a mismatch is the only sign that a schedule function has changed.
         writesNextTime = hasOwnSchedule(state) && (verified || state.plan().nextMillis() == 0);
         JobState planned = writesNextTime ? withNextTime(state) : state;
         commands.write(planned.createdBy(nowMillis));

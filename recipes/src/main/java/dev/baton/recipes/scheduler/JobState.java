@@ -161,8 +161,8 @@ record JobState(
         return switch (control.mode()) {
             case ACTIVE -> progress.unmetMillis() != 0 ? progress.unmetMillis() : nextMillis;
             case PAUSED -> 0;
-            // A job that was resumed during a run gets its next scheduled time only after that run, so count from the
-            // run's start. Otherwise a hung run would never be overdue.
+            // A job that was resumed during a run gets its next scheduled time only after that run, so count it as due
+            // since the run started. Otherwise a hung run would never make the job overdue.
             case STARTING -> running == null ? 0 : running.started().toEpochMilli();
         };
     }

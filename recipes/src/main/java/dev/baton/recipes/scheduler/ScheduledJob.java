@@ -143,7 +143,8 @@ public final class ScheduledJob implements AutoCloseable {
             LOG.warn("the schedule of a job has no future time, so the job will not run path={} spec={}", path, spec);
         }
         steps.execute(() -> {
-            // Use a listener rather than created(), which fails for good if the first attempt is rejected.
+            // Use a listener rather than the created() future, which fails permanently if the server rejects the first
+            // attempt to create the znode.
             registration.addListener(new PersistentNodeListener() {
                 @Override
                 public void onPresent(String node, long fencingToken) {
@@ -280,8 +281,8 @@ public final class ScheduledJob implements AutoCloseable {
      *     or if the server rejected this instance's last read of it
      */
     public Optional<JobStatus> lastKnownStatus() {
-        // Return no status if it may be out of date, since it could look healthy forever. For example, a job last seen
-        // as paused never counts as overdue.
+        // Return no status if it may be out of date, since a stale status could look healthy forever. For example, a
+        // job last seen as paused never counts as overdue.
         ConnectionState connection = client.state();
         boolean following = !readRefused && (connection.isConnected() || connection == ConnectionState.SUSPENDED);
         return Optional.ofNullable(following ? observed : null).map(known -> known.toStatus(path));
@@ -445,8 +446,8 @@ public final class ScheduledJob implements AutoCloseable {
         }
 
         /**
-         * Drops the reply to a read that the state machine has abandoned, which it would otherwise mistake for the
-         * reply to the next read.
+         * Handles the reply to a read, unless a newer read has been sent since. The state machine would otherwise
+         * mistake the reply to an abandoned read for the reply to the current one.
          */
         private void ifLatest(long number, @Nullable Throwable error, Runnable success) {
             steps.execute(() -> {

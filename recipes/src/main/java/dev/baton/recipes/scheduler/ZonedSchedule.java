@@ -46,8 +46,8 @@ record ZonedSchedule(String job, Function<LocalDateTime, @Nullable LocalDateTime
             local = repeated.getDateTimeBefore().minusSeconds(1);
         }
         ZoneOffsetTransition change = rules.nextTransition(after);
-        // Bound the search: the function is called again at each transition, so one that adds a year to its argument
-        // would loop forever.
+        // Limit the number of time zone transitions to search. The schedule function is called again at each
+        // transition, so a function that adds a year to its argument would otherwise loop forever.
         for (int changes = 0; changes < CHANGES_MAX; changes++) {
             LocalDateTime next = times.apply(local);
             if (next == null) {

@@ -88,8 +88,8 @@ class GcraTest {
     }
 
     /**
-     * Readers must correct a state whose writer used a stale clock reading, and which therefore claims that all permits
-     * are used up for an hour.
+     * A process with a stale reading of the leader's clock writes a state that claims that all permits are used up for
+     * an hour. Other processes must correct that state.
      */
     @Test
     void dataOfAWriterWithAnOldTimeAreCorrected() {

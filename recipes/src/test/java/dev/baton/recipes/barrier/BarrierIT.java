@@ -113,8 +113,8 @@ class BarrierIT extends RecipeSuite {
     }
 
     /**
-     * If the reply to an arrival is lost, the participant must still withdraw after its timeout, although it does not
-     * know that it has arrived.
+     * A participant that gets no reply to its arrival must still withdraw from the barrier after its timeout, although
+     * it does not know whether the arrival was recorded.
      */
     @ParameterizedTest
     @OnBackEnds(calm = true)
@@ -126,7 +126,8 @@ class BarrierIT extends RecipeSuite {
         long begun = System.nanoTime();
         CompletableFuture<Long> call =
                 DistributedCyclicBarrier.on(client, path, 2).awaitAsync(SHORT);
-        // Hold back replies once the barrier's read has been answered, so that the next one, to the arrival, is lost.
+        // Hold back replies once the barrier's read has been answered, so that the client gets no reply to the write
+        // that records its arrival.
         get(client.existsAsync(path).thenRun(() -> link.hold(Direction.TO_CLIENT)));
         awaitWrites(kind, 2);
         await().atMost(LIMIT).until(() -> System.nanoTime() - begun > 2 * SHORT.toNanos());
@@ -299,8 +300,8 @@ class BarrierIT extends RecipeSuite {
     }
 
     /**
-     * Members that are waiting for the ready znode must be able to enter, even if those that saw everyone present leave
-     * immediately.
+     * Members that are waiting for the ready znode must be able to enter, even if the members that have already entered
+     * leave immediately.
      */
     @ParameterizedTest
     @OnBackEnds
@@ -362,7 +363,7 @@ class BarrierIT extends RecipeSuite {
         assertThat(get(first).fencingToken()).isNotEqualTo(get(second).fencingToken());
     }
 
-    /** A slow member creates the ready znode for an earlier group of members, which must not admit later ones. */
+    /** A ready znode that a slow member creates for an earlier round must not admit the members of a later round. */
     @ParameterizedTest
     @OnBackEnds
     void aLateReadyZnodeAdmitsNoLaterMember(BackEnd kind) throws Exception {
@@ -459,10 +460,7 @@ class BarrierIT extends RecipeSuite {
         return watch >= 0 && asked.subList(watch, asked.size()).contains(OpCode.GET_CHILDREN2.code());
     }
 
-    /**
-     * The barrier has two members, but three clients take part. A slow removal must not delete the ready znode of the
-     * next round.
-     */
+    /** A member that is slow to remove the ready znode must not delete the ready znode of the next round. */
     @ParameterizedTest
     @OnBackEnds(simulated = false) // the test inspects the requests on the wire
     void aSlowMemberDoesNotRemoveTheReadyZnodeOfTheNextRound(BackEnd kind) throws Exception {

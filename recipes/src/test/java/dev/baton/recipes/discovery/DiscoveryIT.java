@@ -137,7 +137,10 @@ class DiscoveryIT extends RecipeSuite {
                 .isEqualTo(client.sessionId());
     }
 
-    /** The previous run's znode still exists. The expiry of its session must not remove the new znode. */
+    /**
+     * A new registration must replace the znode left by the process's previous run, and must survive the expiry of that
+     * run's session.
+     */
     @ParameterizedTest
     @OnBackEnds
     void aRegistrationReplacesThatOfTheFormerRunOnce(BackEnd kind) throws Exception {
@@ -370,8 +373,8 @@ class DiscoveryIT extends RecipeSuite {
     }
 
     /**
-     * With a lower mass expiry threshold, the view retains even one vanished instance of four, which it would not by
-     * default.
+     * With a low threshold for mass expiry, the view retains a vanished instance even if it is only one of four. With
+     * the default threshold, the view removes it.
      */
     @ParameterizedTest
     @OnBackEnds

@@ -232,8 +232,8 @@ class LoadBalancerTest {
     }
 
     /**
-     * An ejected instance must receive calls again once the other instances have left, because the maximum ejected
-     * fraction is then exceeded.
+     * An ejected instance must receive calls again once it is the only instance left, because the balancer never ejects
+     * all instances.
      */
     @Test
     void anEjectedInstanceGetsCallsWhenNoOtherIsLeft() {

@@ -67,8 +67,8 @@ class MassExpiryGuardTest {
     }
 
     /**
-     * Closing an instance must not bring back, as victims of a mass expiry, instances that died earlier and were
-     * already removed.
+     * Closing an instance must not be mistaken for a mass expiry, which would bring back instances that vanished
+     * earlier and were already removed.
      */
     @Test
     void aClosedInstanceDoesNotTurnRemovedOnesIntoSuspects() {

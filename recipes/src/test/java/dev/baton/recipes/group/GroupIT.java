@@ -123,10 +123,7 @@ class GroupIT extends RecipeSuite {
                         .equals("changed"));
     }
 
-    /**
-     * Curator's {@code PersistentNode} overwrites the data of an existing znode with its name, and creates its own
-     * znode once that one is deleted.
-     */
+    /** Curator's {@code PersistentNode} and a group member with the same name must take turns owning the znode. */
     @ParameterizedTest
     @OnBackEnds(simulated = false)
     void curatorsPersistentNodeAndAMemberWithTheSameNameTakeTurns(BackEnd kind) throws Exception {

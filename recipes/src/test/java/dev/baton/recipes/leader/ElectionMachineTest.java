@@ -164,8 +164,8 @@ class ElectionMachineTest {
     }
 
     /**
-     * A participant must rejoin after a rejection that arrives once it has already withdrawn, although no other input
-     * reports that the attempt is over.
+     * A participant must rejoin the election even if the server's rejection arrives after it has withdrawn. In that
+     * case the rejection is the only input that reports the end of its attempt.
      */
     @Test
     void takesPartAgainAfterALateRejection() {

@@ -95,7 +95,7 @@ final class FencedLedger {
         return holders.size();
     }
 
-    /** Waits until another holder has joined or displaced this one, and returns whether that happened. */
+    /** Waits until a second holder is present or the given holder has been displaced. Returns false on timeout. */
     synchronized boolean awaitOther(Entry entry, Duration atMost) throws InterruptedException {
         long until = System.nanoTime() + atMost.toNanos();
         while (inside.size() < 2 && !displacedBy.containsKey(entry.token())) {

@@ -88,8 +88,8 @@ class LockFeaturesIT extends RecipeSuite {
                 get(Mutex.on(observer(kind), path).participantsAsync()).get(0).path();
         get(observer(kind).deleteAsync(node));
         awaitChildren(kind, path, 0);
-        // Until this client learns of the loss, tryLock re-enters the old lock; after that it acquires a new one. Poll
-        // on this thread, since it owns the lock.
+        // Until this client learns that its znode was deleted, tryLock re-enters the old lock; afterwards, tryLock
+        // acquires the lock anew. Poll on this thread, since it owns the lock.
         await().pollInSameThread().atMost(LIMIT).until(() -> other.tryLock() && isNewAndUnlocked(kind, other));
         assertThatThrownBy(other::unlock).isInstanceOf(LockLostException.class);
         assertThatThrownBy(other::unlock).isInstanceOf(IllegalMonitorStateException.class);
@@ -199,7 +199,8 @@ class LockFeaturesIT extends RecipeSuite {
                 .as("hand-overs before the other one")
                 .containsOnly(first.fencingToken());
         assertThat(tokens).hasSize(40).isSorted();
-        // Each znode serves one holder plus the allowed handovers, or fewer if a broken connection releases it early.
+        // Each znode is used by its first holder plus at most maxHandOvers more. It may be fewer if a broken connection
+        // makes the cohort release the lock early.
         assertThat(tokens.stream().collect(Collectors.groupingBy(token -> token, Collectors.counting())))
                 .allSatisfy((token, count) -> assertThat(count).isLessThanOrEqualTo(maxHandOvers + 1))
                 .containsValue(maxHandOvers + 1L);

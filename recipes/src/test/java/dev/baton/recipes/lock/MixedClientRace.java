@@ -46,8 +46,9 @@ final class MixedClientRace implements AutoCloseable {
     private static final Duration STAY = Duration.ofMillis(5);
 
     /**
-     * The faults that holders inject, in rotation. After a client is closed, its replacement later vanishes without
-     * closing its session: while holding the lock if it replaced the holder, and otherwise while waiting.
+     * The faults that holders inject, in rotation. A fault that closes a client also makes its replacement vanish
+     * later, without closing its session. The replacement vanishes while holding the lock if the closed client was the
+     * holder, and otherwise while waiting.
      */
     enum Fault {
         CUT,
@@ -249,9 +250,9 @@ final class MixedClientRace implements AutoCloseable {
     }
 
     /**
-     * Keeps a holder of a shared lock from releasing it until it has overlapped with another. The first overlap can
-     * take a while on a loaded host. Later holders wait only a few milliseconds, because the next client may be waiting
-     * for them to leave.
+     * Keeps a holder of a shared lock from releasing it until a second holder is present or a timeout expires. The
+     * timeout is long until two holders have overlapped for the first time, which can take a while on a loaded host.
+     * After that it is only a few milliseconds, because the next client may be waiting for this holder to leave.
      */
     private void stay(FencedLedger.Entry entry) throws InterruptedException {
         if (ledger.awaitOther(entry, met ? STAY : FIRST_STAY)) {
@@ -260,8 +261,8 @@ final class MixedClientRace implements AutoCloseable {
     }
 
     /**
-     * Records a rejected write. Only the holder deletes its znode, so if the znode still exists, the newer holder is at
-     * fault.
+     * Records a rejected write and decides which holder is at fault. If the rejected holder's znode still exists, the
+     * newer holder was admitted too early; otherwise the rejected holder wrote too late.
      */
     private void refuse(FencedLedger.Entry entry, FencedLedger.Entry newer, String path) throws Exception {
         observer.syncAsync("/").get(30, TimeUnit.SECONDS);
@@ -351,8 +352,8 @@ final class MixedClientRace implements AutoCloseable {
     /**
      * Replaces a client with a new one. The old client is either closed, or vanishes without closing its session.
      *
-     * <p>The old client vanishes if the new one is to stay. Its connection then breaks, and the servers keep its
-     * session and its znodes until the session timeout has passed.
+     * <p>If {@code fate} is null, the old client vanishes: its connection breaks, and the servers keep its session and
+     * its znodes until the session timeout has passed.
      *
      * @param fate how the new client will vanish, or null if it stays
      */

@@ -87,8 +87,8 @@ class ReadWriteLockIT extends RecipeSuite {
     }
 
     /**
-     * A downgraded lock must still exclude waiting writers if the downgrade went through another recipe object, whose
-     * znode they do not know about.
+     * A downgraded lock must still exclude waiting writers if the downgrade was made through a different lock object
+     * than the one on which they are waiting.
      */
     @ParameterizedTest
     @OnBackEnds

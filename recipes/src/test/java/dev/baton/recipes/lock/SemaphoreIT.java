@@ -224,7 +224,10 @@ class SemaphoreIT extends RecipeSuite {
         assertThat(get(one.lost())).isEqualTo(LostReason.NODE_DELETED);
     }
 
-    /** Returns the number of permits, using the fact that the fence has one check per permit. */
+    /**
+     * Returns the number of permits that a handle holds. Fencing a transaction adds one check per permit, so this
+     * counts the checks.
+     */
     private int permitsOf(BackEnd kind, LockHandle handle) {
         return handle.fence(observer(kind).transaction()).size();
     }

@@ -135,8 +135,8 @@ class CuratorQueuesIT extends RecipeSuite {
                         .buildQueue())
                 .start();
         first.ack();
-        // Wait for two runs of the server's container reaper, each shown by a deleted container. The second is certain
-        // to have started after the acknowledgement.
+        // Wait for two runs of the server's container reaper, detecting each by the deletion of a test container. The
+        // second run is certain to have started after the item was acknowledged.
         for (String container : List.of(path + "-round-1", path + "-round-2")) {
             get(client.createAsync(container + "/child", null, CreateOptions.DEFAULT.withParents()));
             get(client.deleteAsync(container + "/child"));

@@ -138,8 +138,8 @@ class QueueAttemptsIT extends RecipeSuite {
     }
 
     /**
-     * A crash must not be blamed on an item that ran alongside a handler from an earlier session. A process that runs
-     * out of memory often loses its session first, and dies only later.
+     * An item must not be blamed for a crash if a handler from an earlier session was still running in the same
+     * process. A process that runs out of memory often loses its session first, and dies only later.
      */
     @ParameterizedTest
     @OnBackEnds(calm = true)

@@ -274,7 +274,8 @@ class QueueIT extends RecipeSuite {
         link.heal();
         awaitChildren(kind, path + "-claims", 0);
         await().atMost(LIMIT).until(() -> client.state() == dev.baton.client.event.ConnectionState.CONNECTED);
-        assertThat(get(queue.pollAsync())).isEmpty(); // makes the queue list the item while it is still held locally
+        // makes the queue see the item while this client still believes that it holds it
+        assertThat(get(queue.pollAsync())).isEmpty();
         assertThatThrownBy(first::ack).isInstanceOf(LockLostException.class);
         WorkItem<byte[]> second = get(waiting);
         assertThat(second.fencingToken()).isGreaterThan(first.fencingToken());
@@ -451,7 +452,7 @@ class QueueIT extends RecipeSuite {
         CompletableFuture<WorkItem<byte[]>> take = delayed.takeAsync(LIMIT);
         for (int minutes : new int[] {60, 45, 30}) {
             get(delayed.putAsync(ranked(bytes("later"), Instant.now().plusSeconds(60L * minutes))));
-            // These syncs are ordered after the listings that the event has triggered.
+            // Sync twice, so that the queue has finished any listing that the new item's watch event triggered.
             get(client.syncAsync(path));
             get(client.syncAsync(path));
         }
@@ -462,8 +463,8 @@ class QueueIT extends RecipeSuite {
     }
 
     /**
-     * After a lost reply, a queue object must not mistake another's claim for its own. Two queue objects of one client
-     * share a session, so the claim's owner does not distinguish them.
+     * After a lost reply, a queue object must not mistake another queue object's claim for its own. Two queue objects
+     * of one client share a session, so the claim's ephemeral owner does not distinguish them.
      */
     @ParameterizedTest
     @OnBackEnds

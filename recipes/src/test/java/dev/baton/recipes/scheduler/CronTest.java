@@ -81,7 +81,8 @@ class CronTest {
     }
 
     /**
-     * The search for the last scheduled time before a pause can start at any instant, even within the repeated hour.
+     * A search for the next scheduled time that starts within the hour repeated at the end of daylight saving time must
+     * skip the times in that hour.
      */
     @Test
     void aSearchThatBeginsInTheRepeatedHourSkipsItsTimes() {

@@ -274,7 +274,8 @@ class JobOperationsIT extends RecipeSuite {
         LocalDateTime due = LocalDateTime.parse("2000-01-01T00:00");
         CompletableFuture<ScheduledJob> job = new CompletableFuture<>();
         UnaryOperator<LocalDateTime> times = time -> {
-            // close the job just as it records the start of the run, which computes the following time
+            // The scheduler calls this function with the due time while it records the start of the run, so close the
+            // job at that point.
             if (time.equals(due)) {
                 job.join().close();
             }

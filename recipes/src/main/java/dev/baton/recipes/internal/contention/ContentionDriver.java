@@ -102,13 +102,13 @@ public final class ContentionDriver {
 
     private long firstListingNanos;
 
-    /** When a participant that this one was watching last left the queue. */
+    /** The time at which a watched predecessor last left the queue. */
     private long lastDepartureNanos = startNanos;
 
     /** The most recent error with which the server permanently rejected a request; null if there is none. */
     private @Nullable Throwable rejection;
 
-    /** The znodes that this participant is waiting for and that belong to the same client. */
+    /** The znodes that this participant is waiting for and that belong to other participants of the same client. */
     private final Set<String> followed = new HashSet<>();
 
     private @Nullable HeldNode hold;
@@ -193,9 +193,9 @@ public final class ContentionDriver {
      */
     public void abandon() {
         if (context.isClosing()) {
-            // While the client is closing, leave the znode to be deleted with the session. Deleting it now would admit
-            // the next holder while tasks may still be running under the lock, for example when a multi-lock releases
-            // its other parts.
+            // While the client is closing, let the znode be deleted with the session. Deleting it now, as a multi-lock
+            // would when it releases its other parts, could admit the next holder while tasks are still running under
+            // the lock.
             enqueue(ContentionMachine::clientClosed);
             return;
         }
@@ -203,8 +203,8 @@ public final class ContentionDriver {
     }
 
     /**
-     * Withdraws the participant on timeout, unless the listener already has a result. With a very short timeout, it
-     * first waits for the replies in flight, so that it can still acquire a free lock; see {@link Waits#replyTimeout}.
+     * Withdraws the participant on timeout, unless its listener already has a result. If the timeout is very short,
+     * waits for the replies in flight first, so that a free lock is still acquired; see {@link Waits#replyTimeout}.
      */
     void timeOut() {
         enqueue(participant -> {
@@ -227,9 +227,9 @@ public final class ContentionDriver {
     private void abandon(NotAdmittedReason reason) {
         machine.abandon(reason);
         if (hold != null && !listenerNotified) {
-            // The participant was admitted, but the listener has not been told because the session lease was too short.
-            // The state machine treats giving up after admission as a release and reports nothing, so notify the
-            // listener here.
+            // The participant was admitted, but the listener has not been told because too little of the session lease
+            // remained. The state machine treats giving up after an admission as a release and reports nothing, so tell
+            // the listener here that the participant gave up.
             reportGaveUp(reason);
         }
     }
@@ -312,8 +312,8 @@ public final class ContentionDriver {
      * unknown.
      *
      * @param holdersOf selects the holders from a list of participants in queue order
-     * @param directlyAhead whether nobody is waiting between the two, so that this participant saw the previous holder
-     *     leave
+     * @param directlyAhead whether the holder is directly ahead of this participant, which therefore saw the previous
+     *     holder leave
      */
     public @Nullable Duration seenHolding(String holder, UnaryOperator<List<String>> holdersOf, boolean directlyAhead) {
         if (holdersOf.apply(QueuePosition.inOrder(firstListing)).contains(holder)) {
@@ -349,8 +349,8 @@ public final class ContentionDriver {
             onReply(ticket, request, created -> {
                 String name = ZnodePath.name(created.path());
                 participants.warnOfOverflow(parent, name);
-                // Do not record the znode among this client's participants if this one has already finished, because
-                // nobody would remove the entry.
+                // Do not register the znode as belonging to this client if the participant has already finished,
+                // because nobody would remove the entry.
                 if (!finished.isDone()) {
                     ownName = name;
                     participants.appeared(name);
@@ -361,8 +361,8 @@ public final class ContentionDriver {
         }
 
         /**
-         * Tells this client's participants that are waiting behind our znode to watch it on the server instead. Does
-         * nothing if we have already deleted the znode.
+         * Tells this client's other participants that are waiting for our znode to watch it on the server, because we
+         * will no longer notify them. Does nothing if we have already deleted the znode.
          */
         private void leaveOwnNode() {
             if (ownName != null) {
@@ -379,9 +379,9 @@ public final class ContentionDriver {
         @Override
         public void list(int ticket, boolean sync) {
             var request = Requests.afterQuorumSyncIf(sync, client, parent, () -> client.getChildrenAsync(parent));
-            // Check for participants from incompatible client libraries, except in two cases. A listing after a sync is
-            // looking for our own znode, and must succeed so that we can delete it. And a lock downgrade admits no new
-            // holder.
+            // Check the listing for participants from incompatible client libraries, except in two cases. After a sync,
+            // we are only looking for our own znode, and must find it so that we can delete it. And a lock downgrade
+            // admits no new holder.
             if (!sync && spec.replaced() == null) {
                 request = request.thenCompose(children -> ParticipantLayout.check(client, spec, children));
             }
@@ -502,7 +502,7 @@ public final class ContentionDriver {
                 machine.clientClosed();
                 return;
             }
-            // The state machine takes a conflict to mean that a znode is missing, so report any other conflict as a
+            // The state machine interprets CONFLICT as a missing znode, so report any other kind of conflict as a
             // rejection.
             NodeFailure failure = Failures.failureOf(error);
             if (failure == NodeFailure.REFUSED
@@ -523,8 +523,8 @@ public final class ContentionDriver {
         public void admitted(String name, long czxid, long owner) {
             String path = ZnodePath.child(parent, name);
             ContentionSpec.ReplacedNode replaced = spec.replaced();
-            // A downgraded lock keeps its writer's token, because the new czxid is larger than the tokens of those
-            // already waiting behind it.
+            // A downgraded lock keeps the write lock's fencing token, because the czxid of its new znode is larger than
+            // the tokens of the participants already waiting behind it.
             long token = replaced == null ? czxid : replaced.fencingToken();
             hold = new HeldNode(ContentionDriver.this, context, path, token, owner);
             handOver();
@@ -536,7 +536,7 @@ public final class ContentionDriver {
 
         /**
          * Notifies the listener of the admission if enough of the session lease remains. Otherwise suspends the
-         * participant, which then re-reads its znode, and tries again when it resumes.
+         * participant; this method is called again once the participant has re-read its znode and resumed.
          */
         private void handOver() {
             HeldNode held = held();

@@ -32,8 +32,9 @@ public record ContentionSpec(
     private static final byte[] NOTHING = {};
 
     /**
-     * A znode whose position and fencing token the new znode takes over. The new znode's own czxid would be larger than
-     * the tokens of the participants already waiting behind it.
+     * The znode that a new znode replaces, as in a lock downgrade. The new znode inherits its queue position and
+     * fencing token, because its own czxid would be larger than the tokens of the participants already waiting behind
+     * it.
      */
     public record ReplacedNode(String name, long fencingToken) {}
 

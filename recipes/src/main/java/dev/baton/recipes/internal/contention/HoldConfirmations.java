@@ -50,10 +50,11 @@ final class HoldConfirmations {
     }
 
     /**
-     * Adds a holder to the next confirmation round. It cannot join a round in flight, whose sync may have been sent
-     * before the holder was suspended.
+     * Adds a lock holder to the next confirmation round. The holder cannot join a round in progress, whose sync may
+     * have been sent before the holder was suspended.
      *
-     * @param read called with the future of the sync as soon as that is sent, so that the read is pipelined behind it
+     * @param read called with the future of the sync as soon as the sync is sent, so that the holder's read is
+     *     pipelined behind it
      */
     void request(String path, Consumer<CompletableFuture<Void>> read) {
         waiting.add(new Request(path, read));
@@ -82,7 +83,8 @@ final class HoldConfirmations {
         if (!synced || context.isClosing() || hasLease()) {
             futileRounds = 0;
         } else if (futileRounds == 0 || startNanos - lastEndNanos > timeoutNanos()) {
-            // Restart the count after a long pause, because the earlier rounds were for holders that have since left.
+            // Restart the count of unsuccessful rounds after a long pause, because the earlier rounds were for lock
+            // holders that have since left.
             futileRounds = 1;
             futileSinceNanos = now;
         } else {
@@ -102,9 +104,9 @@ final class HoldConfirmations {
     }
 
     /**
-     * Delays the next confirmation round until the regular renewals have restored the session lease, because more
-     * writes would only slow down an overloaded ensemble. The delay is bounded, so that holders still find out if their
-     * znodes have been deleted.
+     * Delays the next confirmation round until the periodic lease renewals have restored the session lease, because
+     * more writes would only slow down an overloaded ensemble. The delay is bounded, so that lock holders still find
+     * out if their znodes have been deleted.
      */
     private void awaitLease(int checksLeft) {
         if (checksLeft == 0 || context.isClosing() || hasLease()) {

@@ -97,7 +97,10 @@ final class LocalParticipants {
         return participants == null ? List.of() : List.copyOf(participants.members);
     }
 
-    /** Removes a participant. When the last one leaves, the client forgets the znode. */
+    /**
+     * Removes a participant. When the last participant under a parent znode leaves, the client discards its entry for
+     * that parent.
+     */
     void leave(ContentionDriver member) {
         members.remove(member);
         if (members.isEmpty()) {
@@ -174,9 +177,9 @@ final class LocalParticipants {
     }
 
     /**
-     * Returns a child listing that shows exactly who is ahead of one of this client's znodes, or null if the server has
-     * to be asked. The cached listing is exact if all participants ahead belong to this client: nobody can join ahead,
-     * and this client knows when its own participants leave.
+     * Returns a cached child listing that shows exactly who is ahead of one of this client's znodes, or null if the
+     * server has to be asked. The cached listing is exact if all participants ahead belong to this client, because
+     * nobody can join ahead of an existing znode, and this client knows when its own participants leave.
      */
     @Nullable
     List<String> exactListingFor(String own) {

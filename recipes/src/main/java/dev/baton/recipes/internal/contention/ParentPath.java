@@ -39,8 +39,8 @@ final class ParentPath {
     static final int REMEMBERED_MAX = 4_096;
 
     /**
-     * How long another client's parent is expected to exist after its last use: a little less than its creator waits
-     * before deleting it.
+     * How long a parent znode that another client created is assumed to exist after its last use. This is a little less
+     * than the time that the other client waits before deleting it.
      */
     private static final long RECENT_NANOS = NodeCleaner.IDLE.toNanos() * 2 / 3;
 
@@ -78,9 +78,9 @@ final class ParentPath {
         boolean isParent;
 
         /**
-         * Whether another client has created the next znode on the way to the lock, as happens when clients race for a
-         * new lock path. That client deletes its znode once the lock is free, so it is worth waiting until this one is
-         * empty and can be deleted too.
+         * Whether another client has created this znode's child on the lock path, as happens when clients race to
+         * create a new path. The other client deletes that child once the lock is free, so it is worth waiting until
+         * this znode is empty and can be deleted too.
          */
         boolean hasForeignLevel;
 
@@ -90,8 +90,8 @@ final class ParentPath {
         int timesFound;
 
         /**
-         * Whether the client lacks permission to create the znode. The server checks that before it checks whether the
-         * znode exists.
+         * Whether the server has refused to create the znode for lack of permission. The znode may still exist, because
+         * the server checks permissions first.
          */
         boolean denied;
 
@@ -101,8 +101,8 @@ final class ParentPath {
         long graceNanos;
 
         /**
-         * The state in which this client left the znode, if it created the znode or may have; null otherwise. The
-         * cleaner deletes the znode only if it is still in that state.
+         * The state in which this client left the znode; the cleaner deletes the znode only if it is still in that
+         * state. Null if this client should not delete the znode, for example because another client created it.
          */
         @Nullable
         Fingerprint claim;
@@ -112,10 +112,10 @@ final class ParentPath {
         }
 
         /**
-         * Returns whether the znode can be assumed to exist no matter how long ago it was used. A direct parent
-         * qualifies once it has repeatedly been found to exist. A higher ancestor does not: the client tries to create
-         * it only for a new lock path, where a failed create is cheaper than the extra round trip after a wrong
-         * assumption.
+         * Returns whether the znode can be assumed to exist no matter how long ago it was used. That is true for the
+         * direct parent of a lock's participants once it has repeatedly been found to exist. For higher ancestors,
+         * finding them repeatedly is not enough: they are created only for a new lock path, where a failed create is
+         * cheaper than the extra round trip after a wrong assumption.
          */
         boolean isLasting() {
             return denied || (isParent && timesFound >= FOUND_LASTING);
@@ -173,7 +173,10 @@ final class ParentPath {
 
     private final List<Node> nodes = new ArrayList<>(4);
 
-    /** Whether the latest attempt tried to create all ancestors, so that repeating it would not help. */
+    /**
+     * Whether the latest attempt already tried to create all ancestors, in which case another such attempt would not
+     * help.
+     */
     private boolean triedAll;
 
     private boolean sendAll;
@@ -219,8 +222,8 @@ final class ParentPath {
             } else if (!node.isLasting() && System.nanoTime() - node.lastUsedNanos > RECENT_NANOS) {
                 node.expected = false;
             }
-            // Cancel any pending cleanup of the znode. If the cleaner has already sent the delete, keep() returns null,
-            // and our create follows that delete on the same connection.
+            // Cancel any pending cleanup of this parent znode. It is too late for that if the cleaner has already sent
+            // the delete, but any create that we send uses the same connection and is executed after the delete.
             node.claim = cleaner.keep(serverPath);
             node.expected |= node.claim != null && !node.claim.equals(Fingerprint.UNCERTAIN);
             all.inUse.put(serverPath, node);
@@ -251,8 +254,9 @@ final class ParentPath {
     /**
      * Reports that the participant no longer needs its parent znodes, so that they can be cleaned up.
      *
-     * @param childStays whether the participant's znode remains until the closing client has closed its session. The
-     *     parents are then left to the server, because trying to delete them would only delay the next holder
+     * @param childStays whether the participant's znode remains until the client, which is closing, has closed its
+     *     session. The parents are then left for the server to remove, because trying to delete them would only delay
+     *     the next lock holder
      */
     void leave(boolean childStays) {
         left = true;
@@ -267,8 +271,9 @@ final class ParentPath {
     }
 
     /**
-     * Sends create requests for the znodes that may be missing. The participant's own create must follow immediately,
-     * and only its reply matters: a failure here, such as a missing permission, is harmless if the parent exists.
+     * Sends create requests for the parent znodes that may be missing. The create for the participant's znode must
+     * follow immediately, and only the reply to that create matters. If a parent already exists, it is harmless that
+     * creating it fails, for example for lack of permission.
      */
     void createAhead() {
         int sent = 0;
@@ -311,8 +316,8 @@ final class ParentPath {
             // The participant has already left, so do not create a znode that nobody would clean up.
             return CompletableFuture.completedFuture(null);
         }
-        // Only the topmost znode is created with its parents. They belong to the chroot or the namespace, so the client
-        // never deletes them.
+        // Only the topmost znode is created together with its missing parents. Those parents are part of the chroot or
+        // the namespace, so the client never deletes them.
         boolean top = level == nodes.size() - 1;
         CreateOptions options = top ? optionsOf(level).withParents() : optionsOf(level);
         CreateOptions fallback = top ? CreateOptions.DEFAULT.withParents() : CreateOptions.DEFAULT;
@@ -344,8 +349,9 @@ final class ParentPath {
                 node.claim = persistent ? null : Fingerprint.of(created.stat());
             } else if (error instanceof NodeExistsException) {
                 node.timesFound = Math.min(FOUND_LASTING, node.timesFound + 1);
-                // Mark the znode as another client's only if we did not create it ourselves: a retry also tries to
-                // create our own znodes again, and the cleaner need not wait for those.
+                // The znode already exists. Record that another client created it, unless an earlier attempt of ours
+                // did: a retry also tries to create our own znodes again, and the cleaner need not wait for those to be
+                // deleted by someone else.
                 if (node.claim == null && level + 1 < nodes.size()) {
                     nodes.get(level + 1).hasForeignLevel = true;
                 }

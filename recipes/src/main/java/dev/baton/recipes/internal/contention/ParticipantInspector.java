@@ -57,9 +57,9 @@ public final class ParticipantInspector {
     }
 
     /**
-     * Asks the first participant to release its znode. If it leaves before the request arrives, its successor receives
-     * the request. Each listing follows a sync, because the caller may know of a participant that the connected server
-     * has not seen yet.
+     * Asks the first participant to release its znode. If that participant leaves before the request arrives, its
+     * successor receives the request. Each listing follows a sync, because the caller may know of a participant that
+     * the connected server has not seen yet.
      *
      * @param ask sends the request; it fails with {@link NoNodeException} if the participant has left
      * @return the participant that received the request, or empty if there is none

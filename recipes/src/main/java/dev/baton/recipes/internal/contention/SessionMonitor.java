@@ -55,8 +55,8 @@ public final class SessionMonitor {
             states = context.addStateListener(change -> tellAll(Sessions.eventOf(change)));
             closeStep = context.beforeClose(this::stopParticipants);
         }
-        // Report the current session. The state listener may still deliver older changes afterwards, which the
-        // participant recognizes by their session id.
+        // Report the current session to the participant. The state listener may still deliver older changes afterwards,
+        // but the participant recognizes those by their session id.
         driver.enqueue(context.isClosing() ? SessionEvents::clientClosed : Sessions.firstEventOf(client));
         driver.enqueue(ContentionMachine::start);
         tickBy(earlier(driver.deadlineNanos(), driver.ownWatchDueNanos()));
@@ -96,8 +96,8 @@ public final class SessionMonitor {
         if (drivers.stream().noneMatch(ContentionDriver::listenerNotified)) {
             return finished;
         }
-        // Go through a zero-delay timer, which fires only after the pending event loop tasks have queued their calls to
-        // the application's listeners.
+        // Use a zero-delay timer. It fires only after the pending event loop tasks have run, so their calls to the
+        // application's listeners are queued first.
         return finished.thenRunAsync(() -> {}, done -> context.scheduleNanos(0, () -> context.callback(done)));
     }
 

@@ -124,8 +124,8 @@ public final class BatchedNodeUpdater {
             arm(pending.deadlineNanos);
         }
         if (!busy && first != null) {
-            // Set the timer for the earlier call too. It has none yet, because a call that runs alone relies on the
-            // timeout of its NodeUpdate.
+            // Set the timer for the earlier queued call too. No timer was set for it, because a call that runs alone
+            // relies on the timeout of its NodeUpdate.
             arm(first.deadlineNanos);
         }
         startNext();
@@ -146,8 +146,8 @@ public final class BatchedNodeUpdater {
     }
 
     /**
-     * Fails the calls whose deadline has passed. If all calls in a write have the same deadline, they are left to time
-     * out in their {@link NodeUpdate}, which knows whether the write may have been applied.
+     * Fails the calls whose deadline has passed. The calls with the latest deadline in the current write are left to
+     * time out in the {@link NodeUpdate}, which knows whether the write may have been applied.
      */
     private void endLate() {
         List<Pending> unbegun = new ArrayList<>();

@@ -49,7 +49,10 @@ public final class ChildrenSnapshots implements AutoCloseable {
     private final Consumer<Snapshot> listener;
     private final CompletableFuture<Snapshot> ready = new CompletableFuture<>();
 
-    /** The paths that have changed since their last snapshot, and whether their data has changed. */
+    /**
+     * The paths that have changed since the last snapshot that included them, each mapped to whether its data has
+     * changed.
+     */
     private final Map<String, Boolean> changed = new HashMap<>();
 
     private int changes;

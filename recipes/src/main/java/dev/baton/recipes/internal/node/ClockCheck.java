@@ -26,13 +26,13 @@ public final class ClockCheck {
     }
 
     /**
-     * Returns the server's clock minus this instance's, and logs a warning, unless they agree to within five seconds.
-     * The result is the smallest offset that explains the timestamp, so that a slow reply is not mistaken for a wrong
-     * clock.
+     * Returns the server's clock minus this instance's clock, or 0 if they agree to within five seconds. A larger
+     * difference is also logged as a warning. The result is the smallest offset that explains the timestamp, so that a
+     * slow reply is not mistaken for a wrong clock.
      *
      * @param stampMillis a timestamp recorded by the server
-     * @param beforeMillis a reading of this instance's clock from before that, or 0 if there is none
-     * @param afterMillis a reading from after that
+     * @param beforeMillis this instance's time before the server recorded the timestamp, or 0 if unknown
+     * @param afterMillis this instance's time after the server recorded the timestamp
      * @return the offset in milliseconds, or 0 if the clocks agree
      */
     public long serverOffset(long stampMillis, long beforeMillis, long afterMillis) {

@@ -136,7 +136,7 @@ public final class EphemeralNode implements MaintainedNode {
 
     /**
      * Waits until this client's earlier {@code EphemeralNode}s for the same path have finished. Each recognizes its
-     * znode by the owning session, so two of them in one session would overwrite and delete each other's znode.
+     * znode by the owning session, so two instances in one session would overwrite and delete each other's znode.
      */
     private void awaitTurn() {
         Map<String, List<EphemeralNode>> byPath = context.shared(Turns.class, Turns::new).byPath;
@@ -356,8 +356,8 @@ public final class EphemeralNode implements MaintainedNode {
             var deleted = client.deleteAsync(target, DeleteOptions.DEFAULT.withVersion(version));
             long session = client.sessionId();
             deleted.whenComplete((nothing, error) -> {
-                // The state machine deletes the znode only when it stops, and gives up if the server rejects the
-                // delete, so keep retrying in the background.
+                // The state machine deletes the znode only when it stops, and does not retry if the server rejects the
+                // delete. So keep retrying here, in the background.
                 if (error != null && Failures.failureOf(error) == NodeFailure.REFUSED && !Failures.isFinal(error)) {
                     RejectedDeletion.retry(
                             client, session, "an ephemeral znode", target, error, () -> deleteIfOwned(target, session));
@@ -378,8 +378,8 @@ public final class EphemeralNode implements MaintainedNode {
         @Override
         public void replace(int ticket, String target, byte[] data, int version, int firstVersion) {
             var replaced = replaceAsync(target, data, version, firstVersion)
-                    // If the new znode's ACL forbids the writes that raise its version, retry with just the delete and
-                    // the create.
+                    // If the server rejects the writes that raise the new znode's version, for example because of its
+                    // ACL, retry the transaction with just the delete and the create.
                     .exceptionallyCompose(
                             error -> CallbackFuture.unwrapped(error) instanceof ServerErrorException rejection
                                             && rejection.opIndex() > 1
@@ -390,8 +390,8 @@ public final class EphemeralNode implements MaintainedNode {
 
         private CompletableFuture<Stat> replaceAsync(String target, byte[] data, int version, int firstVersion) {
             Transaction steps = client.transaction().delete(target, version);
-            // A new znode starts at version 0, so write it repeatedly to reach the desired version. Readers see just
-            // the last write, so the earlier ones need no data.
+            // A new znode starts at version 0, so write it repeatedly in the same transaction to reach the desired
+            // version. Readers see only the last write, so the earlier writes need no data.
             for (int i = 0; i <= firstVersion; i++) {
                 byte[] content = i == firstVersion ? data : new byte[0];
                 steps = i == 0 ? steps.create(target, content, EPHEMERAL) : steps.setData(target, content);

@@ -22,8 +22,8 @@ public interface MaintainedNode {
         /**
          * Called when another client has written to the znode; see {@link NodeCommands#edited}.
          *
-         * @param agreed receives the returned data, which includes all earlier updates; those complete once the znode
-         *     has this data
+         * @param agreed receives the data that this method returns. That data includes all earlier updates, which
+         *     complete once it is stored in the znode
          */
         default byte @Nullable [] edited(byte @Nullable [] own, byte[] found, Consumer<byte[]> agreed) {
             return null;

@@ -79,8 +79,8 @@ public final class NodeCleaner {
      */
     public record Fingerprint(long czxid, long mzxid, long mtimeMillis, int dataBytes) {
         /**
-         * The fingerprint of a container whose create request got no reply. It may belong to another client, so it is
-         * never deleted.
+         * The fingerprint of a container whose create request got no reply. Another client may have created that
+         * container, so the cleaner never deletes it.
          */
         public static final Fingerprint UNCERTAIN = new Fingerprint(0, 0, 0, 0);
 
@@ -118,8 +118,8 @@ public final class NodeCleaner {
         boolean holdsParticipants;
 
         /**
-         * Whether the cleaner has handled one of the znode's children since the last check, in which case the znode may
-         * yet become empty.
+         * Whether the cleaner has handled one of the znode's children since it last checked the znode, in which case
+         * the znode may yet become empty.
          */
         boolean childPending;
 
@@ -387,8 +387,9 @@ public final class NodeCleaner {
      * it is empty.
      */
     private boolean isInUse(Item item, Stat stat) {
-        // While the client is closing, ignore changes to the children unless other clients are known to use the znode.
-        // Such a change is usually this client's own lock release, whose reply had not arrived yet.
+        // While the client is closing, ignore changes to the znode's children unless other clients are known to use it.
+        // Such a change is usually this client's own release of a lock, whose reply had not arrived when the znode was
+        // queued.
         return stat.pzxid() > item.seenZxid && (drained == null || item.usedByOthers);
     }
 
@@ -474,8 +475,9 @@ public final class NodeCleaner {
     }
 
     /**
-     * Lets the server remove a znode if it is a container. Apache ZooKeeper only removes containers that have had a
-     * child, so this creates one and deletes it in the same transaction, which is harmless for any other znode.
+     * Makes an unused container eligible for removal by the server. Apache ZooKeeper only removes containers that have
+     * had a child, so this method creates a child and deletes it in the same transaction. That is harmless if the znode
+     * is not a container.
      */
     private void leaveToServer(Item item) {
         if (item.neverUsed && item.fingerprint.dataBytes() == 0) {

@@ -74,8 +74,8 @@ public final class NodeUpdate extends SessionTask {
         }
 
         /**
-         * Returns whether the update may add a child to an existing znode, to keep it from being removed if it is a
-         * container. Losing the znode would reset its state, and ids, permits or phases would be repeated.
+         * Returns whether the update may add a child to an existing znode, so that the server does not remove the znode
+         * if it is a container. Removal would reset the stored state, and so repeat ids, permits or phases.
          */
         default boolean keepsContainer() {
             return true;
@@ -193,7 +193,8 @@ public final class NodeUpdate extends SessionTask {
             return;
         }
         if (unresolved != null) {
-            // Resend the same data at the same version, so that at most one of the two writes can succeed.
+            // Resend the write whose reply was lost, with the same data and expected version, so that at most one of
+            // the two can succeed.
             write(new Write(present, unresolved.data()));
             return;
         }
@@ -259,7 +260,8 @@ public final class NodeUpdate extends SessionTask {
             return;
         }
         Boolean made = change.isAppliedIn(now);
-        // If there has been exactly one write since, its data can show whether it was ours.
+        // If the znode has been written exactly once since the update read it, its data can show whether that write was
+        // ours.
         boolean next = before.exists() ? sameNode && now.version() == before.version() + 1 : now.version() == 0;
         if (made == null && next && !now.holds(lost.data())) {
             made = false;
@@ -298,9 +300,9 @@ public final class NodeUpdate extends SessionTask {
     }
 
     /**
-     * Writes to an existing znode. If the znode has never had data, it may be a container created for a nested lock or
-     * limiter, which the server would remove along with its last child. The stat does not show whether it is, so the
-     * first write also adds a persistent child that keeps the znode from being removed.
+     * Writes to an existing znode. A znode that has never had data may be a container, created as the parent of a
+     * nested lock or limiter, and the server would remove it along with its last child. Stats do not identify
+     * containers, so the first write also adds a persistent child that keeps the znode from being removed.
      */
     private CompletableFuture<Stat> overwrite(NodeSnapshot over, byte[] data) {
         if (!change.keepsContainer() || over.version() != 0 || over.bytes().length > 0) {
@@ -311,7 +313,8 @@ public final class NodeUpdate extends SessionTask {
                 .create(ZnodePath.child(path, KEEP), null)
                 .commitAsync()
                 .thenApply(done -> done.stat(0))
-                // An operator's ACL or quota may forbid the child, which must not make the znode unusable.
+                // An operator's ACL or quota may forbid creating the child. In that case write just the data, so that
+                // the znode stays usable.
                 .exceptionallyCompose(error -> CallbackFuture.unwrapped(error) instanceof ServerErrorException refusal
                                 && refusal.opIndex() == 1
                         ? client.setDataAsync(path, data, 0)

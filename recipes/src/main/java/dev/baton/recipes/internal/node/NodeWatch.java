@@ -262,8 +262,8 @@ public final class NodeWatch<T> extends SessionTask {
     }
 
     /**
-     * Schedules a new read after a watch event. That is unnecessary if a single-request read is in flight, because its
-     * reply comes after the event and so reflects the change.
+     * Schedules a new read after a watch event. No new read is needed if a read that consists of a single request is in
+     * flight, because its reply comes after the event and so reflects the change.
      */
     private void changed() {
         readDue |= !requests.reading || mode == Mode.FOLLOW_SEVERAL;

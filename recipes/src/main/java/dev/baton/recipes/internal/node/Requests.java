@@ -71,9 +71,9 @@ public final class Requests {
 
     /**
      * Retries a request until it succeeds, the server rejects it, or the timeout expires. On failure, the result has
-     * the last attempt's error, or an unknown outcome if an earlier attempt may have been applied. Conflicts and the
-     * errors of recipes are passed on even then, because the caller must interpret them. Use it only for requests that
-     * are safe to retry.
+     * the last attempt's error, or an unknown outcome if an earlier attempt may have been applied. A conflict or a
+     * recipe's own error is always passed on unchanged, because the caller must interpret it. Use this method only for
+     * requests that are safe to retry.
      */
     public static <T> CompletableFuture<T> retry(
             BatonClient client, Duration timeout, Supplier<CompletableFuture<T>> request) {
@@ -122,8 +122,8 @@ public final class Requests {
     }
 
     /**
-     * Returns the timeout for one of a call's several requests: the remaining time, capped so that one lost request
-     * cannot use all of it.
+     * Returns the timeout for one request of a call that may send several. This is the call's remaining time, capped so
+     * that a single unanswered request cannot use all of it.
      */
     public static Duration requestLimit(long leftNanos) {
         return Duration.ofNanos(Math.max(REQUEST_NANOS_MIN, Math.min(REQUEST_NANOS_MAX, leftNanos)));

@@ -63,13 +63,13 @@ public final class TtlNode extends SessionTask implements MaintainedNode {
     private int conflicts;
 
     /**
-     * The czxid of the znode to which our data was written. If another client later writes to that znode, its data is
-     * kept, because otherwise two clients that maintain the same znode would overwrite each other forever.
+     * The czxid of the znode to which this client wrote its data. If another client later writes to that znode, this
+     * client keeps the new data; otherwise two clients that maintain the same znode would overwrite each other forever.
      */
     private long storedIn;
     /**
-     * The mzxid of the data that this client last wrote. If the znode has different data with an mzxid no higher than
-     * this, the ensemble was restored; no other client wrote it.
+     * The mzxid of this client's last write. If the znode has different data but its mzxid is no higher than this
+     * value, the data comes from a restored backup rather than from another client.
      */
     private long storedAt;
 
@@ -245,8 +245,8 @@ public final class TtlNode extends SessionTask implements MaintainedNode {
     }
 
     /**
-     * Records that an update has been written, and completes it immediately. Waiting for the rest of the refresh would
-     * give other clients time to overwrite the znode.
+     * Records that an update has been written, and completes its future immediately. If the future waited for the TTL
+     * to be renewed too, other clients would have time to overwrite the znode.
      */
     private void stored(Update update, long in, long at) {
         stored = update;

@@ -42,7 +42,8 @@ public final class Waits {
     /**
      * Applies a timeout to a wait for other participants. See {@link #replyTimeout}.
      *
-     * @param stopWaiting runs after a short timeout, and ends the call as soon as it is known to be blocked
+     * @param stopWaiting runs when the timeout expires, if there is still time left for replies; it must end the call
+     *     as soon as the call is known to be blocked
      * @param giveUp completes the future once the time allowed for replies has also elapsed
      */
     public static void onWaitTimeout(

@@ -168,8 +168,8 @@ public interface AdmissionRule {
          * @param name the znode to watch
          * @param last whether its deletion admits the participant without another listing, which is the case if nobody
          *     else is in the way
-         * @param secondPredecessor the participant ahead of that znode, or null if it does not matter. When it is
-         *     deleted, the participant lists the children in advance
+         * @param secondPredecessor the znode ahead of the watched one, or null if it does not matter. When that znode
+         *     is deleted, the waiting participant lists the children in advance
          */
         record Await(String name, boolean last, @Nullable String secondPredecessor) implements Decision {}
 

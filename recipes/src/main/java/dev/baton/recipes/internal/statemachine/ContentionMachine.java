@@ -96,8 +96,8 @@ public final class ContentionMachine implements SessionEvents {
     private @Nullable Decision waitDecision;
 
     /**
-     * Whether the predecessor belongs to our session. If so, its deletion may mean that the session has expired, which
-     * deletes both znodes at once, and the events can arrive in either order.
+     * Whether the predecessor's znode belongs to our session. If so, its deletion may mean that the session has expired
+     * and that our znode is gone too, because the events for the two deletions can arrive in either order.
      */
     private boolean predecessorInSameSession;
 
@@ -149,8 +149,8 @@ public final class ContentionMachine implements SessionEvents {
         switch (phase) {
             case IDLE, CREATING_PARENTS -> giveUpAndFinish(reason);
             case CREATING, RESOLVING_CREATE -> {
-                // Without a create in flight there can be no znode. Otherwise we must wait for the outcome, because we
-                // cannot delete a znode whose name we do not know.
+                // If no create is in flight, we have no znode to delete. Otherwise we must wait for the outcome of the
+                // create, because we cannot delete a znode whose name we do not know.
                 if (phase == Phase.CREATING && createTicket == NONE) {
                     giveUpAndFinish(reason);
                 } else {
@@ -418,8 +418,8 @@ public final class ContentionMachine implements SessionEvents {
             if (connected && isAdmittedWithoutList()) {
                 hold();
             } else if (phase == Phase.WAITING && !stalled && listTicket != NONE) {
-                // A listing is in flight. Its reply comes after this event and so reflects the deletion, which saves
-                // another request.
+                // A child listing is already in flight. Its reply comes after this event and so reflects the
+                // predecessor's deletion, so there is no need to list again.
                 phase = Phase.RANKING;
             } else {
                 enter(Phase.RANKING);
@@ -436,9 +436,10 @@ public final class ContentionMachine implements SessionEvents {
     }
 
     /**
-     * Returns whether the predecessor's deletion admits this participant without another listing. That requires that
-     * nobody else is ahead, and that our own znode still exists. Our znode is in doubt if the predecessor shared our
-     * session, which may have expired, or if we have waited a long time without a watch on it.
+     * Returns whether the predecessor's deletion admits this participant without listing the children again. This
+     * requires that nobody else is ahead, and that our own znode still exists. We cannot assume the latter if the
+     * predecessor shared our session, which may have expired, or if we should be watching our znode by now but the
+     * watch is not confirmed yet.
      */
     private boolean isAdmittedWithoutList() {
         boolean isNext = waitDecision instanceof Decision.Await await && await.last();
@@ -456,8 +457,7 @@ public final class ContentionMachine implements SessionEvents {
             secondPredecessorTicket = ticket == secondPredecessorTicket ? NONE : secondPredecessorTicket;
             return;
         }
-        // Watches fire only once, so set this one again. If a child listing is in flight, that happens when its reply
-        // arrives.
+        // Watches fire only once, so set the watch again. If a child listing is in flight, wait for its reply first.
         if (phase != Phase.RANKING) {
             proceed();
         }
@@ -574,7 +574,7 @@ public final class ContentionMachine implements SessionEvents {
             case RANKING -> list();
             case WAITING, HOLDING -> {
                 // Watch our own znode before the predecessor's. If both are deleted, we must learn of our own deletion
-                // first, or we would consider ourselves admitted.
+                // first, or we would wrongly consider ourselves admitted.
                 if (watchesOwnNode) {
                     watchOwn();
                 }

@@ -73,8 +73,7 @@ public final class EphemeralNodeMachine implements SessionEvents {
     }
 
     /**
-     * The delay before a short-lived znode is watched, 160 to 320 ms. It is expressed as the attempt number that yields
-     * this backoff.
+     * The delay before a short-lived znode is watched, expressed as the retry attempt whose backoff is 160 to 320 ms.
      */
     private static final int OWN_WATCH_DELAY_ATTEMPT = 5;
 
@@ -124,8 +123,8 @@ public final class EphemeralNodeMachine implements SessionEvents {
     private boolean commandWrites;
 
     /**
-     * The most recent writes whose replies were lost. Such a write can still arrive after the client has replaced its
-     * session and sent other data, and must not be mistaken for another client's edit.
+     * The most recent writes whose replies were lost. The server can still execute such a write after the client has
+     * opened a new session and written other data, so the result must not be mistaken for another client's edit.
      */
     private final ArrayDeque<Write> unansweredWrites = new ArrayDeque<>();
 
@@ -209,8 +208,8 @@ public final class EphemeralNodeMachine implements SessionEvents {
         }
         session = sessionId;
         connected = true;
-        // Events may have been missed while disconnected, so read the znode again. That is unnecessary if it is
-        // believed to be missing, because the create would fail if it were not.
+        // Events may have been missed while disconnected, so read the znode again. Skip the read if the znode is
+        // believed to be missing: should it exist after all, the create fails and reveals that.
         knownIsCurrent = knownIsCurrent && !known.exists() && commandTicket == NONE;
         failures = 0;
         watchFailures = 0;
@@ -310,8 +309,8 @@ public final class EphemeralNodeMachine implements SessionEvents {
             return;
         }
         String found = unnamed == null ? null : unnamed.among(snapshot.children());
-        // The listing revealed the name of our sequential znode. Read it, as part of the same command, to learn its
-        // owner.
+        // The listing has revealed the name of our sequential znode. Read that znode under the same ticket, to learn
+        // its owner.
         if (found != null) {
             onNamed(ZnodePath.child(path, found));
             commands.read(ticket, path, needsSync || commandIsFinal);
@@ -403,8 +402,8 @@ public final class EphemeralNodeMachine implements SessionEvents {
     }
 
     /**
-     * Reports that the data was rejected, unless the caller has since asked for different data. Returns whether there
-     * is other data to continue with.
+     * Reports that the server rejected the data, unless the caller has since asked for different data. Returns whether
+     * there is something else to write: either the caller's newer data, or the last data that was stored.
      */
     private boolean declineData() {
         if (!Arrays.equals(commandData, desired)) {
@@ -447,7 +446,7 @@ public final class EphemeralNodeMachine implements SessionEvents {
             watchTicket = ++lastTicket;
             commands.watch(watchTicket, path);
             // If the watch is set late, because it was delayed or had to be retried, the znode may have changed in the
-            // meantime, so read it again.
+            // meantime. Read the znode again in that case.
             knownIsCurrent &= !shortLived && !sequential && watchFailures == 0;
         }
         if (!knownIsCurrent && unnamed != null) {
@@ -473,8 +472,8 @@ public final class EphemeralNodeMachine implements SessionEvents {
     }
 
     /**
-     * Deletes the znode, first sending the final data without waiting for the reply. If that write fails, the delete
-     * fails too because of its version, and only the delete is retried.
+     * Deletes the znode. Any final data is written first, without waiting for the reply. If that write fails, the
+     * delete also fails because it expects the new version, and only the delete is retried.
      */
     private void remove() {
         int version = known.version();
@@ -515,9 +514,10 @@ public final class EphemeralNodeMachine implements SessionEvents {
     }
 
     /**
-     * Chooses the initial version of a znode that replaces another session's, so that late requests from the previous
-     * owner fail their version check. Until that owner learns of the takeover, it may send a write for the current
-     * version and a delete for the next one. If the current version is high, 0 is safe.
+     * Chooses the initial version of a znode that replaces another session's znode, so that late requests from the
+     * previous owner fail their version check. Until that owner learns of the takeover, it may send a write for the
+     * current version and a delete for the next version, so both are skipped. If the current version is high, starting
+     * at 0 is safe too.
      */
     private int firstVersionOfReplacement() {
         int beyond = known.version() + 2;
@@ -551,9 +551,9 @@ public final class EphemeralNodeMachine implements SessionEvents {
 
     /**
      * Returns whether the znode is in an older state than this client left it in, as after a restore from backup. Its
-     * data is then an old write rather than another client's edit, and accepting it would undo later updates. For the
-     * same znode, this compares versions rather than zxids, because a restored ensemble can give a real edit a lower
-     * zxid than the client has seen.
+     * data then comes from an old write rather than from another client's edit, and accepting that data would undo
+     * later updates. If the czxid is unchanged, this method compares versions rather than zxids, because a restored
+     * ensemble can give a real edit a lower zxid than the client has seen.
      */
     private boolean isRolledBack() {
         return lastWrittenState.exists()

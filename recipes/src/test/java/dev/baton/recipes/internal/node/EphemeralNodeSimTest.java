@@ -240,8 +240,8 @@ class EphemeralNodeSimTest {
     }
 
     /**
-     * Stopping must delete the znode even if the request in flight is rejected, which says nothing about whether the
-     * znode exists.
+     * Stopping must delete the znode even if the server rejects the request in flight, since that rejection does not
+     * mean that the znode is gone.
      */
     @Test
     void aStopDuringARefusalLeavesNoZnode() {
@@ -261,8 +261,8 @@ class EphemeralNodeSimTest {
     }
 
     /**
-     * A lost session must be reported even after the disconnection has been, because a disconnection says nothing about
-     * the znode.
+     * The loss of a session must be reported even if the disconnection has already been reported, because the znode may
+     * still exist after a mere disconnection.
      */
     @Test
     void reportsALostSessionAfterTheDisconnection() {

@@ -77,8 +77,8 @@ class NodeUpdateSimTest {
     }
 
     /**
-     * If no other client writes the same data, the update recognizes a write whose reply was lost, unless a later write
-     * has hidden it.
+     * If no other client writes the same data, the update can tell from the znode's data whether its write was applied
+     * after a lost reply, unless the znode has been overwritten since.
      */
     @Test
     void distinctChangesAreMadeOnceOrNotAtAll() {

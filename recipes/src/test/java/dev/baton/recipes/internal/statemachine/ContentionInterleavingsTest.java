@@ -23,8 +23,8 @@ class ContentionInterleavingsTest {
     private static final String FULL = "baton.full";
 
     /**
-     * The number of participants that faults are injected into. One is normally enough, because faults in an identical
-     * participant yield symmetric histories.
+     * The number of participants into which faults are injected. One is normally enough, because faults in another,
+     * identical participant would only yield symmetric histories.
      */
     private static final int FAULTY = Boolean.getBoolean(FULL) ? 2 : 1;
 

@@ -74,8 +74,8 @@ class ContentionMachineTest {
     }
 
     /**
-     * A listing that was executed before the participant's create must not make it think that its znode was deleted.
-     * This happens when the client retries the create after creating its namespace.
+     * A participant must not conclude that its znode was deleted from a listing that the server executed before the
+     * create. That order occurs when the client retries the create after creating its namespace.
      */
     @Test
     void aListThatIsOlderThanTheNodeDoesNotMakeItAnOrphan() {

@@ -214,7 +214,8 @@ final class ContentionSide {
                 || input instanceof ContentionInput.NodeChanged
                 || input instanceof ContentionInput.ChildrenChanged);
         if (world.downgraded != null && world.downgrader == index) {
-            // The downgraded reader shares this client, so it stops too. Its znode is deleted when the session expires.
+            // The read lock from this participant's downgrade uses the same session, so it is lost too. Its znode is
+            // deleted when the session expires.
             world.readerStopped = world.downgraded;
             world.downgraded = null;
         }

@@ -118,8 +118,8 @@ final class ContentionWorld {
     String readerStopped;
 
     /**
-     * Creates a model whose participants have started. Their last inputs are remembered only if the model can deliver
-     * inputs twice.
+     * Creates a model whose participants have started. If {@code repeats} is true, the model remembers each
+     * participant's last input, so that it can deliver that input twice.
      */
     ContentionWorld(Rules rules, boolean patient, boolean repeats) {
         int contenders = rules.kinds().size();
