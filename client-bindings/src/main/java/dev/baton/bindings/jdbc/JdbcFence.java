@@ -150,8 +150,8 @@ public final class JdbcFence {
                     + " fence would be released before the next statement. Call setAutoCommit(false) first");
         }
         for (ExclusiveHold hold : holds) {
-            // Only the outermost transaction may insert its row. takeOver sees only committed rows, so it would not
-            // wait for a nested transaction that had inserted its own.
+            // Only the outermost transaction may insert its row in the fence table. takeOver sees only committed rows,
+            // so it would not wait for a nested transaction whose row is newly inserted and still uncommitted.
             long stored = nesting == 0 ? lockOrInsert(connection, hold, 0) : lockIfPresent(connection, hold, nesting);
             if (stored == NO_ROW) {
                 throw new SQLTransientException("the row of " + hold.path() + " in " + table
@@ -159,8 +159,8 @@ public final class JdbcFence {
             }
             store(connection, lease, hold, nesting, stored);
         }
-        // Check the lease too, because the table does not reveal every successor: cohort members share a token, and
-        // readers store none.
+        // Check the lease too, because the table does not reveal every later holder: the members of a cohort lock share
+        // one token, and holders of a read lock store no token.
         lease.requireHeld();
     }
 
@@ -288,17 +288,18 @@ public final class JdbcFence {
             throws SQLException {
         long token = hold.fencingToken();
         if (stored > token) {
-            // A larger stored token means that this holder is stale, unless the ensemble confirms the hold, in which
-            // case the tokens have restarted. If the lease has expired, there is no need to ask.
+            // A larger stored token normally means that this holder is stale. But if the ensemble confirms that it is
+            // still the holder, the tokens must have restarted from a lower value. If the lease has expired, there is
+            // no need to ask the ensemble.
             RuntimeException rejection = lease.isHeld() && hold.confirm()
                     ? new TokensRestartedException(hold, stored, table)
                     : stale(hold, "the table " + table + " has the newer token " + stored);
             rejection.fillInStackTrace();
             throw rejection;
         }
-        // A newly inserted row does not prove that there is no later holder, whose row may have been deleted, so ask
-        // the ensemble. The row is already locked, so anyone who acquires the lock afterwards waits for this
-        // transaction.
+        // The row was just inserted, but a later holder may have had a row that has since been deleted, so ask the
+        // ensemble whether we are still the holder. The row is already locked, so anyone who acquires the lock
+        // afterwards waits for this transaction.
         if (stored == UNKNOWN && !hold.confirm()) {
             RuntimeException rejection = stale(hold, "its znode no longer exists");
             rejection.fillInStackTrace();
@@ -315,7 +316,8 @@ public final class JdbcFence {
     }
 
     private long storedToken(Connection connection, ExclusiveHold hold, int nesting) throws SQLException {
-        // A plain SELECT would pin InnoDB's snapshot now, before the transaction has waited for its other rows.
+        // Use FOR UPDATE. A plain SELECT would establish InnoDB's snapshot now, before the transaction has waited for
+        // the locks on its other fence rows.
         return queryToken(connection, "SELECT token FROM " + table + ROW + " FOR UPDATE", idOf(hold), nesting);
     }
 
@@ -415,7 +417,8 @@ public final class JdbcFence {
 
     /** Recognizes deadlocks and serialization failures (SQLSTATE class 40), and a race to create the table. */
     private static boolean isConflict(Throwable failure) {
-        // MySQL's driver also puts a lock timeout in class 40. Retrying it would multiply the wait for a paused holder.
+        // MySQL's driver also reports a lock timeout with SQLSTATE class 40. Do not treat that as a conflict, since
+        // retrying would multiply the wait for a paused holder.
         String state =
                 failure instanceof SQLException e && e.getErrorCode() != MYSQL_LOCK_TIMEOUT ? e.getSQLState() : null;
         return state != null && (state.startsWith("40") || CONCURRENT_CREATION.contains(state));
