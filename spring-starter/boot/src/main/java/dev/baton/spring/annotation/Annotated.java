@@ -81,8 +81,8 @@ final class Annotated {
     static Map<String, Class<?>> beanTypes(ConfigurableListableBeanFactory beans) {
         Map<String, Class<?>> types = new LinkedHashMap<>();
         for (String name : beans.getBeanNamesForType(Object.class, true, false)) {
-            // The application calls the scoped proxy, but only its target has the annotations if the proxy is
-            // interface-based.
+            // For a scoped bean, use the type of the proxy's target. The application calls the scoped proxy, but an
+            // interface-based proxy does not have the target's annotations.
             String target = ScopedProxyUtils.getTargetBeanName(name);
             Class<?> type = ScopedProxyUtils.isScopedTarget(name)
                     ? null

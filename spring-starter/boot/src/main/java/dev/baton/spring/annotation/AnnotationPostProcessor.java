@@ -110,15 +110,15 @@ final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
         if (bean != early && AopUtils.isAopProxy(bean)) {
             throw circularReference(beanName, "it has two proxies, each with only some of its advice");
         }
-        // If another bean has the early proxy, Spring creates this bean a second time without cancelling its scheduled
-        // tasks, so reject the circular reference.
+        // Reject the circular reference if the bean has @Scheduled methods and another bean holds its early proxy.
+        // Spring would create this bean a second time without cancelling the first instance's scheduled tasks.
         if (Stream.of(beans.getDependentBeans(beanName)).anyMatch(dependent -> !dependent.equals(beanName))
                 && !Annotated.methods(AopUtils.getTargetClass(bean), Scheduled.class)
                         .isEmpty()) {
             throw circularReference(beanName, "its @Scheduled methods would run twice");
         }
-        // Return the early proxy, which alone has the transaction advice. Spring's own processors return the plain bean
-        // here, but @Scheduled would then call it without the interceptor.
+        // Return the early proxy, since only that proxy has the transaction advice. Spring's own post-processors return
+        // the plain bean here, but @Scheduled would then call the bean without our interceptor.
         return early;
     }
 
@@ -139,8 +139,8 @@ final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
         ProxyCheck.warnOfSelfInvocations(AopUtils.getTargetClass(bean), annotation);
         types.accept(AopUtils.getTargetClass(bean));
         if (isAnnotated(AopUtils.getTargetClass(bean))) {
-            // Register the dependency on the client. The interceptor looks it up lazily, so Spring would otherwise
-            // close it before the beans that call this one on shutdown.
+            // Register the bean's dependency on the client. The interceptor looks the client up lazily, so Spring would
+            // otherwise close the client while other beans can still call this bean during shutdown.
             for (String client : beans.getBeanNamesForType(BatonClient.class, true, false)) {
                 beans.registerDependentBean(client, beanName);
             }
@@ -211,7 +211,8 @@ final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
 
     private boolean lacksInterceptor(Object bean) {
         if (bean instanceof Advised proxy) {
-            // Only a singleton target needs checking. One that is looked up for each call is a bean with its own proxy.
+            // Only a singleton target needs checking. A target that is looked up for each call is itself a bean, with
+            // its own proxy.
             Object target = AopProxyUtils.getSingletonTarget(bean);
             return target != null
                     && !ObjectUtils.containsElement(proxy.getAdvisors(), advisor)

@@ -95,8 +95,9 @@ final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource, Sma
             ProxyCheck.check(beans, beanName, bean, ClusterScheduled.class);
             addJobs(beanName, bean, type);
         } else if (!Annotated.methods(type, ClusterScheduled.class).isEmpty()) {
-            // The job calls the scoped proxy, which finds the current instance, for example after a refresh. If the
-            // bean is declared as an interface, its jobs are unknown until the first instance exists.
+            // For a scoped bean, make its jobs call the scoped proxy, which finds the current instance, for example
+            // after a refresh. If the bean's declared type is an interface, its jobs are unknown until the first
+            // instance exists.
             String name = ScopedProxyUtils.getOriginalBeanName(beanName);
             Object proxy = beans.getBean(name);
             if (beansWithJobs.add(name)) {

@@ -58,8 +58,8 @@ final class Coroutines {
 
     /** Returns a flow that attaches a lease to the coroutine that collects it. */
     static Object flowWithLease(Object flow, CurrentLease.Scope scope, UseCount users) {
-        // Keep cancellable() here. Without it, Kotlin would fuse this flowOn with one at the end of the user's flow,
-        // and we would track only a child Job instead of the whole coroutine.
+        // Keep cancellable() here. Without it, Kotlin would fuse this flowOn with a flowOn at the end of the user's
+        // flow, and we would track only a child Job instead of the whole coroutine.
         return FlowKt.flowOn(FlowKt.cancellable((Flow<?>) flow), new Lease(scope, users));
     }
 

@@ -27,7 +27,10 @@ final class FenceTable {
     private final SchemaInitialization initialization;
     private final Collection<FenceTable> all;
 
-    /** For each lease, the database in which it has already locked out earlier holders; see {@link #locate}. */
+    /**
+     * For each lease, the database from which the earlier holders of its lock have already been fenced off; see
+     * {@link #locate}.
+     */
     private final Map<FencedLease, Object> takenOver = Collections.synchronizedMap(new WeakHashMap<>());
 
     private volatile boolean initialized;
@@ -114,8 +117,8 @@ final class FenceTable {
         // Identify the database for each lease, because a routing data source can point to different databases over
         // time.
         Object database = all.size() == 1 ? source : locate(connections);
-        // Skip the takeover if another connection pool for the same database has done it. A second one would wait for
-        // this lease's own open transaction.
+        // Skip the takeover if it has already been done through another connection pool for the same database. A second
+        // takeover would wait for this lease's own open transaction.
         if (all.stream().noneMatch(table -> database.equals(table.takenOver.get(lease)))) {
             fence.takeOver(connections, lease);
         }

@@ -123,8 +123,8 @@ final class Hold {
 
     /** Releases the lock when a stage completes. The returned future completes after the release. */
     CompletableFuture<@Nullable Object> releaseAfter(CompletionStage<?> stage) {
-        // The caller gets a separate future. If it cancelled a dependent stage, or completed it with orTimeout, the
-        // action of that stage would be skipped and the lock would never be released.
+        // Give the caller a separate future rather than a dependent stage. If the caller cancelled a dependent stage,
+        // or completed it with orTimeout, that stage's action would be skipped and the lock would never be released.
         CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
         stage.whenComplete((value, error) -> {
             Throwable failure = error;

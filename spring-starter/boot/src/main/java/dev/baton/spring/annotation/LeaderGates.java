@@ -108,7 +108,7 @@ final class LeaderGates implements MethodInterceptor, RecipeSource, SmartInitial
     LeaderGates start() {
         synchronized (this) {
             if (stopped) {
-                gates.clear(); // the old elections were kept until now for nested calls from running methods
+                gates.clear(); // forget the elections from before the restart, which were kept for nested calls
             }
             stopped = false;
         }

@@ -50,8 +50,8 @@ final class ReactiveLock {
             if (HAS_TRANSACTIONS && ReactiveTransaction.canCommitChanges(context)) {
                 OwnTransaction.require(call.method(), call.type(), request);
             }
-            // Let usingWhen manage the attempt rather than the lock itself, because it would drop a lock that is
-            // acquired during a cancellation without releasing it.
+            // Let usingWhen manage the acquisition attempt rather than the lock itself. If the lock were acquired
+            // during a cancellation, usingWhen would drop it without releasing it.
             return Flux.usingWhen(Mono.just(new Attempt(context)), Attempt::run, Attempt::end);
         });
         return ReactiveCalls.resultOf(call.method(), locked);
@@ -89,8 +89,8 @@ final class ReactiveLock {
             CompletableFuture<Optional<LockHandle>> outcome;
             if (request.timeout().isZero()) {
                 outcome = Hold.previousDeletion(client, request.path()).thenCompose(gone -> mutex.tryAcquireAsync());
-                // Let a cancellation affect only a copy. Cancelling the composed future could leave the lock acquired
-                // with nobody to release it, and tryAcquireAsync completes soon anyway.
+                // Keep only a copy of the future for cancellation. Cancelling the composed future itself could leave
+                // the lock acquired with nobody to release it, and tryAcquireAsync completes soon anyway.
                 acquisition = outcome.copy();
             } else {
                 CompletableFuture<LockHandle> waiting = mutex.acquireAsync(request.timeout());

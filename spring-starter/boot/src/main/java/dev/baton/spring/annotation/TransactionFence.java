@@ -107,8 +107,9 @@ final class TransactionFence implements TransactionExecutionListener {
     }
 
     /**
-     * Rolls back a transaction whose fence failed, which Spring does not do when a listener throws. Spring does resume
-     * the suspended transaction, so the status used for the rollback omits it.
+     * Rolls back a transaction that could not be fenced, because Spring does not roll back when a listener throws.
+     * Spring does resume any suspended outer transaction, so the status passed to the rollback leaves that transaction
+     * out.
      */
     private void abort(DefaultTransactionStatus status, Throwable failure) {
         try {

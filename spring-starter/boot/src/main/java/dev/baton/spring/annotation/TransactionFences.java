@@ -75,8 +75,8 @@ final class TransactionFences implements BeanPostProcessor, SmartInitializingSin
             if (source != null) {
                 FenceTable table = tables.computeIfAbsent(
                         source, key -> new FenceTable(key, fence, properties.initializeSchema(), tables.values()));
-                // Add only one fence per manager. It can be registered under several names, and a second fence would
-                // treat each transaction as nested.
+                // Add only one fence per transaction manager. A manager can be registered under several bean names, and
+                // a second fence would treat each transaction as nested.
                 if (manager.getTransactionExecutionListeners().stream().noneMatch(TransactionFence.class::isInstance)) {
                     manager.addListener(new TransactionFence(manager, table));
                 }

@@ -52,7 +52,8 @@ final class BatonPropertySource extends MapPropertySource implements OriginLooku
         if (source instanceof CompositePropertySource composite) {
             return composite.getPropertySources().stream().flatMap(BatonPropertySource::unwrap);
         }
-        // A wrapper's getSource() returns either the property source that it wraps or that one's underlying source.
+        // If the source is a wrapper, getSource() returns either the wrapped property source or the wrapped source's
+        // underlying object.
         Object underlying = source.getSource();
         if (underlying instanceof PropertySource<?> delegate) {
             return unwrap(delegate);

@@ -75,7 +75,8 @@ interface FollowedSource extends AutoCloseable {
                     .exceptionally(error -> false)
                     .thenCompose(isStore -> follow(isStore ? versions.get() : new Znodes(client, source, refresh))
                             .ready()
-                            // Request another refresh, because one that ran before follow() found no source to read.
+                            // Request another refresh, because a refresh that ran before follow() found no source to
+                            // read.
                             .thenRun(() -> {
                                 var unused = refresh.get();
                             }));

@@ -68,8 +68,9 @@ public final class BatonDiscoveryAutoConfiguration {
     ServiceCatalog batonServiceCatalog(
             BatonClient client, ServiceDiscovery discovery, ServiceViews views, ApplicationContext context) {
         ServiceCatalog catalog = new ServiceCatalog(client, discovery, context);
-        // Also publish a HeartbeatEvent when a service's cached instances change. That cache can lag behind the
-        // catalog's watch, so listeners of the first event may still see the old instances.
+        // Also publish a HeartbeatEvent when a service's cached instances change. The catalog publishes an event as
+        // soon as its own watch fires, but the cache can lag behind, so listeners may still see the old instances at
+        // that point.
         views.onChange(catalog::requestUpdate);
         return catalog;
     }

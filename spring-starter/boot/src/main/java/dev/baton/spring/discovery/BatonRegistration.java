@@ -97,7 +97,8 @@ public final class BatonRegistration implements Registration {
     }
 
     ServiceInstance withState(ServiceInstance instance, InstanceState state) {
-        // Spring Cloud Zookeeper's load balancer reads the status instead of the state.
+        // Also write the state to the status in the metadata, which is all that Spring Cloud Zookeeper's load balancer
+        // reads.
         String status = ZookeeperPayload.isInService(metadata) ? state.name() : ZookeeperPayload.status(metadata);
         return instance.withState(state).withPayload(ZookeeperPayload.write(instanceId, serviceId, metadata, status));
     }

@@ -28,8 +28,9 @@ final class FollowedService implements AutoCloseable {
         this.latest = convert(view.snapshot());
         AtomicBoolean hadInstances = new AtomicBoolean(!isUnknown());
         view.addListener(snapshot -> {
-            // Do not report a change for a service that has no instances and had none. Otherwise a listener that looks
-            // up many unknown names would keep triggering itself as their views are evicted and recreated.
+            // Do not report a change for a service that had no instances and still has none. Otherwise a listener that
+            // looks up many unknown service names would keep triggering itself, as the views for those names are
+            // evicted and recreated.
             boolean hasInstances = !snapshot.instances().isEmpty();
             if (hadInstances.getAndSet(hasInstances) || hasInstances) {
                 onChange.run();

@@ -95,7 +95,8 @@ final class ServiceCatalog implements SmartLifecycle {
             return;
         }
         try {
-            // The watch is recursive because a service that was never looked up, or is idle, has no view.
+            // Watch the whole registry recursively, because services that were never looked up, or not recently, have
+            // no watch of their own.
             client.addWatch(discovery.base(), AddWatchMode.PERSISTENT_RECURSIVE, event -> requestUpdate());
             watchedSession = session;
         } catch (RequestInterruptedException e) {

@@ -157,8 +157,8 @@ final class ServiceViews implements AutoCloseable {
 
     private void deleteSnapshot(String name, FollowedService service) {
         Path dir = lastKnownDir;
-        // Delete the file of last known instances only if the view has read the registry. Otherwise the service may
-        // still exist.
+        // Delete the file of last known instances only if the view has read the registry. Until then, an empty view
+        // does not mean that the service is gone.
         if (dir != null && service.ready().isDone()) {
             threads.runOffLoop(() -> {
                 try {

@@ -12,10 +12,13 @@ public enum KeyMapping {
      */
     VERBATIM;
 
-    /** Returns the mapping for a root if none is configured. */
+    /**
+     * Returns the default mapping for the given root: {@link #VERBATIM} for the root of Spring Integration's
+     * {@code ZookeeperLockRegistry}, and {@link #ENCODED} for any other.
+     */
     static KeyMapping defaultFor(String root) {
-        // The only reason to choose this root is to share locks with ZookeeperLockRegistry. It may be prefixed with a
-        // Curator namespace.
+        // The only reason to choose Spring Integration's default root is to share locks with ZookeeperLockRegistry.
+        // Match it as a suffix, because it may be prefixed with a Curator namespace.
         return root.endsWith("/SpringIntegration-LockRegistry") ? VERBATIM : ENCODED;
     }
 

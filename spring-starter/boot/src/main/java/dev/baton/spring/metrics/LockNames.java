@@ -14,8 +14,8 @@ final class LockNames {
     private final Set<String> known = ConcurrentHashMap.newKeySet();
 
     /**
-     * Whether the paths come from the lock registry. There, a last segment without a colon is an application-supplied
-     * key, which must not become a tag, rather than the name of a lock.
+     * Whether the paths come from the lock registry. If so, a last path segment without a colon is an
+     * application-supplied key rather than a lock name, and must not become a tag value.
      */
     private final boolean ofRegistry;
 

@@ -23,7 +23,7 @@ final class BatonTestListener implements TestExecutionListener, Ordered {
             "org.springframework.boot.testcontainers.service.connection.ServiceConnection",
             BatonTestListener.class.getClassLoader());
 
-    /** Runs first before a test and last after a test class. */
+    /** Returns the highest precedence, so that this listener runs first before a test and last after a test class. */
     @Override
     public int getOrder() {
         return HIGHEST_PRECEDENCE;
@@ -38,7 +38,10 @@ final class BatonTestListener implements TestExecutionListener, Ordered {
         connect(test.getTestClass());
     }
 
-    /** Selects the server for applications started on this thread. Without one, the properties apply. */
+    /**
+     * Makes applications started on this thread connect to the test class's server. If the class has no server, they
+     * use their connection properties.
+     */
     static void connect(Class<?> testClass) {
         StartupClient.useOnThisThread(() -> serverOf(testClass));
     }

@@ -562,8 +562,8 @@ class QueueListenerTest {
     }
 
     /**
-     * The trace must continue even if its baggage does not fit: it is too long, leaves no room for the next header, or
-     * has multibyte characters.
+     * The listener must continue the producer's trace even if the baggage does not fit into the item. The cases are
+     * baggage that is too long, that leaves no room for the next header, and that has multibyte characters.
      */
     @ParameterizedTest
     @CsvSource({"x, 1000", "x, 500", "\u00e4, 400"})

@@ -239,8 +239,8 @@ abstract class FenceSuite {
         }
         CompletableFuture<Void> hasRead = new CompletableFuture<>();
         CompletableFuture<Void> mayWrite = new CompletableFuture<>();
-        // Do not let the successor use a nested transaction too. It would happen to block on the former holder's nested
-        // fence row, which would hide a failure.
+        // Never let the successor use a nested transaction. It would block on the row that the former holder's nested
+        // transaction has locked in the fence table, which could hide a fencing bug.
         Sale current = new Sale(successor, style == Style.REQUIRES_NEW ? Style.JDBC : style, () -> {
             hasRead.complete(null);
             mayWrite.join();

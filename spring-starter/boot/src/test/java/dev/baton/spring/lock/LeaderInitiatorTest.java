@@ -57,8 +57,8 @@ class LeaderInitiatorTest {
     }
 
     /**
-     * A leader initiator does not notice a lost lock if no other participant took it in the meantime. Its next
-     * heartbeat must then really reacquire the lock.
+     * A leader initiator does not notice that it lost its lock unless another participant has taken the lock. Its next
+     * heartbeat must therefore acquire the lock again in the ensemble.
      */
     @Test
     void aLeaderThatStaysAfterALossHoldsTheLockAgain(@TempDir Path dir) {

@@ -80,8 +80,8 @@ class MinimumCleanerTest {
     }
 
     /**
-     * The cleaner must not delete a new holder's {@code lockAtLeastFor} znode. Between its read and its delete, another
-     * cleaner runs and a new holder takes the task.
+     * The cleaner must not delete a new holder's {@code lockAtLeastFor} znode. Between the cleaner's read and its
+     * delete, the test runs a second cleaner and lets a new holder acquire the task's lock.
      */
     @Test
     void keepsTheMinimumOfANewHolder(@ConnectString String servers) {
