@@ -143,9 +143,10 @@ public final class EnsembleProxy {
     }
 
     /**
-     * Connects to a member, with retries. A follower can learn of a new leader before that leader is listening for
-     * learners. Apache's follower retries a refused connection for half a second, but not one that was accepted and
-     * then closed. The proxy has already accepted it, so it has to retry on the follower's behalf.
+     * Connects to a member, retrying briefly if its learner port refuses the connection. A follower can learn of a new
+     * leader before that leader is listening for learners. An Apache ZooKeeper follower retries a refused connection
+     * for half a second, but does not retry a connection that was accepted and then closed. The proxy has already
+     * accepted the follower's connection, so it has to retry on the follower's behalf.
      */
     private static Socket connect(Port port, int to) throws IOException {
         long deadline = System.nanoTime() + LEADER_STARTS_NANOS;

@@ -143,8 +143,8 @@ class FaultProxyTest {
     }
 
     /**
-     * Sends four bytes into a black hole, retrying until none of them arrives after it is lifted. On a busy machine,
-     * the proxy can read them too late to discard them, but not on every attempt.
+     * Sends four bytes into a black hole, and repeats that until none of them arrives after the fault is healed. On a
+     * busy machine, the proxy may read the bytes too late to discard them, but that does not happen on every attempt.
      *
      * @param passing how many of the bytes reach the server
      */

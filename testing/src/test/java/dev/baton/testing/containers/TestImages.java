@@ -144,8 +144,8 @@ public final class TestImages {
     }
 
     /**
-     * Returns a module's runnable jar. If the class path has newer classes instead of the server's library jar, the
-     * runnable jar is stale.
+     * Returns a module's runnable jar. Fails if the class path has the server's classes directory instead of its
+     * library jar, because any runnable jar is then left over from an earlier build.
      */
     private static Path runnable(Path module, String name) {
         try {

@@ -199,8 +199,9 @@ public final class EnsembleUnderTest implements AutoCloseable {
     }
 
     /**
-     * Returns the address that one member uses for another. With proxies, an Apache ZooKeeper server is given a closed
-     * election port for members with higher ids, since it would only ask them to connect back to its real port.
+     * Returns the address that one member uses for another. With proxies, an Apache ZooKeeper server is given an unused
+     * election port for each member with a higher id. It would connect only to ask that member to connect back to its
+     * real port, bypassing the proxies.
      */
     private String address(int viewer, int member) {
         if (networks != null) {

@@ -41,8 +41,8 @@ public enum ServerProduct {
     };
 
     /**
-     * Returns the libraries on the class path, excluding this build's modules. Directories would prevent creating a
-     * {@link ClassArchive}, and every change to a module would invalidate it.
+     * Returns the jars on the class path, excluding this build's modules. A {@link ClassArchive} cannot be created from
+     * class directories, and every change to a module would invalidate the archive.
      */
     public static String libraries() {
         return Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))

@@ -119,8 +119,8 @@ public final class StalePong {
             LockSupport.parkNanos(LOOK_NANOS);
         }
         Admission admission = admitted.get();
-        // Unless both hold the lock, the first holder learned of the loss no later than the admission, even if polling
-        // noticed it only afterwards.
+        // If the first holder no longer claimed the lock when the next was admitted, it learned of the loss no later
+        // than that admission, even if polling noticed it only afterwards.
         long told = toldNanos == 0 || toldNanos - admission.nanos() > 0 ? admission.nanos() : toldNanos;
         return new Seen(
                 admission.bothHold() ? -1 : TimeUnit.NANOSECONDS.toMillis(told - cutNanos),
