@@ -333,7 +333,8 @@ class ClientDriverTest {
             await().atMost(SECONDS_30).until(() -> told.contains("application SUSPENDED"));
             client.close();
             assertThat(told.indexOf("result")).isLessThan(told.indexOf("application SUSPENDED"));
-            // Recipes receive their events on another thread, so check their order separately from the application's.
+            // Recipes receive their events on another thread, which can be faster. So the first event overall need not
+            // be the application's.
             assertThat(told)
                     .filteredOn(event -> event.startsWith("application"))
                     .startsWith("application CONNECTING");

@@ -20,11 +20,11 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 class ThreadsTest {
     /**
-     * The time within which all threads must exit. It is shorter than the one-second keep-alive time of idle threads.
+     * The time within which all threads must exit. Idle threads waiting for more work would stay for at least a second.
      */
     private static final long NANOS_MAX = 900_000_000;
 
-    /** How often to repeat the measurement. A heavily loaded host can delay a thread's exit, but not every time. */
+    /** The maximum number of attempts. A heavily loaded host can delay a thread's exit, but not every time. */
     private static final int ATTEMPTS_MAX = 10;
 
     @Test

@@ -23,7 +23,7 @@ final class GrowingTokens {
 
     /** Prepares the new directories of a standalone server, or of all members of an ensemble. */
     static void initialize(Collection<ServerOptions> members) {
-        // Skip servers with a separate log directory, which DataDirectories does not support.
+        // Do nothing if any member has a separate log directory, which DataDirectories does not support.
         if (members.stream().allMatch(member -> member.dataLogDir().equals(member.dataDir()))) {
             List<Path> dirs = members.stream().map(ServerOptions::dataDir).toList();
             noteRunningServers();

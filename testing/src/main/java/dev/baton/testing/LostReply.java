@@ -17,8 +17,8 @@ final class LostReply {
     private static final int CHECK = 13;
 
     /**
-     * The size of the transaction with which Baton's client renews its session lease. The proxy recognizes renewals by
-     * this size.
+     * The size of the transaction with which Baton's client renews its session lease. The proxy takes a transaction for
+     * a renewal if it has this size and begins with a check.
      */
     private static final int QUORUM_CHECK_BYTES = 51;
 

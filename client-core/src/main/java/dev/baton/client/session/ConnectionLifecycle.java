@@ -29,9 +29,9 @@ final class ConnectionLifecycle {
     private static final long ATTEMPT_NANOS_MIN = 200_000_000L;
 
     /**
-     * How many times a closing client tries each host before it gives up on closing its session. A second round costs
-     * only the shortest backoff, and may reach a different server at the same address, for example behind a Kubernetes
-     * service.
+     * The number of consecutive rounds over all hosts in which no host accepts a connection, after which a closing
+     * client gives up on closing its session. A second round costs only the shortest backoff, and may reach a different
+     * server at the same address, for example behind a Kubernetes service.
      */
     private static final int CLOSING_ROUNDS = 2;
 

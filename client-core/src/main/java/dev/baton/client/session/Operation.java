@@ -87,8 +87,7 @@ public final class Operation {
     OpCode requiredOp;
 
     /**
-     * Whether this operation's last request was sent with nothing else in flight, in which case later requests wait for
-     * its reply.
+     * Whether this operation's latest request must be the only one in flight. Later requests then wait for its reply.
      */
     boolean isolated;
 

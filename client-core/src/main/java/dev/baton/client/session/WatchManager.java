@@ -291,8 +291,8 @@ final class WatchManager implements OperationQueue.WatchIndex {
         String path = operation.serverPathOrRoot();
         WatcherType type = type(watch);
         // ZooKeeper before 3.9 rejects the watcher types PERSISTENT and PERSISTENT_RECURSIVE, so send ANY unless the
-        // server is known to track watch modes separately. This is safe, because on such a server the path has no
-        // watches of another mode at this point.
+        // server is known to track watch modes separately. ANY is equivalent here, because in that case this method is
+        // reached only if the path has no watches of another mode.
         boolean portable = modes != Modes.SEPARATE && PERSISTENT_TABLES.containsAll(WatchRegistry.tablesOf(type));
         int code = (portable ? WatcherType.ANY : type).code();
         if (watch.kind() == WatchUpdate.Kind.REMOVE_ALL) {

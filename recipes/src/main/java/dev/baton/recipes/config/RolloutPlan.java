@@ -50,7 +50,8 @@ public final class RolloutPlan {
     }
 
     /**
-     * Caps a step's timeout at one year, because it is also used as a request timeout, and the client allows no more.
+     * Caps a step's timeout or soak time at one year. That is the longest request timeout that the client allows, and a
+     * step's timeout also applies to its requests.
      */
     private static Duration capped(Duration time) {
         return time.compareTo(YEAR) > 0 ? YEAR : time;

@@ -402,7 +402,10 @@ public final class SimpleQueue<T> implements AutoCloseable {
             }
         }
 
-        /** Returns whether this call may still remove an item. It must not once it has timed out or completed. */
+        /**
+         * Returns whether this call may still remove an item. It must not once it has completed or has been told to
+         * stop, for example on a timeout or an interrupt.
+         */
         private boolean mayDelete() {
             deleting = !late && !result.isDone();
             return deleting;

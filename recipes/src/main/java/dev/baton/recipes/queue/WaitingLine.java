@@ -152,8 +152,8 @@ final class WaitingLine {
     void remove(String name, int claims) {
         if (tickets.remove(name) != null && isInFuture(claimEventsUntil)) {
             // In a busy queue, the item reserved for a stalled client would fall far behind before the reservation
-            // times out. So also skip a waiting client once the number of claims that have overtaken it exceeds the
-            // number of consumers by a small margin.
+            // times out. So also ignore another client's ticket once the number of claims that have overtaken it
+            // exceeds the estimated number of consumers by more than two.
             int consumers = tickets.size() + claims + 1;
             for (Ticket earlier : tickets.headMap(name).values()) {
                 earlier.ignored |= !earlier.own && ++earlier.overtaken > consumers + 2;

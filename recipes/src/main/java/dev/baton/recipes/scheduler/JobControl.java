@@ -135,7 +135,7 @@ final class JobControl {
                 return true;
             }
             // The job's state keeps only the latest request ids. The absence of our id proves that our write failed
-            // only if no id has been dropped since that write.
+            // only if the list still reaches back to before that write. Otherwise our id may have been dropped.
             boolean complete = earlier.isEmpty() ? ids.size() < JobState.REQUEST_IDS_MAX : ids.contains(earlier.get(0));
             return complete ? Boolean.FALSE : null;
         }

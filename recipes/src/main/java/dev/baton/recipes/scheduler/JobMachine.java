@@ -95,8 +95,8 @@ final class JobMachine {
     private static final long STANDBY_MILLIS = 5_000;
 
     /**
-     * How far the job's last run must be ahead of a clock to count as being in the future. Ordinary clock skew and
-     * latency are far smaller.
+     * How far the job's {@linkplain #lastTime last handled time} must be ahead of a clock to count as being in the
+     * future. Ordinary clock skew and latency are far smaller.
      */
     private static final long FUTURE_MILLIS = 60_000;
 

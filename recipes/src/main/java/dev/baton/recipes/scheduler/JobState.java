@@ -68,7 +68,8 @@ record JobState(
      * The data needed for monitoring. It is kept separately from the history, which drops a success after 50 failures.
      *
      * @param createdMillis when an instance first wrote the state, or 0
-     * @param unmetMillis the first past scheduled time that has not been followed by a successful run, or 0
+     * @param unmetMillis the first scheduled time that was run or skipped and has not been followed by a successful
+     *     run, or 0
      */
     record Progress(long createdMillis, @Nullable JobRun lastSuccess, long unmetMillis) {}
 

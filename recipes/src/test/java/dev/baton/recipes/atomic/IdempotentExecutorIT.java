@@ -83,7 +83,10 @@ class IdempotentExecutorIT extends RecipeSuite {
         assertThat(get(IdempotentExecutor.on(client, path).getResultAsync("k"))).isEmpty();
     }
 
-    /** The call must report a timeout if the parent znode for the first result cannot be created in time. */
+    /**
+     * Storing the first result needs a parent znode. The call must report a timeout if the reply to the creation of
+     * that parent does not arrive in time.
+     */
     @ParameterizedTest
     @OnBackEnds
     void aResultWithoutAPlaceInTimeIsLate(BackEnd kind) throws Exception {

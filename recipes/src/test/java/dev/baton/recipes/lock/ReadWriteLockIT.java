@@ -87,8 +87,8 @@ class ReadWriteLockIT extends RecipeSuite {
     }
 
     /**
-     * A downgraded lock must still exclude waiting writers if the downgrade was made through a different lock object
-     * than the one on which they are waiting.
+     * A downgraded lock must still exclude waiting writers of the same client, even if the downgrade was made through a
+     * lock object on another view of that client.
      */
     @ParameterizedTest
     @OnBackEnds

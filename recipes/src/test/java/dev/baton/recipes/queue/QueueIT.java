@@ -164,8 +164,8 @@ class QueueIT extends RecipeSuite {
     }
 
     /**
-     * A take must return no item if the client has read one but cannot remove it, because it is disconnected for longer
-     * than the request timeout.
+     * A take must time out and leave the item in the queue if the client has read the item but cannot remove it,
+     * because it is disconnected.
      */
     @ParameterizedTest
     @OnBackEnds

@@ -107,8 +107,8 @@ public final class NodeCleaner {
         final long expiryNanos;
 
         /**
-         * The zxid of the latest change to the znode's children that this client knows about. A later change means that
-         * another client is using the znode.
+         * The zxid up to which this client has accounted for changes to the znode's children. A later change suggests
+         * that another client is using the znode.
          */
         long seenZxid;
 

@@ -68,8 +68,8 @@ public final class TtlNode extends SessionTask implements MaintainedNode {
      */
     private long storedIn;
     /**
-     * The mzxid of this client's last write. If the znode has different data but its mzxid is no higher than this
-     * value, the data comes from a restored backup rather than from another client.
+     * The znode's mzxid when it was last known to hold this client's data. If the znode has different data but its
+     * mzxid is no higher than this value, the data comes from a restored backup rather than from another client.
      */
     private long storedAt;
 

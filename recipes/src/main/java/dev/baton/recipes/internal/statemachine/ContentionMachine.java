@@ -104,8 +104,8 @@ public final class ContentionMachine implements SessionEvents {
     private boolean revocationRequested;
     private boolean revocationReported;
 
-    // Each request gets a ticket that its reply or watch event carries. These are the pending ones; all other tickets
-    // are ignored.
+    // Each request gets a ticket that its reply or watch event carries. These fields hold the tickets that are still
+    // pending; all other tickets are ignored.
     private int createTicket;
     private int listTicket;
     private int ownTicket;
@@ -113,7 +113,7 @@ public final class ContentionMachine implements SessionEvents {
     private int secondPredecessorTicket;
     private int parentsOrDeleteTicket;
     private int backoffTicket;
-    private int lastTicket;
+    private int lastTicket; // not a pending ticket, but the counter from which new ones are issued
 
     /**
      * Creates the state machine for one participant.

@@ -123,8 +123,9 @@ public final class EphemeralNodeMachine implements SessionEvents {
     private boolean commandWrites;
 
     /**
-     * The most recent writes whose replies were lost. The server can still execute such a write after the client has
-     * opened a new session and written other data, so the result must not be mistaken for another client's edit.
+     * The most recent writes that have had no reply, because it was lost or because the write is still in flight. The
+     * server can execute such a write even after the client has opened a new session and written other data, so the
+     * result must not be mistaken for another client's edit.
      */
     private final ArrayDeque<Write> unansweredWrites = new ArrayDeque<>();
 

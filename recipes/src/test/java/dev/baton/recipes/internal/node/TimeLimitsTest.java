@@ -52,8 +52,8 @@ class TimeLimitsTest {
     private static final String PATH = "/recipe";
 
     /**
-     * The number of attempts. If the client's threads stall, a call can time out with an unknown outcome, but not every
-     * time.
+     * The maximum number of attempts. If the client's threads stall, a call can time out with an unknown outcome, but
+     * not every time.
      */
     private static final int ATTEMPTS_MAX = 5;
 

@@ -267,7 +267,10 @@ class ContentionMachineTest {
                 .containsExactly(new HoldLost(LostReason.NODE_REPLACED), new Finished());
     }
 
-    /** A znode must not count if the reply to its create arrives after the session was lost and the next one began. */
+    /**
+     * A znode that belongs to a lost session must not count, even if the reply to its create arrives after the next
+     * session has begun.
+     */
     @Test
     void aCreationUnderAFormerSessionDoesNotCount() {
         start();

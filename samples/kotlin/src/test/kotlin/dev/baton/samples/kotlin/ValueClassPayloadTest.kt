@@ -23,7 +23,7 @@ class TextListener {
 
 /**
  * Tests listeners whose payload is a value class. A producer stores it as JSON, but the compiled listener takes a
- * {@code String}, which would keep the quotes.
+ * `String`, which would keep the quotes.
  */
 class ValueClassPayloadTest {
     private fun start(listener: Class<*>) =

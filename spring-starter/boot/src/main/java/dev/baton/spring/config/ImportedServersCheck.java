@@ -85,7 +85,7 @@ final class ImportedServersCheck
 
     /**
      * Returns whether Spring Cloud's refresh may read from the given servers. It may if a running application imported
-     * its configuration from them, or if no application has been checked yet. A refresh repeats the import in a new
+     * its configuration from them, or if no running application has been checked. A refresh repeats the import in a new
      * environment, which has no link to the application and lacks the properties that a test has added.
      */
     static boolean mayRefreshFrom(String connectString) {
