@@ -66,8 +66,8 @@ public final class AccessControl {
     }
 
     /**
-     * Clears the cached results for long ACLs, which keep those ACLs in memory. The server calls this on every turn of
-     * its event loop.
+     * Clears the cached results of permission checks, since the cache keeps long ACLs in memory. The server calls this
+     * on every turn of its event loop.
      */
     public void forgetAnswers() {
         if (!answers.isEmpty()) {
@@ -141,7 +141,10 @@ public final class AccessControl {
         return masked;
     }
 
-    /** Returns whether a client may see the password hashes in an ACL. Other clients get {@link #masked}. */
+    /**
+     * Returns whether a client may see the password hashes in an ACL, which requires the admin permission. Other
+     * clients get a {@linkplain #masked masked} copy.
+     */
     public boolean seesSecrets(@Nullable List<Acl> acl, Identities who) {
         return allows(acl, Perms.ADMIN, who);
     }

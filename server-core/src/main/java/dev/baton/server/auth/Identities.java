@@ -21,8 +21,8 @@ public final class Identities {
     public static final Identities SERVER = ofAddress(NO_ADDRESS);
 
     /**
-     * The remote address, or null if another member forwarded these identities. In that case the address is parsed from
-     * the IDs on first use, since few ACLs need it.
+     * The remote address, or null if these identities were forwarded by another member. In that case the address is
+     * parsed from the IDs on first use, since few ACL checks need it.
      */
     private @Nullable IpAddress address;
 

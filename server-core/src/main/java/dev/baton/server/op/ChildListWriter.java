@@ -38,7 +38,8 @@ final class ChildListWriter {
             node.writeChildNames(reply.body(), reply::elementWritten);
             return;
         }
-        // The cached list may have been evicted since it was measured, to make room for this reply.
+        // Look the list up again. Since its size was measured, it may have been evicted from the cache to make room for
+        // this reply.
         EncodedChildren list = tree.childLists().find(node);
         boolean hit = list != null;
         if (list == null) {

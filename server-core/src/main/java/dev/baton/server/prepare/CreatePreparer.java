@@ -76,8 +76,8 @@ final class CreatePreparer {
         if (refused == null
                 && mode.isEphemeral()
                 && pending.closingBytesOf(context.sessionId()) + path.length() > options.ephemeralBytesMax()) {
-            // Closing a session must never be rejected, so don't let it own more ephemeral znodes than can be deleted
-            // at once.
+            // Closing a session must always succeed, so don't let a session own more ephemeral znodes than can be
+            // deleted at once.
             onLimit.accept(
                     context,
                     "refusing an ephemeral znode: deleting this session's ephemeral znodes would already take "
@@ -101,8 +101,8 @@ final class CreatePreparer {
             }
             return ttl < 1 || ttl > ZnodeLifetime.TTL_MILLIS_MAX ? ErrorCode.BAD_ARGUMENTS : null;
         }
-        // Apache ZooKeeper accepts a TTL operation without a TTL mode if the TTL is negative, and then fails when
-        // applying it. Reject it here instead.
+        // Reject a TTL create whose mode is not a TTL mode. Apache ZooKeeper accepts such a request if the TTL is
+        // negative, and then fails when applying it.
         if (ttl >= 0 || request.op() == OpCode.CREATE_TTL) {
             return ErrorCode.BAD_ARGUMENTS;
         }
@@ -133,8 +133,8 @@ final class CreatePreparer {
         int parentCversion = before.cversion() + 1;
         int requested = SequenceCounter.requestedBy(path);
         if (requested > before.cversion() && access.allows(parent.acl(), Perms.ADMIN, context.who())) {
-            // The znode's name asks to advance the parent's sequence counter (see SequenceCounter), so use the
-            // requested value. The transaction carries that value, so followers and log replay need no special
+            // The znode has a special name that requests a new value for its parent's sequence counter (see
+            // SequenceCounter). The transaction carries that value, so followers and log replay need no special
             // handling.
             parentCversion = requested;
         }

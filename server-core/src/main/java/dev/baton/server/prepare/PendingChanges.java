@@ -239,8 +239,8 @@ final class PendingChanges {
     }
 
     /**
-     * Removes the znode {@code gone} from the index of pending ephemeral znodes, unless {@code kept}, which replaces
-     * it, is a pending ephemeral znode of the same session.
+     * Removes the znode {@code gone} from the index of pending ephemeral znodes. Does nothing if its replacement,
+     * {@code kept}, is a pending ephemeral znode of the same session.
      */
     private void forgetEphemeral(PendingZnode gone, @Nullable PendingZnode kept) {
         StoredStat stat = gone.stat();

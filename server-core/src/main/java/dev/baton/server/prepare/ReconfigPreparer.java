@@ -78,8 +78,8 @@ final class ReconfigPreparer {
     }
 
     /**
-     * Prepares a transaction that records the active configuration in the log, for a leader that activated it without
-     * one.
+     * Prepares a transaction that records the active configuration in the log. This is needed if the configuration was
+     * activated without a transaction.
      */
     Txn activeConfiguration(TxnContext context) {
         EnsembleConfig active = Verify.notNull(ensemble, "a member").ensembleConfig();

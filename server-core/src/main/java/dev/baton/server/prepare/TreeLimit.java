@@ -10,7 +10,9 @@ import java.util.function.BiConsumer;
  * <p>Only applied transactions count. Proposals in flight have their own limit.
  */
 final class TreeLimit {
-    /** Essential writes may exceed the tree's size limit by a reserve, which is the limit divided by this number. */
+    /**
+     * The divisor that gives the reserve for essential writes, which may exceed the tree's size limit by one eighth.
+     */
     private static final int LIMIT_PER_RESERVE = 8;
 
     private final DataTree tree;

@@ -108,8 +108,8 @@ public final class TxnPreparer {
     }
 
     /**
-     * Prepares a client's write. On an internal error, rolls back all changes and rejects only this write. Otherwise
-     * the client could retry it on one member after another and crash them all.
+     * Prepares a client's write. On an internal error, rolls back all changes and rejects only this write. If the error
+     * stopped the server instead, the client could retry the write on one member after another and crash them all.
      *
      * @param request a request for which {@link OpCode#isWrite()} is true, other than closeSession
      */
@@ -426,8 +426,8 @@ public final class TxnPreparer {
         if (!matches(request.version(), aversion)) {
             return error(ErrorCode.BAD_VERSION);
         }
-        // Always allow setting the open ACL: it takes no memory, and lets an operator delete znodes even when the tree
-        // is full.
+        // Always allow setting the open ACL. It takes no memory, and an operator may need to set it in order to delete
+        // znodes from a full tree.
         if (!acl.equals(Acl.OPEN) && treeLimit.refuses(true, context)) {
             return error(ErrorCode.QUOTA_EXCEEDED);
         }

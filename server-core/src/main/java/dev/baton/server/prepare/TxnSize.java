@@ -51,7 +51,7 @@ final class TxnSize {
         return bytes <= bytesMax;
     }
 
-    /** Returns the heap that the transaction takes beyond that of a plain write of the same encoded size. */
+    /** Returns how much more heap the transaction takes than a plain write of the same encoded size. */
     long extraHeapBytes() {
         return Math.max(0, heapBytes - OPERATION_HEAP_BYTES - ACL_ENTRY_HEAP_BYTES);
     }

@@ -23,16 +23,19 @@ public class ClientChannel {
     /** Whether this channel is already in the server's list of channels to resume reading from. */
     boolean resuming;
 
-    /** The number of unsent bytes that {@link ReplyMemory} last recorded, or 0 if it was too small to track. */
+    /**
+     * The number of unsent bytes in this channel when {@link ReplyMemory} last checked, or 0 if there were too few to
+     * count against its limits.
+     */
     long countedBytes;
 
     /**
-     * The number of tracked unsent bytes that belong to a large reply. Large replies count against a separate memory
+     * The part of {@link #countedBytes} that belongs to a large reply. Large replies count against a separate memory
      * pool.
      */
     long largeBytes;
 
-    /** When {@link ReplyMemory} last saw the client reading. */
+    /** The last time at which {@link ReplyMemory} saw that the client was reading its replies. */
     long progressNanos;
 
     /** @param id an ID for logging, unique among the server's channels */

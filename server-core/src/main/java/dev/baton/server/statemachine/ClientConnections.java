@@ -31,8 +31,8 @@ final class ClientConnections {
     }
 
     /**
-     * Returns the connections that are {@link ClientConnection#readingPaused}, in the order in which the server paused
-     * them.
+     * Returns the connections for which {@link ClientConnection#readingPaused} is true, in the order in which the
+     * server paused them.
      */
     Collection<ClientConnection> readingPaused() {
         return Collections.unmodifiableCollection(readingPaused.values());

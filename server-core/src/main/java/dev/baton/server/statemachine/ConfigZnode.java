@@ -20,7 +20,10 @@ public final class ConfigZnode {
     private final WatchManager watches;
     private @Nullable EnsembleConfig current;
 
-    /** The data that the last transaction wrote to the configuration znode, if this member has since overwritten it. */
+    /**
+     * The data that the last transaction wrote to the configuration znode, saved when this member overwrites the znode
+     * directly, without a transaction.
+     */
     private byte @Nullable [] replaced;
 
     ConfigZnode(ServerContext context, WatchManager watches) {
@@ -63,9 +66,9 @@ public final class ConfigZnode {
     }
 
     /**
-     * Returns whether the active configuration is missing from the history. That happens if an operator has forced a
-     * member list, or has changed the files since the last reconfiguration transaction. A member that replays the
-     * history would then show the old list.
+     * Returns whether the active configuration has not been recorded by a transaction. That happens if an operator has
+     * forced a member list, or has edited the configuration files since the last reconfiguration. A member that replays
+     * the log would then show the old member list.
      */
     boolean isMissingInHistory(EnsembleConfig active) {
         Znode node = context.tree.find(DataTree.CONFIG_PATH);

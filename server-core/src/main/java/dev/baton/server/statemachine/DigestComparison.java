@@ -58,7 +58,8 @@ final class DigestComparison {
     private final SortedMap<Long, Round> rounds = new TreeMap<>();
 
     /**
-     * The peers (the leader, or this leader's learners) whose last digest differed from this member's, and since when.
+     * The peers whose last digest differed from this member's, each with the time at which the mismatch began. On a
+     * learner the peer is the leader; on a leader, the peers are its learners.
      */
     private final SortedMap<Long, Long> differingSince = new TreeMap<>();
 
@@ -176,7 +177,8 @@ final class DigestComparison {
             repeatUndecidedRound();
             ask();
         }
-        // The leader doesn't announce that a mismatch is resolved; it just stops resending the digests.
+        // Forget a mismatch that has not been mentioned for two ticks. The leader doesn't announce that a mismatch is
+        // resolved; it just stops resending the digests.
         if (!undecided.isEmpty() && now - undecidedNanos > 2 * tickNanos) {
             undecided.clear();
         }
@@ -191,8 +193,8 @@ final class DigestComparison {
     }
 
     /**
-     * Resends the digests of an unresolved mismatch to the learners. Without this they would hear nothing more, because
-     * a new comparison starts only after a write.
+     * Resends the digests of an unresolved mismatch to the learners. They would otherwise hear nothing more about the
+     * mismatch, because a new comparison starts only after a write.
      */
     private void repeatUndecidedRound() {
         if (differingSince.isEmpty() || !context.isLeading()) {
@@ -369,8 +371,8 @@ final class DigestComparison {
     }
 
     /**
-     * Returns a hint for the operator that the member from which this one receives snapshots may have corrupt memory.
-     * That member's digest would not reveal the corruption, because it is updated incrementally.
+     * Returns a hint for the operator that the member that sends snapshots to this member may have corrupt memory. The
+     * sender's digest would not reveal the corruption, because digests are updated incrementally.
      */
     private String senderHint() {
         long sender = zab.master();

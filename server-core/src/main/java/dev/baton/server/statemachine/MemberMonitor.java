@@ -304,7 +304,7 @@ final class MemberMonitor {
 
     // ---- reports ----
 
-    /** Returns the time of the next {@link #check}. */
+    /** Returns the time at which {@link #check} must next be called. */
     long nextDeadlineNanos() {
         if (isLeading() || zab.isStandalone()) {
             // No timer is needed here. A leader runs the check with each ping, and a standalone server must not report
@@ -558,8 +558,8 @@ final class MemberMonitor {
     private Evidence withoutLeader(Peer peer) {
         if (!isReachable(peer)) {
             if (peer.connected && context.isDiskHung()) {
-                // Silence proves nothing here: the other members send votes only in reply to this member's, and it
-                // won't vote until its disk has caught up.
+                // The peer's silence proves nothing here. Other members send votes only in reply to this member's vote,
+                // and this member won't vote until its disk has caught up.
                 return Evidence.unknown("this member is not voting, so it hears nothing from it");
             }
             return Evidence.missing(peer.connected ? NO_ANSWER : peer.failure);

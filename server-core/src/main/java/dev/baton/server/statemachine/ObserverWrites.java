@@ -43,7 +43,10 @@ final class ObserverWrites {
         bytes += sizeBytes;
     }
 
-    /** Removes the write that became this transaction, and all earlier ones, which the leader has skipped. */
+    /**
+     * Removes the forwarded write that became this transaction. Also removes all earlier writes, since the leader must
+     * have skipped them.
+     */
     void applied(TxnHeader txn) {
         if (queue.isEmpty()) {
             return;

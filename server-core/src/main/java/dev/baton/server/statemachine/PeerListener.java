@@ -7,9 +7,9 @@ import dev.baton.server.zab.PeerMessage;
 /** Receives events from the connections to other members. Events from the same connection are delivered in order. */
 public interface PeerListener {
     /**
-     * Handles a new connection. The network reports a learner's quorum connection right before the first message, which
-     * names the learner. There is at most one connection of each type to a peer. If a new one replaces it,
-     * {@link #peerDown} comes first.
+     * Handles a new connection. A learner's quorum connection is reported right before its first message, since that
+     * message identifies the learner. There is at most one connection of each type to a peer; if a new connection
+     * replaces an existing one, {@link #peerDown} is called first.
      */
     void peerUp(long peer, PeerConnectionType type);
 

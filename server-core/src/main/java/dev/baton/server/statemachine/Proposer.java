@@ -154,7 +154,7 @@ final class Proposer {
         this.counter = (int) context.config.seed();
     }
 
-    /** Returns whether the next write must wait before it can be proposed or, on a learner, forwarded. */
+    /** Returns whether the next write has to wait before it is proposed or, on a learner, forwarded to the leader. */
     boolean isFull() {
         return rootUnchecked || lacksCapacity();
     }
@@ -177,8 +177,8 @@ final class Proposer {
      * them.
      */
     boolean hasReserveCapacity() {
-        // Client writes can take up to twice proposalBytesMax, because the last one admitted may overshoot it. The
-        // reserve for internal writes comes on top of that.
+        // Client writes can take up to twice proposalBytesMax, because the last write admitted may overshoot that
+        // limit. The capacity reserved for internal writes comes on top of that.
         return context.takesProposals()
                 && !context.digests.holdsWrites()
                 && bytes < 3L * context.limits.proposalBytesMax()
@@ -463,10 +463,11 @@ final class Proposer {
     }
 
     /**
-     * Returns whether a learner's sync must queue behind its other requests. It must not overtake a write from the same
-     * session, because a client that has lost its connection uses the sync to find out whether that write took effect.
-     * It must not overtake another sync either, because the learner matches replies by order. Otherwise it bypasses
-     * flow control, so that a client can renew its lease no matter how much others write.
+     * Returns whether a learner's sync must queue behind that learner's other requests. A sync must not overtake a
+     * write from the same session, because a client that has lost its connection uses the sync to find out whether that
+     * write took effect. Nor may it overtake another sync, because the learner matches replies by order. In all other
+     * cases the sync bypasses flow control, so that a client can renew its lease no matter how much other clients
+     * write.
      */
     boolean mustWait(long learner, PeerMessage.Request sync) {
         Learner waiting = learners.get(learner);

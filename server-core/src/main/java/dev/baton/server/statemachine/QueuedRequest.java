@@ -73,7 +73,10 @@ final class QueuedRequest {
     /** The estimated cost of a read: the size of its reply, or the equivalent of other work. */
     int replyBytes;
 
-    /** The sum of {@link #replyBytes} over all reads that the connection has queued, up to this request. */
+    /**
+     * The running total of {@link #replyBytes} over all reads queued on the connection, as of the time this request was
+     * queued.
+     */
     long readBytesUpTo;
 
     /**
@@ -90,8 +93,8 @@ final class QueuedRequest {
     boolean confirmed;
 
     /**
-     * For a sync: whether it must wait for the connection's internal {@link Kind#BARRIER} sync to be confirmed before
-     * it is sent to the leader.
+     * For a sync: whether it is being held back, instead of sent to the leader, until the connection's internal
+     * {@link Kind#BARRIER} sync is confirmed.
      */
     boolean withheld;
 

@@ -99,8 +99,8 @@ final class ReadScheduler {
         long before = workSoFar();
         boolean done = replies.read(connection, xid, request, who, sinceNanos, cannotWait);
         long work = workSoFar() - before;
-        // Don't charge reads that cannot be deferred to the read budget, or they could use it up in every turn of the
-        // event loop and starve the queued reads.
+        // Reads that cannot be deferred don't count against the read budget. If they did, they could use up the budget
+        // in every turn of the event loop and starve the queued reads.
         turnWork += cannotWait ? 0 : workOf(requestBytes) + work;
         if (connection == permitted && !connection.readTicket.isWaiting()) {
             readers.charge(connection.readTicket, work);

@@ -31,8 +31,8 @@ final class Reaper {
     private static final int CHARS_PER_ZNODE = 512;
 
     /**
-     * The reaper starts its next pass early once childless containers and TTL nodes have grown by this many bytes,
-     * which is about 17,000 empty containers.
+     * The reaper starts its next pass early once the memory used by childless containers and TTL nodes has grown by
+     * this many bytes, the equivalent of about 17,000 empty containers.
      */
     private static final long EARLY_PASS_BYTES = 4 << 20;
 
@@ -146,8 +146,8 @@ final class Reaper {
     }
 
     /**
-     * Starts the next pass early if containers and TTL nodes pile up. A whole interval's worth could fill the tree, and
-     * the server would then reject writes even though little of its data is live.
+     * Starts the next pass early if containers and TTL nodes pile up. Those created during a full check interval could
+     * fill the tree, and the server would then reject writes even though little of its data is live.
      */
     private void startEarlyIfGrown() {
         long bytes = context.tree.reapCandidateBytes();
@@ -217,8 +217,8 @@ final class Reaper {
             search();
         }
         // While a voter is lagging, run only one batch of deletions after each client write. Deleting at full speed
-        // would leave that voter further behind. Waiting for it to catch up would starve the reaper, since client
-        // writes refill its backlog as soon as it shrinks.
+        // would leave that voter further behind, whereas waiting for the voter to catch up would starve the reaper,
+        // since client writes keep refilling the voter's backlog.
         boolean waits = context.zab.lastZxid() == lastZxid && context.zab.awaitsSlowVoter();
         int deleted = waits ? 0 : deleteDue(deletionsMax);
         if (!isInPass()) {

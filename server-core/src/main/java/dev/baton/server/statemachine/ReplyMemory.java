@@ -42,7 +42,10 @@ final class ReplyMemory {
         final ArrayDeque<ClientConnection> waiting = new ArrayDeque<>();
         long max;
 
-        /** An upper bound on the memory in use: clients may have read some of these bytes since the last update. */
+        /**
+         * An upper bound on the memory in use, since clients may have read some of these bytes after they were last
+         * counted.
+         */
         long used;
 
         boolean fits(long bytes) {
@@ -57,8 +60,8 @@ final class ReplyMemory {
     private long cacheBytesMax;
 
     /**
-     * The channels with more unsent bytes than every connection is allowed without a reservation. A closed channel
-     * stays here while it is flushing.
+     * The channels whose unsent bytes exceed the free allowance that every connection has. A closed channel stays in
+     * this set while it is flushing.
      */
     private final Set<ClientChannel> holders = new LinkedHashSet<>();
 
@@ -144,8 +147,8 @@ final class ReplyMemory {
     }
 
     /**
-     * Sets the size limit of the child list cache before a reply is built. A single huge reply may use the cache's
-     * memory as well.
+     * Sets the size limit of the child list cache before a reply is built. The cache shrinks if a huge reply needs its
+     * memory.
      */
     void limitCache(long admittedBytes) {
         long excess = large.used + (isLarge(admittedBytes) ? admittedBytes : 0) - large.max;
@@ -172,9 +175,9 @@ final class ReplyMemory {
     }
 
     /**
-     * Counts a frame that was added to a channel, and closes connections if frames that cannot wait exceed a limit.
+     * Counts a frame that was added to a channel, and disconnects slow clients if the unsent bytes now exceed a limit.
      *
-     * @param admittedLarge whether the frame is a large reply that was admitted
+     * @param admittedLarge whether the frame is a large reply for which memory was reserved
      */
     void added(ClientChannel channel, int length, boolean admittedLarge) {
         update(channel, length, admittedLarge ? length : 0);

@@ -173,7 +173,7 @@ final class ReplyWriter implements ClientConnection.EventWriter {
 
     /**
      * Replies to a SASL token with the next token. If {@code token} is null, the reply only acknowledges the client's
-     * token or reports that authentication failed. Apache ZooKeeper's client expects a body even then.
+     * token or reports that authentication failed; it still has a body, because Apache ZooKeeper's client expects one.
      */
     void sasl(ClientConnection connection, int xid, ErrorCode error, byte @Nullable [] token) {
         reply.open(connection.channel.out(), xid, 0);

@@ -163,7 +163,7 @@ final class RequestPipeline {
         }
     }
 
-    /** Replies to an applied write, and to the requests that were queued behind it. */
+    /** Replies to an applied write, and then processes the requests that were queued behind it. */
     void applied(PendingWrite pending, ApplyResult result, long zxid) {
         ClientConnection connection = pending.connection();
         QueuedRequest request = pending.request();
@@ -178,8 +178,8 @@ final class RequestPipeline {
         OpCode op = write.op();
         stages.answered(connection.sessionId(), request, write, zxid);
         if (result.type() == TxnType.ERROR && result.err() == ErrorCode.SESSION_MOVED.code()) {
-            // The session has moved to another connection. Close this one, so the client doesn't take the error as a
-            // result.
+            // The session has moved to another connection. Close this connection instead of replying, so that the
+            // client doesn't take the error for the result of its write.
             context.connections.closeNow(connection, CloseReason.SESSION_MOVED);
             return;
         }
@@ -331,7 +331,7 @@ final class RequestPipeline {
     private void admitSync(ClientConnection connection, QueuedRequest pending) {
         QueuedRequest head = connection.queue.peek();
         // Hold this sync back while the internal sync of a resumed session is still unconfirmed. A sync stays pending
-        // after its connection closes, so a client that keeps reconnecting could otherwise pile them up while commits
+        // after its connection closes, so a client that keeps reconnecting could otherwise pile up syncs while commits
         // stall.
         pending.withheld = head != null && head.kind == QueuedRequest.Kind.BARRIER && !head.confirmed;
         enqueue(connection, pending);

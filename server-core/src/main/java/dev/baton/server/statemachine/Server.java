@@ -67,7 +67,10 @@ public final class Server implements PeerListener {
     private boolean started;
     private boolean halted;
 
-    /** The configuration that the znode {@code /zookeeper/config} shows, or will show after its transaction. */
+    /**
+     * The configuration that the znode {@code /zookeeper/config} contains, or will contain once the reconfiguration
+     * transaction is applied.
+     */
     private EnsembleConfig publishedConfig;
 
     /** The token of the storage operation that built the current tree, or 0. */
@@ -685,12 +688,12 @@ public final class Server implements PeerListener {
             context.digests.beginLeading();
         }
         if (context.config.features().protectRoot()) {
-            // This also proposes the root znode's protected ACL, unless the leader must first compare digests with its
-            // learners.
+            // Admitting writers first proposes the root znode's protected ACL, unless the leader must still compare
+            // digests with its learners.
             service.admitWriters();
         }
-        // Don't report here that a standalone server has started serving. It is ready before its ports are open, so the
-        // driver reports it once they are.
+        // Don't report here that a standalone server has started serving, because its ports are not open yet. The code
+        // that opens the ports reports it afterwards.
         boolean restored = builtTreeToken != 0;
         if (!zab.isStandalone() || restored) {
             reportService();

@@ -119,8 +119,9 @@ final class ServerContext implements EnsembleView {
     }
 
     /**
-     * Returns whether a forwarded write or sync renews its session. It has to, because the client extends its lease
-     * when it gets the reply, and the periodic activity report can be late if it passes through an observer master.
+     * Returns whether a forwarded write or sync renews its session. Renewal is needed because the client extends its
+     * lease when it gets the reply, while the periodic report of session activity can be late if it passes through an
+     * observer master.
      */
     boolean renewsOnForwardedRequests() {
         ZabConfig ensemble = config.ensemble();

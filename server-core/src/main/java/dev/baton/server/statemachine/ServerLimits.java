@@ -140,7 +140,7 @@ public record ServerLimits(
             throw new IllegalArgumentException("server limits must be positive");
         }
         if (cachedChildrenMin < 1) {
-            // Empty lists must not be cached, since nothing would evict one when its znode is deleted.
+            // Empty child lists must not be cached, since nothing would evict such a list when its znode is deleted.
             throw new IllegalArgumentException("cachedChildrenMin must be positive");
         }
         if (outboundBytesSoft < 1 || outboundBytesHard <= outboundBytesSoft) {
@@ -186,7 +186,8 @@ public record ServerLimits(
                 128,
                 65_536,
                 CACHED_CHILDREN_MIN,
-                // Allow a generous queue per learner, which may have a larger heap than this server or no flow control.
+                // Allow a generous request queue per learner, because a learner may have a larger heap than this
+                // server, or may have no flow control.
                 Memory.of(heapBytes, requestBytesMax, Math.max(128L << 20, 4L * requestBytesMax)));
     }
 

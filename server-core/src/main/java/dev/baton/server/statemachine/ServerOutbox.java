@@ -114,8 +114,8 @@ public final class ServerOutbox extends Ready {
 
     void pause(ClientChannel channel) {
         if (channel.resuming) {
-            // Cancel any pending resume for this channel. Resumes are applied after pauses, so it would undo this
-            // pause.
+            // Cancel any pending resume for this channel. Resumes are applied after pauses, so the earlier resume would
+            // undo this pause.
             channel.resuming = false;
             resumes.remove(channel);
         }

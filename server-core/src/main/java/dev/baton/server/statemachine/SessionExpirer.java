@@ -74,8 +74,8 @@ final class SessionExpirer {
     }
 
     /**
-     * Returns when {@link #expireDue} next has work. If there was no capacity, the server calls it again after applying
-     * proposals.
+     * Returns when {@link #expireDue} next has work to do. There is no deadline while proposal capacity is exhausted;
+     * the server calls {@code expireDue} again after applying proposals.
      */
     long nextDeadlineNanos() {
         return context.isServing() && hasRoom()
@@ -133,7 +133,7 @@ final class SessionExpirer {
 
     /**
      * Forgets a session that has timed out on this learner but that the leader has not expired, and closes its
-     * connection. The client must have moved to another member without this one noticing that the old connection is
+     * connection. The client must have moved to another member before this learner noticed that the old connection is
      * dead.
      */
     private void forgetMoved(Session<ClientConnection> session) {

@@ -326,10 +326,10 @@ final class SessionManager {
                     .filter(touch -> context.tree.sessions().contains(touch.sessionId()))
                     .toList());
         }
-        // A follower must remember which member owns a session for as long as an old connection may be open, so
-        // activity on any learner normally renews the session. Under an Apache ZooKeeper leader, only the owner's
-        // activity does. A rejected write does not make the client reconnect there, so a wrong owner, recorded for a
-        // delayed connection attempt, would otherwise block the client's writes forever.
+        // Activity on any learner normally renews a session, because a follower must remember the session's owner for
+        // as long as an old connection may be open. Under an Apache ZooKeeper leader, only activity on the owner renews
+        // it. With such a leader, a rejected write does not make the client reconnect, so an owner that was wrongly
+        // recorded for a delayed connection attempt would otherwise block the client's writes forever.
         boolean anyLearnerRenews = context.isLeading() || context.zab.followsBaton();
         for (SessionTouch touch : touches) {
             Session<ClientConnection> session = context.sessions.find(touch.sessionId());
@@ -491,7 +491,7 @@ final class SessionManager {
         }
         context.sessions.renegotiate(session, connection.timeoutMillis, context.nowNanos);
         // Always assume that the previous connection has writes in flight. Even the leader cannot rule that out: it may
-        // have been deposed without knowing it, and the session may have sent a write to its successor.
+        // have been deposed without knowing it, and the client may have sent a write to the new leader.
         connection.followsWrites = !context.isReadOnly();
         attach(connection, session);
         int timeoutMillis = connection.timeoutMillis;

@@ -36,7 +36,7 @@ public final class Trends {
 
     private static final int CHANGES_MAX = 64;
 
-    /** How far ahead of the wall clock's sampling time the timer may fire and still take that sample. */
+    /** How early the timer may fire, relative to a scheduled sampling time, and still take the sample for that time. */
     private static final long EARLY_MILLIS_MAX = 500;
 
     /**
@@ -148,8 +148,8 @@ public final class Trends {
         }
         informed.add(peer);
         for (Member member : view()) {
-            // Don't pass on past LOST and RETURNED changes: a former leader may have reported the other members as lost
-            // only because it was partitioned itself.
+            // Don't pass on past LOST and RETURNED state changes. A former leader may have reported the other members
+            // as lost only because it was itself cut off by a partition.
             member.changes().stream()
                     .filter(change -> change.state() != State.LOST && change.state() != State.RETURNED)
                     .forEach(change -> zab.sendTrend(peer, change));

@@ -105,8 +105,8 @@ public final class AclTable {
     }
 
     /**
-     * Returns the reference for an ACL, adding the ACL if it is new, without incrementing its use count.
-     * {@link #dropUnused()} removes it if no znode has used it by then.
+     * Returns the reference for an ACL, adding the ACL if it is new, without incrementing its use count. An ACL that no
+     * znode uses is removed by the next call to {@link #dropUnused()}.
      */
     int define(List<Acl> acl) {
         Integer known = references.get(acl);

@@ -155,8 +155,8 @@ public final class DataTree {
 
     /**
      * Applies a transaction. This method never fails and is idempotent. When a log is replayed over a fuzzy snapshot,
-     * the tree may already be in a later state; the result then says so, and the rest of the replay brings the tree up
-     * to date.
+     * the tree may already be in a later state. The returned result may then contain an error, and the rest of the
+     * replay brings the tree up to date.
      */
     public ApplyResult apply(TxnHeader header, Txn txn, TreeListener listener) {
         ApplyResult result = applier.apply(header, header.type(), txn, listener);

@@ -180,7 +180,10 @@ public final class Quotas {
         store.replaceData(stats, QuotaValues.usedText(count, bytes), stats.mtime);
     }
 
-    /** Returns the nearest quota definition for a path: the deepest znode along it that has a limits node. */
+    /**
+     * Returns the nearest quota definition for a path, that is, the deepest znode in the quota subtree that lies along
+     * the path and has a limits node.
+     */
     private @Nullable Znode nearest(byte[] path, int length) {
         if (quotaCount == 0 || length == 0 || path[0] != '/') {
             return null;

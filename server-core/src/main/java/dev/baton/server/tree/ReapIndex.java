@@ -20,7 +20,10 @@ import java.util.function.ToLongFunction;
  * again afterwards.
  */
 final class ReapIndex {
-    /** An iterator over the remainder of one sorted set, and the test for whether its znodes are due for deletion. */
+    /**
+     * An iterator over the remaining znodes of one sorted set, along with the predicate that tells whether a znode is
+     * due for deletion.
+     */
     private record Cursor(Iterator<Znode> nodes, Predicate<Znode> isDue) {}
 
     private final Set<Znode> usedContainers = sortedBy(Znode::czxid);
@@ -53,8 +56,8 @@ final class ReapIndex {
         if (!isCandidate(node)) {
             return;
         }
-        // Try both container sets. The cversion normally tells which one applies, but it may already include the child
-        // that is about to be added.
+        // Try both the unused and the used containers. The cversion normally tells which set contains the znode, but it
+        // may already count the child that is about to be added.
         boolean removed = node.lifetime() == ZnodeLifetime.TTL
                 ? ttlNodes.remove(node)
                 : unusedContainers.remove(node) || usedContainers.remove(node);

@@ -89,8 +89,8 @@ public final class TreeLoader implements SnapshotParser.Visitor {
     }
 
     /**
-     * Returns a task that adds the znodes visited so far to the tree. Another thread can run it while the parser
-     * continues, but it must finish before the next call to this method or to {@link #finish}. It throws
+     * Returns a task that adds the znodes visited so far to the tree. The task can run on another thread while the
+     * parser continues, but must finish before the next call to this method or to {@link #finish}. The task throws
      * {@link MalformedRecordException} if a znode does not fit into the tree.
      */
     public Runnable takeBatch() {

@@ -30,8 +30,8 @@ public final class TreeSnapshotter {
     private static final String TERMINATOR = "/";
 
     /**
-     * The target size of a slice, which ends with the znode that reaches it. Copying a slice takes well under a
-     * millisecond.
+     * The target size of a slice in bytes. A slice ends with the first znode that takes it to this size. Copying a
+     * slice takes well under a millisecond.
      */
     static final int SLICE_BYTES = 1 << 19;
 
@@ -102,9 +102,9 @@ public final class TreeSnapshotter {
     }
 
     /**
-     * Passes the next slices to the receiver: a quarter of the znodes that were buffered because they changed, plus one
-     * more slice. With only one slice per turn of the event loop, that buffer would grow under heavy writes, even for a
-     * fast receiver.
+     * Passes the next slices to the receiver: a quarter of the buffered slices, which hold the old state of changed
+     * znodes, plus one more. If each turn of the event loop sent only one slice, the buffer would grow under heavy
+     * writes, even for a fast receiver.
      *
      * @return whether more remains; if false, the body is complete and this object must not be used again
      * @throws IllegalStateException if the snapshot {@linkplain #hasEnded() has ended}

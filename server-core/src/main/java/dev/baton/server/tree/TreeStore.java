@@ -193,7 +193,8 @@ final class TreeStore {
 
     /** Lets running snapshots save a znode's old state. Must be called before the znode is changed. */
     void touch(Znode node) {
-        // This can cancel a snapshot, but only the last one in the list, so the loop skips none.
+        // Saving the old state can cancel a snapshot, which removes it from the list. Only the last snapshot is ever
+        // removed, so the loop does not skip any.
         for (int i = 0; i < snapshotters.size(); i++) {
             snapshotters.get(i).changing(node);
         }

@@ -177,8 +177,9 @@ final class TxnApplier {
                 delete(header, TxnType.DELETE, path, listener);
             }
         }
-        // Delete whatever the session still owns: everything if the transaction has no list, and otherwise the znodes
-        // that didn't fit into the list or that come from a later state during a replay.
+        // Delete the ephemeral znodes that the session still owns. If the transaction has no list of paths, that is all
+        // of them. Otherwise they are the znodes that didn't fit into the list or, during a replay, that come from a
+        // later state.
         for (Znode node : store.ephemerals.of(header.clientId())) {
             if (node.slot != Znode.NO_SLOT) {
                 delete(header, TxnType.DELETE, node.path(), listener);

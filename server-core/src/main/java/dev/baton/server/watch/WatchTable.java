@@ -33,8 +33,9 @@ final class WatchTable {
     private @Nullable String[] paths = new @Nullable String[CAPACITY_MIN];
 
     /**
-     * For each entry in use: its single watcher and mode bits, packed into an int, or the bitwise complement of an
-     * index into the maps for paths with several watchers. For a free entry: the next free entry.
+     * The value of each entry. For a path with one watcher, it is the watcher's slot and mode bits, packed into an int.
+     * For a path with several, it is the bitwise complement of the index of the map that holds them. For a free entry,
+     * it is the number of the next free entry.
      */
     private int[] values = new int[CAPACITY_MIN];
 

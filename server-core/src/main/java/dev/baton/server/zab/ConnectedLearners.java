@@ -19,7 +19,7 @@ final class ConnectedLearners {
     private final ZabContext context;
     private final SortedMap<Long, LearnerProgress> byId = new TreeMap<>();
 
-    /** When {@link #overdue} was last called. */
+    /** The time of the last call to {@link #overdue}. */
     private long checkedAt = Long.MIN_VALUE;
 
     ConnectedLearners(ZabContext context) {
@@ -177,8 +177,9 @@ final class ConnectedLearners {
     }
 
     /**
-     * Records each voter's last transaction that is both committed and durable, and broadcasts these high-water marks
-     * if they changed. The followers can then also detect a voter that later returns with less data.
+     * Records, for each voter, the last transaction that is both committed and on that voter's disk, and broadcasts
+     * these high-water marks if they changed. This lets the followers, too, detect a voter that later returns with less
+     * data.
      */
     void reportHistories(long epoch) {
         boolean changed = context.reportCommitted();

@@ -58,16 +58,17 @@ final class EnsembleGuard {
     }
 
     /**
-     * Returns the identity of the only ensemble that this member may join. Returns none if the member has no
-     * transactions, since it then has nothing to lose and may join any ensemble.
+     * Returns the identity of the only ensemble that this member may join. Returns {@link EnsembleId#NONE} if the
+     * member has no transactions, since it then has nothing to lose and may join any ensemble.
      */
     EnsembleId boundId() {
         return context.log.last() == Zxid.NONE ? EnsembleId.NONE : ensemble.id();
     }
 
     /**
-     * Returns the ensemble identity that this member reports to a leader, or none if it has data that it wrote in
-     * standalone mode. A leader might adopt the reported identity, and would then wrongly appear to have that data.
+     * Returns the ensemble identity that this member reports to a leader. Returns {@link EnsembleId#NONE} if this
+     * member has data that it wrote in standalone mode, because a leader that adopted its identity would wrongly appear
+     * to have that data.
      */
     EnsembleId idForLeader() {
         return ensemble.hasStandaloneData() ? EnsembleId.NONE : boundId();
@@ -110,9 +111,9 @@ final class EnsembleGuard {
     }
 
     /**
-     * Chooses the identity of the ensemble that this member is about to lead: the latest one known to its quorum, or
-     * else a new one. A leader without data never adopts a learner's identity, because it does not have that learner's
-     * data.
+     * Chooses the identity of the ensemble that this member is about to lead: the latest identity known to its quorum,
+     * or else a new one. A leader with an empty log never adopts a learner's identity, because it does not have the
+     * data that the identity stands for.
      */
     void lead(long epoch, Collection<EnsembleId> learners) {
         EnsembleId best = ensemble.id();
@@ -217,8 +218,8 @@ final class EnsembleGuard {
     }
 
     /**
-     * Returns whether a member list came from a reconfiguration transaction, as opposed to being proposed by a leader
-     * along with its epoch.
+     * Returns whether a member list came from a reconfiguration transaction, rather than from a new leader that
+     * proposed the list along with its epoch.
      */
     private static boolean isInHistory(EnsembleConfig list) {
         return Zxid.counter(list.version()) != 0;

@@ -94,8 +94,8 @@ final class FollowingState implements RoleState {
     private long acknowledged;
 
     /**
-     * The last zxid in the log when this member began serving. Until the disk has caught up to it, a large write
-     * backlog is expected and is no reason to leave the leader.
+     * The last zxid in the log when this member began serving. Until that zxid is durable, a large write backlog is
+     * expected and is no reason to leave the leader.
      */
     private long caughtUpAt;
 
@@ -128,7 +128,10 @@ final class FollowingState implements RoleState {
 
     private long progressAt = Election.NEVER;
 
-    /** When this member last began serving, answered a ping, or sent PROGRESS instead. */
+    /**
+     * The last time at which this member began serving, answered a ping, or sent a PROGRESS message in place of an
+     * answer.
+     */
     private long answeredAt;
 
     /** The token of the storage operation that persists the leader's epoch. */
@@ -205,7 +208,8 @@ final class FollowingState implements RoleState {
             context.close(master, reason);
         } else if (isSyncing()) {
             reportAbandoned(reason);
-            // The tree may have been dropped to make room for a snapshot that now won't be installed.
+            // Rebuild the tree if it was dropped to make room for a snapshot, since that snapshot won't be installed
+            // now.
             context.restoreTree();
         }
     }
@@ -431,8 +435,8 @@ final class FollowingState implements RoleState {
             return leaveAndKeepData("an ensemble in epoch " + epoch);
         }
         // A member that has promised a later epoch must not acknowledge anything to this leader. It may still follow as
-        // a non-voter; otherwise it would be locked out for as long as this leader lasts. Its first message has already
-        // told the leader whether it votes, so it must reconnect to change that.
+        // a non-voter, so that it is not locked out for as long as this leader lasts. A learner declares in its first
+        // message whether it votes, so it has to reconnect in order to switch.
         if (epoch < context.acceptedEpoch() != nonVoting) {
             if (nonVoting) {
                 context.leave(TransitionReason.EPOCH_OVERTAKEN);
@@ -471,8 +475,8 @@ final class FollowingState implements RoleState {
     }
 
     /**
-     * Leaves a leader that would overwrite transactions that only this member has. This is not reported as an error for
-     * an observer master, which may just be lagging behind the leader.
+     * Leaves a leader that would overwrite transactions that only this member has. No error is reported if the peer is
+     * an observer master, since it may just be lagging behind the leader.
      */
     private boolean leaveAndKeepData(String leaderDescription) {
         if (master == leader) {
@@ -815,7 +819,8 @@ final class FollowingState implements RoleState {
         if (sync == null) {
             return false;
         }
-        // Everything that the leader had committed precedes this reply, so it is enough to wait until that is applied.
+        // All of the leader's commits precede the SYNC reply in the stream, so the sync is complete once the entries
+        // committed so far are applied.
         LearnerProgress sender = sync.learner();
         if (sender == null) {
             context.answerSync(sync.request(), context.log.committed());
@@ -859,8 +864,8 @@ final class FollowingState implements RoleState {
             zxids.add(entry.zxid());
             entry = context.log.entryAfter(entry.zxid());
         }
-        // Entries that are no longer in memory are already committed, and need no ACK of their own. If that applies to
-        // all newly durable entries, acknowledge just the last one, because the leader is waiting for it.
+        // Entries that are no longer in memory are already committed, and need no ACK of their own. If none of the
+        // newly durable entries is in memory, still acknowledge the last one, because the leader is waiting for an ACK.
         return zxids.isEmpty() ? List.of(toInclusive) : zxids;
     }
 

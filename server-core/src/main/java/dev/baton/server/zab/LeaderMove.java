@@ -147,7 +147,8 @@ final class LeaderMove {
     }
 
     /**
-     * Announces the successor to a learner, provided that all commits have been sent to it. Returns whether they have.
+     * Announces the successor to a learner, provided that all commits have been sent to that learner. Returns false if
+     * some are still outstanding.
      */
     private boolean announceSuccessor(LearnerProgress learner) {
         long last = context.log.last();
@@ -172,7 +173,8 @@ final class LeaderMove {
         if (stage == Stage.WAITING && peer == next) {
             abandon("Member " + next + " has closed its connection.");
         } else if (stage == Stage.NAMED && peer == next) {
-            // Tell the others only now: the successor would reject them while it was still a follower.
+            // Tell the other learners only now, because the successor would have rejected their connections while it
+            // was still a follower.
             stage = Stage.TAKEN;
             deadline = nowNanos + LEAVE_NANOS_MAX;
             context.ready.reportLeaderMove(next, null);

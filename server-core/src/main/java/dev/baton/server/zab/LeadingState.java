@@ -136,9 +136,9 @@ final class LeadingState implements RoleState {
     public void onPeerUp(long nowNanos, long peer) {}
 
     /**
-     * Handles a learner's disconnect, and steps down if the quorum is lost once the epoch has been chosen, even if
-     * synchronization is not complete. Otherwise a voter that keeps crashing could help elect two leaders in turn, and
-     * both would wait for it instead of one following the other.
+     * Handles a learner's disconnect. Once the epoch has been chosen, this leader steps down as soon as it loses its
+     * quorum, even during synchronization. Otherwise a voter that keeps crashing could help elect two leaders in turn,
+     * and both would wait for that voter instead of one following the other.
      */
     @Override
     public void onPeerDown(long nowNanos, long peer) {
@@ -379,9 +379,9 @@ final class LeadingState implements RoleState {
             context.activate(pending);
         }
         if (pending != null && context.lists.isChangeWaiting(context.active())) {
-            // This epoch has activated a member list that an earlier leader left pending, and this member's file has
-            // yet another list. An epoch can activate only one list, so force an election to start a new epoch. The
-            // other members learn the active list from the votes.
+            // This epoch has activated a member list that an earlier leader left pending, and this member's
+            // configuration file contains yet another list. An epoch can activate only one list, so force an election
+            // to start a new epoch. The other members learn the active list from the votes.
             context.trace("completed an earlier membership change, and starting an election to apply the member list"
                     + " in this member's file");
             context.leave(TransitionReason.RECONFIGURED);
@@ -614,8 +614,8 @@ final class LeadingState implements RoleState {
         }
         timeoutAt = Math.max(timeoutAt, learner.disconnectAt(context.config));
         // Ping the learners that are already synchronized, since they give up if they hear nothing within syncLimit. If
-        // they left, this leader would lose its quorum and the slow transfer would start over. They don't answer pings
-        // before UPTODATE.
+        // they left, this leader would lose its quorum and the slow learner's transfer would start over. No reply is
+        // expected, because learners don't answer pings before UPTODATE.
         learners.synced().forEach(waiting -> context.send(waiting.id, new PeerMessage.Ping(context.log.last())));
     }
 

@@ -37,7 +37,7 @@ final class LearnerStream {
 
     /**
      * Whether a quorum has adopted this leader's history. Until then, the whole history is sent as if it were
-     * committed, because the new epoch begins with it.
+     * committed, because it forms the initial history of the new epoch.
      */
     private boolean established;
 
@@ -106,13 +106,13 @@ final class LearnerStream {
     }
 
     /**
-     * Asks the driver to send a log segment, or the server to send a snapshot.
+     * Requests the transfer of a log segment from disk, or of a snapshot, to a learner.
      *
      * <p>A snapshot replaces everything that the learner has, including entries that it acknowledged and a quorum
-     * committed. The leader's history contains all of them, but its tree may be missing those whose commit it never
-     * received. Sending them after the snapshot is not safe, because the learner could crash in between, so the leader
-     * first applies its whole history. That history is durable by now: the learner has replied to the leader's own
-     * promise, which the storage thread wrote after the history.
+     * committed. A new leader's log contains all of those entries, but its tree may be missing the ones whose commit it
+     * never received. Sending them after the snapshot is not safe, because the learner could crash in between, so the
+     * leader first applies its whole log. That log is durable by now: the learner has replied to the proposed epoch,
+     * which the storage thread wrote after the log.
      */
     private void startTransfer(LearnerProgress learner, SyncPlan plan) {
         learner.stage = LearnerProgress.Stage.TRANSFERRING;
@@ -199,8 +199,8 @@ final class LearnerStream {
 
     /**
      * Returns the configuration that a learner activates on UPTODATE. Until this leader is established, that is the
-     * last one in its history, which will be committed as a whole. Afterwards it is the active one, since the learner
-     * receives a pending configuration as a proposal.
+     * last configuration in its history, since the whole history will be committed. Afterwards it is the active
+     * configuration, since the learner receives a pending one as a proposal.
      */
     private EnsembleConfig configuration() {
         EnsembleConfig pending = context.pending();

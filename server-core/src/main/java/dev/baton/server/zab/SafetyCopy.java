@@ -93,9 +93,9 @@ final class SafetyCopy {
      * possible.
      */
     private long bestSource() {
-        // Only a member without data may copy, so a copy never overwrites anything. The member must also be known to
-        // have reached some epoch before, so that it still counts as having lost data once it has the copy, which is
-        // stored with epoch 0.
+        // Only a member without data may request a copy, so a copy never overwrites anything. The member must also be
+        // known to have reached some epoch in the past. The copy is stored with epoch 0, so the member then still
+        // counts as having lost data.
         boolean mayCopy = context.log.last() == Zxid.NONE
                 && context.currentEpoch() == 0
                 && context.election.histories().mark(context.self()).epoch() > 0

@@ -256,8 +256,9 @@ public record ZabConfig(
     /**
      * Returns a copy whose configuration changes through transactions.
      *
-     * @param seen a configuration found in a file or in the log, or null. It may have been committed, so this member
-     *     must still honor it after a crash. If this method is called repeatedly, the latest configuration wins
+     * @param seen a configuration found in a file or in the log, or null. That configuration may have been committed,
+     *     so this member must still honor it after a crash. If this method is called repeatedly, the latest
+     *     configuration wins
      */
     public ZabConfig changedByTransactions(@Nullable EnsembleConfig seen) {
         EnsembleConfig before = reconfiguration == null ? null : reconfiguration.lastSeen();
@@ -386,8 +387,9 @@ public record ZabConfig(
     }
 
     /**
-     * Returns how long after startup a member waits for voters that it has not heard from before it starts a new, empty
-     * ensemble. The cap is for installations that set {@code initLimit} to hours to transfer large snapshots.
+     * Returns how long after startup a member waits for silent voters before it starts a new, empty ensemble. This is
+     * {@code initLimit}, but capped, because some installations set that limit to hours in order to transfer large
+     * snapshots.
      */
     long emptyStartWaitNanos() {
         return Math.min(initLimitNanos(), EMPTY_START_WAIT_NANOS_MAX);

@@ -59,7 +59,7 @@ final class ZabContext {
     /** Whether this member's data differs from that of a quorum. It stays true until a snapshot replaces the data. */
     boolean diverged;
 
-    /** Whether this member stays out of the ensemble until it restarts, because snapshots did not repair its data. */
+    /** Whether this member must stay out of the ensemble because repeated snapshots have failed to repair its data. */
     boolean staysOut;
 
     /** Whether the server has dropped its tree to make room for loading a snapshot. */
@@ -97,7 +97,8 @@ final class ZabContext {
     long logSyncCount;
 
     /**
-     * How many times this observer has chosen an observer master since it last served and since startup, respectively.
+     * The number of times that this observer has chosen an observer master. The first field counts the current run of
+     * attempts, and the second counts all attempts since startup.
      */
     private int masterAttempts;
 
@@ -405,7 +406,7 @@ final class ZabContext {
         reportTruncated(zxid);
         long token = storage.next(nowNanos);
         // The tree can contain uncommitted entries, for example after recovery has replayed the whole log. Applied
-        // transactions cannot be undone, so it has to be rebuilt.
+        // transactions cannot be undone, so the tree must be rebuilt if it contains any of the truncated entries.
         boolean rebuild = log.applied() > zxid;
         if (rebuild) {
             treeToken = token;
@@ -473,8 +474,9 @@ final class ZabContext {
     }
 
     /**
-     * Logs that the leader's history is replacing local entries. This is a warning if the leader may not have all of
-     * them. The logged count is a lower bound, because a snapshot does not show how many entries earlier epochs had.
+     * Logs that the leader's history is replacing entries in this member's log. The message is a warning if the
+     * leader's history may not contain all of those entries. The logged count is a lower bound, because a snapshot does
+     * not show how many entries earlier epochs had.
      */
     private void reportReplaced(long transactions, String by, long zxid) {
         if (transactions > 0) {

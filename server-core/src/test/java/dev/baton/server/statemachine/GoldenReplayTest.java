@@ -169,10 +169,7 @@ class GoldenReplayTest {
         server.wallMillis = ID_CLOCK;
     }
 
-    /**
-     * Replays everything that the Apache ZooKeeper client did on its two connections. Each of them was interrupted
-     * once.
-     */
+    /** Replays all captured requests of the Apache ZooKeeper client's two sessions, each of which reconnected once. */
     private int replayOfficialWorkload() {
         List<Exchange> all = new ArrayList<>();
         ClientVectors.OPERATIONS.forEach(file -> all.addAll(ClientVectors.exchanges(file)));

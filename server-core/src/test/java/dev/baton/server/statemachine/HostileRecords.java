@@ -151,7 +151,10 @@ public final class HostileRecords {
                 number(), random.nextInt(12), request.op().code(), body.toByteArray(), ids);
     }
 
-    /** Returns a log entry with a well-formed transaction, which can rarely be applied to the current state. */
+    /**
+     * Returns a log entry with a well-formed but random transaction, which is unlikely to make sense for the current
+     * state.
+     */
     public LogEntry entry(long zxid) {
         WireWriter out = new WireWriter();
         txn(zxid).encode(out);

@@ -119,8 +119,8 @@ class ReaperTest {
     }
 
     /**
-     * Regression: the reaper once skipped a scan while it was still deleting the last znodes of the previous one, and
-     * so lost every other interval.
+     * Regression: the reaper once skipped a scan if it was still deleting the last znodes found by the previous scan,
+     * and so was idle for every other interval.
      */
     @Test
     void manyGoAtTheConfiguredRate() {

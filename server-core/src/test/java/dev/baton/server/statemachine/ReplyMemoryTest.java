@@ -141,8 +141,8 @@ class ReplyMemoryTest {
     }
 
     /**
-     * The reads are queued before the large value is written, so their replies are underestimated. They must still be
-     * sent before the next write is applied.
+     * The reads are queued before the large value that they return is written, so the server underestimates their
+     * replies. It must still send those replies before it applies the next write.
      */
     @Test
     void aClientCanPipelineReadsOfWhatItHasJustWritten() {

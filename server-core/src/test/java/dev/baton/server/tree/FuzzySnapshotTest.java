@@ -46,8 +46,8 @@ class FuzzySnapshotTest {
         }
         DataTree tree = Bodies.read(body, begin);
         for (int round = 0; round < 2; round++) {
-            // The second round simulates a crash during the replay, and a start from the same snapshot with more
-            // transactions.
+            // The second iteration simulates a crash during the replay, after which the same transactions are applied
+            // again.
             since.forEach(entry -> tree.apply(entry.header(), entry.txn(), TreeListener.NONE));
             assertThat(tree.lastZxid()).isEqualTo(history.zxid());
             assertSame(tree, history);

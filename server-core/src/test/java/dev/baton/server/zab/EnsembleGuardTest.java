@@ -172,7 +172,8 @@ class EnsembleGuardTest {
 
     /**
      * When a standalone server grows into an ensemble, its ensemble identity stays provisional until other members know
-     * it. Otherwise it could not rejoin them if they chose a different identity while it was offline.
+     * it. Otherwise the server could not rejoin the other members if they chose a different identity while it was
+     * offline.
      */
     @Test
     void theIdentityOfAGrownServerIsNotFinalWhileOnlyThisMemberKnowsIt() {
@@ -199,7 +200,8 @@ class EnsembleGuardTest {
 
     /**
      * Copies of a standalone server's data that were taken at different times get different ensemble identities, even
-     * though they share one history. Followers must therefore be able to give theirs up.
+     * though they share one history. A follower must therefore be able to drop an identity that it derived from such a
+     * copy.
      */
     @Test
     void aFollowerOfALeaderWithoutIdentityGivesUpTheIdentityOfItsStandaloneData() {

@@ -100,7 +100,8 @@ class IncompleteVoterTest {
     }
 
     /**
-     * A member that has lost data must wait for member 1, which may have a write that only these two had acknowledged.
+     * Member 3 has lost data, so it must wait for member 1, which may have a write that only members 1 and 3
+     * acknowledged.
      */
     @Test
     void aMemberThatHasLostDataFollowsNoCandidateOfAnIncompleteQuorum() {
@@ -139,7 +140,8 @@ class IncompleteVoterTest {
 
     /**
      * Members that keep no record of the voters' histories cannot tell whether a member with an empty disk once had
-     * data. That member therefore does not vote if they have had a leader before.
+     * data. If they have had a leader before, the member with the empty disk therefore withholds its vote until all
+     * voters are present.
      */
     @Test
     void aNewDiskDoesNotVoteAmongMembersThatReportNothing() {

@@ -310,8 +310,8 @@ class LeaderTest {
     }
 
     /**
-     * A member with a full disk halts as soon as it has to store something. Its leader must then be free to follow
-     * another leader.
+     * A learner with a full disk halts as soon as it has to store something. A new leader that loses its quorum this
+     * way must step down, so that it is free to follow another leader.
      */
     @Test
     void aLeaderLeavesWhenItsQuorumEndsBeforeItServes() {
@@ -327,7 +327,10 @@ class LeaderTest {
         assertThat(probe.take()).startsWith("LOOKING ELECTION QUORUM_LOST");
     }
 
-    /** A voter that joins another leader does not tell the member that it had voted for. */
+    /**
+     * A voter that joins another leader does not notify the member that it voted for, so that member must time out well
+     * before a large initLimit.
+     */
     @Test
     void aLeaderWhoseVotersHaveLeftDoesNotWaitForALargeInitLimit() {
         ZabConfig config = ZabConfig.of(3, TestConfigs.of(3, 0), 2_000 * ZabProbe.MILLI, 30_000, 5);

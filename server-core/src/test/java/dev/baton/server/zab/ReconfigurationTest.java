@@ -96,8 +96,9 @@ class ReconfigurationTest {
     }
 
     /**
-     * Apache ZooKeeper leaders send a member list without a version. The member must still know that list after
-     * restarting with a new one in its file, or it would elect a second leader under the new list alone.
+     * Apache ZooKeeper leaders send a member list without a version. A follower must still store that list. Otherwise,
+     * if it restarted with a new list in its configuration file, it could elect a second leader under the new list
+     * alone.
      */
     @Test
     void aMemberKeepsTheListOfALeaderThatSendsNoVersion() {
@@ -136,8 +137,9 @@ class ReconfigurationTest {
     }
 
     /**
-     * The operator has removed member 4 from all files, but a leader that still had the old file left its list pending.
-     * Member 4 must not remain a voter until some failure causes the next election.
+     * The operator has removed member 4 from all configuration files, but a leader that still had the old file left its
+     * member list pending. Member 4 must lose its vote right away, rather than at the next election that some failure
+     * causes.
      */
     @Test
     void theListInTheFileIsActivatedAfterAPendingOne() {
@@ -164,7 +166,8 @@ class ReconfigurationTest {
 
     /**
      * If the leader crashed and only member 4 had stored the new epoch, no election could succeed again. Member 4
-     * cannot be elected yet, and every other leader would need its support but reject it for being ahead.
+     * cannot be elected yet, and any other leader would need member 4 for its quorum but would reject it for having a
+     * later epoch.
      */
     @Test
     void aNewVoterGetsTheEpochOnlyOnceTheLeaderHasItOnDisk() {
@@ -232,8 +235,8 @@ class ReconfigurationTest {
     }
 
     /**
-     * Members 1 and 4 are a quorum of the new list only. If member 4 saw the vote, it would lead and wait for member 1
-     * until {@code initLimit}, and would ignore member 2 meanwhile.
+     * Members 1 and 4 are a quorum of the new member list only. If member 4, an Apache ZooKeeper server, saw member 1's
+     * vote, it would start leading and wait for member 1 until {@code initLimit}, ignoring member 2 meanwhile.
      */
     @Test
     void anApacheMemberSeesNoVoteUntilAQuorumOfBothListsIsLooking() {
@@ -516,8 +519,8 @@ class ReconfigurationTest {
 
     /**
      * This member does not know yet that a later configuration makes it a voter, but the members that do know are
-     * waiting for its vote. It must stay in one election round: if it switched to the round of each voter, two voters
-     * that cannot reach each other would cause an endless stream of messages.
+     * waiting for its vote. It must stay in one election round. If it adopted the round of every vote that it received,
+     * two voters that cannot reach each other would cause an endless stream of messages.
      */
     @Test
     void aMemberWithoutAVotePassesOnTheBestVoteInOneRound() {

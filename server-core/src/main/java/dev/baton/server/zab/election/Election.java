@@ -75,8 +75,8 @@ public final class Election {
     private final SortedMap<Long, Long> heardAt = new TreeMap<>();
 
     /**
-     * The deadlines until which this member waits for voters that it has not heard from: one if the candidate has data,
-     * and one if it has none.
+     * The deadlines until which this member waits for voters that it has not heard from. The first applies if the
+     * candidate has data, and the second if the candidate is empty.
      */
     private long awaitedWithDataUntil = Long.MIN_VALUE;
 
@@ -144,8 +144,8 @@ public final class Election {
     }
 
     /**
-     * Makes this member pass on the best vote that it has heard even though it is not a voter. Another member may know
-     * a later configuration in which this one is a voter, and may be waiting for its vote. Members without such a
+     * Makes this member pass on the best vote that it has heard, even though it is not a voter. Another member may know
+     * a later configuration that makes this member a voter, and may be waiting for its vote. Members that know no such
      * configuration ignore the vote.
      */
     public void relayVotes() {
@@ -185,9 +185,9 @@ public final class Election {
     }
 
     /**
-     * Makes a member that has just started wait for the voters that it has not heard from. They may be the only ones
-     * that know that this member and the rest of its quorum have lost data. It still follows a leader that another
-     * member has settled on, because that member has already waited.
+     * Makes a member that has just started wait for the voters that it has not heard from. Only those voters may know
+     * that this member and the rest of its quorum have lost data. The member still follows a leader that another member
+     * is already following, because that other member has done the waiting.
      *
      * @param withDataUntil the deadline if the candidate has data
      * @param withoutDataUntil the deadline if the candidate would start a new, empty ensemble
@@ -372,8 +372,9 @@ public final class Election {
     }
 
     /**
-     * Returns whether a vote is newer than the one that decided this member's last election. It is if it belongs to a
-     * later round, or names a better candidate in the same round, since votes only improve within a round.
+     * Returns whether a vote is newer than the one that decided this member's last election. A vote is newer if it
+     * belongs to a later round or, since votes only improve within a round, if it names a better candidate in the same
+     * round.
      */
     public boolean isSupersededBy(Vote vote) {
         return vote.round() == current.round()
@@ -448,15 +449,15 @@ public final class Election {
         countVote(nowNanos, from, notification);
         retryDeferredVotes(nowNanos);
         if (wasHidden && !hidesVote()) {
-            // Resend the vote now that this member no longer withholds it from Apache ZooKeeper members, which have
-            // seen only an empty one.
+            // This member has stopped withholding its vote from Apache ZooKeeper members. Resend the vote, since they
+            // have so far received only notifications without a candidate.
             sendToAll();
         } else if (newLoss && isUndecided()) {
             // Tell the other voters about the data loss, since they may have counted a vote without knowing of it.
             histories.reporters().stream().filter(this::isOtherVoter).forEach(this::send);
         }
-        // Reevaluate the election anyway: even a notification without a valid vote can add or remove a reason to wait
-        // for more voters.
+        // Reevaluate the election even if the notification had no valid vote, since it can still add or remove a reason
+        // to wait for more voters.
         if (isUndecided() && (newLoss || hold != null || isWithoutData(proposal))) {
             reconsider(nowNanos);
         }
@@ -470,7 +471,8 @@ public final class Election {
         }
         replyIfLooking(from, notification);
         if (!isUndecided() || !quorum.isVoter(from)) {
-            // The election is over, so the vote doesn't count, but agrees() still needs each voter's latest vote.
+            // The vote doesn't count, because the election is over or the sender is not a voter. Still update the
+            // stored vote, since agrees() needs each voter's latest one.
             looking.replace(from, notification);
             return;
         }
@@ -538,8 +540,9 @@ public final class Election {
             return;
         }
         Vote vote = notification.vote();
-        // A non-voter that relays votes must adopt a voter's round, even an earlier one, because no voter ever adopts a
-        // non-voter's round. If partitioned voters are in different rounds, it stays in the first one that it joined.
+        // A non-voter that relays votes must adopt a voter's round, even an earlier round, because no voter ever adopts
+        // a non-voter's round. If partitioned voters are in different rounds, the non-voter stays in the round that it
+        // joined first.
         boolean joins = relaysVotes && !config.isVoter(self) && vote.round() != round && looking.isEmpty();
         if (vote.zxid() == UNUSABLE_ZXID || vote.round() < round && !joins) {
             return;
@@ -616,8 +619,8 @@ public final class Election {
         settled.put(from, notification);
         if (vote.round() == round) {
             looking.put(from, notification);
-            // These votes don't prove that the leader has established its epoch, so apply the same checks as before
-            // electing this member's own proposal.
+            // Votes from the current round don't prove that the leader has established its epoch, so apply the same
+            // checks as for electing this member's own proposal.
             if (hasSettledQuorum(looking, notification) && holdCause(vote, supporters(looking, notification)) == null) {
                 decide(vote);
                 return;
@@ -632,9 +635,9 @@ public final class Election {
 
     private boolean hasSettledQuorum(ReceivedVotes votes, Notification settledVote) {
         Vote vote = settledVote.vote();
-        // Other members may still name this one as their leader after it has restarted and lost data. So accept votes
-        // for this member only if they are from the current round, and it has either lost nothing or cast the same
-        // vote.
+        // Other members may still name this member as their leader after it has restarted and lost data. So accept
+        // votes for this member only if they are from the current round, and only if this member has lost no data or
+        // has cast the same vote itself.
         boolean confirmed = vote.leader() == self
                 ? vote.round() == round && (proposal.equals(vote) || isIntact())
                 : votes.leaderConfirms(vote.leader());
@@ -795,9 +798,10 @@ public final class Election {
     }
 
     /**
-     * Returns whether this member withholds its vote from Apache ZooKeeper members. It does so while it is waiting for
-     * missing voters that they would not wait for. Otherwise such a member would count the vote, finish its election,
-     * wait for this member until {@code initLimit} expires, and meanwhile ignore the missing voter when it arrives.
+     * Returns whether this member withholds its vote from Apache ZooKeeper members. It does so while it waits for
+     * missing voters, because Apache ZooKeeper does not wait for them. An Apache ZooKeeper member that received the
+     * vote would finish its election and wait for this member until {@code initLimit} expired, ignoring the missing
+     * voter if it arrived meanwhile.
      */
     private boolean hidesVote() {
         return isUndecided() && (awaitsAllVoters() || awaitsBothLists());

@@ -258,8 +258,9 @@ public final class ReplicaLog {
     }
 
     /**
-     * Returns whether a member that has stored everything up to {@code zxid} is lagging dangerously: it is halfway to
-     * either the maximum disk backlog or the size of the in-memory log, beyond which it would be dropped.
+     * Returns whether a member that has stored everything up to {@code zxid} is lagging dangerously. A member is
+     * dropped if its lag exceeds the maximum disk backlog or the size of the in-memory log, so this method returns true
+     * at half of either limit.
      */
     public boolean isFarBehind(long zxid) {
         // Enforce a minimum lag. Otherwise a very small in-memory log would throttle writes whenever a member is

@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes and decodes notifications in the frames of an election connection. The caller must skip a frame without a
- * valid notification, and keep the connection. The next frame may be valid.
+ * Encodes and decodes notifications in the frames of an election connection. If a frame contains no valid notification,
+ * the caller must skip the frame and keep the connection open, since the next frame may be valid.
  *
  * @protocol quorum-wire.md#2-election-connections
  */

@@ -85,8 +85,8 @@ class ElectionTest {
     }
 
     /**
-     * Member 1 hears of member 3 only through member 2. If it kept deciding as soon as all reachable voters agreed, it
-     * would decide too early and restart the election every time.
+     * Member 1 hears of member 3 only through member 2. If member 1 kept finishing the election as soon as all
+     * reachable voters agreed, it would decide too early every time and force yet another election.
      */
     @Test
     void afterAFailedElectionTheShortcutIsNotUsedUntilALeaderIsEstablished() {
