@@ -228,7 +228,7 @@ public final class BatonServer implements AutoCloseable {
         driver.onEnsembleChange(change -> {
             String refusal = ChartMembership.refusal(options, change.active());
             if (refusal != null) {
-                // Stop before this member joins the ensemble. If it became ready, the rolling update would go on to
+                // Stop before this member joins the ensemble. If it reported ready, the rolling update would go on to
                 // restart the other members with the unsafe member list.
                 driver.stop();
                 LOG.error(refusal);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Member 3 acknowledges a write together with member 1, and then returns with a new disk or an old copy of its disk.
- * Together with member 2, which was down, it must not elect a leader without this write.
+ * Member 2 was down during the write. Members 2 and 3 must not elect a leader that lacks the write.
  */
 class LostHistoryTest {
     @TempDir

@@ -56,8 +56,8 @@ class MovedEnsembleTest {
     }
 
     /**
-     * Starts the first member and returns its complaints about its server entries. It refuses to start if it is certain
-     * that they were edited, and otherwise logs a warning.
+     * Starts the first member and returns its error or warnings about its server entries. The member refuses to start
+     * if the entries have clearly been edited, and otherwise only logs a warning.
      */
     private static String complaintsOfFirstMember(ChangingEnsemble ensemble) {
         try (CapturedLog log = CapturedLog.of(DirectoryOwner.class)) {

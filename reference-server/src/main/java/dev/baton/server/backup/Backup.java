@@ -206,9 +206,9 @@ public record Backup(Path file, Manifest manifest) {
     }
 
     /**
-     * Returns the snapshots that a new backup can start from, beginning with the newest one before {@code covered}, the
-     * last zxid of the earlier backups. The new backup must include that transaction too; otherwise no backup could
-     * restore the time between it and the next transaction.
+     * Returns the snapshots that a new backup can start from, beginning with the newest snapshot before
+     * {@code covered}, the last zxid of the earlier backups. The new backup must include the transaction
+     * {@code covered} too; otherwise no backup could restore to a time between that transaction and the next.
      */
     private static List<StoredHistory.Snapshot> startingBefore(long covered, List<StoredHistory.Snapshot> snapshots) {
         int first = 0;
@@ -367,8 +367,8 @@ public record Backup(Path file, Manifest manifest) {
     }
 
     /**
-     * Deletes the oldest backups in a directory, and returns them. Backups with a higher zxid than the newest one are
-     * kept, because that one may come from a server that has lost its data.
+     * Deletes the oldest backups in a directory, and returns them. A backup with a higher zxid than the newest backup
+     * is never deleted, because the newest may come from a server that has lost its data.
      */
     public static List<Backup> deleteOldest(Path directory, int keep) throws IOException {
         List<Backup> all = list(directory);

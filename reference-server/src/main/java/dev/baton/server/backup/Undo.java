@@ -97,8 +97,9 @@ public final class Undo {
     }
 
     /**
-     * Returns the path of a znode that another client has deleted and recreated since the steps were computed, or null.
-     * Such a znode can have the same version as the deleted one.
+     * Returns the path of a znode that another client has deleted and recreated since the steps were computed, or null
+     * if there is none. A version check cannot detect this, since the new znode can have the same version as the
+     * deleted one.
      *
      * @param now the current znodes, by path
      */

@@ -65,7 +65,8 @@ final class ServerLog implements ServerEvents {
 
     @Override
     public void sessionEnded(long sessionId, boolean expired, int ephemeralCount, long zxid, String client) {
-        // An expiry indicates a problem, and the runbook relies on these lines to find its cause.
+        // Log an expired session at INFO level. An expiry indicates a problem, and the runbook relies on these lines to
+        // find its cause.
         Level level = expired ? Level.INFO : Level.DEBUG;
         if (LOG.isEnabledForLevel(level) && mayWrite()) {
             LOG.atLevel(level)

@@ -4,8 +4,8 @@ import dev.baton.server.zab.StorageOp;
 import java.util.List;
 
 /**
- * Decides whether the event loop keeps polling while a single write waits for the disk, which saves the log thread from
- * waking it. The loop still serves its sockets and timers, so a stalled disk delays nothing else.
+ * Decides whether the event loop keeps polling while a single write waits for the disk, so that the log thread does not
+ * have to wake the loop up. The loop still serves its sockets and timers, so a stalled disk delays nothing else.
  *
  * <p>The loop sleeps as usual if several writes are waiting or if recent writes were slow, whether because of a slow
  * disk or because other processes need the core. Confined to the event loop.
@@ -29,8 +29,8 @@ final class SyncWait {
     private long sinceNanos;
 
     /**
-     * A penalty that slow writes accumulate. The event loop does not poll until it is back at 0. A slow write adds
-     * twice the time by which it exceeded the polling limit, and a fast write subtracts its duration.
+     * A penalty that slow writes accumulate. The event loop does not busy-poll until the penalty is back at 0. A slow
+     * write adds twice the time by which it exceeded the polling limit, and a fast write subtracts its duration.
      */
     private long delayNanos;
 

@@ -152,7 +152,7 @@ final class DataDir {
     }
 
     /**
-     * Returns the path of the marker file that records that an empty database was created although
+     * Returns the path of the marker file that shows that the server started with an empty directory although
      * {@code db.autocreate} is false. The marker is irrelevant once the member has followed a leader.
      */
     Path awaitsDataMarker() {

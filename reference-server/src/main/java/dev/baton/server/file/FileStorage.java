@@ -347,8 +347,9 @@ public final class FileStorage implements Storage {
 
     /**
      * Closes the storage after a graceful shutdown. If the log has a directory of its own, this method first writes a
-     * snapshot, so that {@code dataDir} is complete without it. With one directory, a snapshot would protect nothing, and
-     * would make the next purge shorten the history that operators can go back to.
+     * snapshot, so that {@code dataDir} is complete without it. If log and snapshots share a directory, no snapshot is
+     * written: it would protect nothing, and would make the next purge delete history that operators might want to
+     * restore.
      *
      * @param committed a tree that contains only committed transactions, and that no longer changes
      */
@@ -368,8 +369,8 @@ public final class FileStorage implements Storage {
             if (!exists) {
                 SnapshotWriter.write(dir, tree, zxid, options.compress());
             }
-            // Keep the marker that says that the log is needed if the log has entries after the snapshot. They are
-            // proposals that this member may have acknowledged but has not applied.
+            // Clear the marker that declares the log as required only if the log has no entries after the snapshot.
+            // Such entries are proposals that this member may have acknowledged but has not applied.
             if (!hasLogEntryAfter(zxid)) {
                 new LogMarker(dir).clear();
             }

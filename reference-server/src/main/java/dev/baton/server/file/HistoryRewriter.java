@@ -135,7 +135,10 @@ final class HistoryRewriter {
         finishInstall(zxid);
     }
 
-    /** Makes the next snapshot installation keep the old files permanently, even if recovery has to complete it. */
+    /**
+     * Marks the current files as diverged, so that the next snapshot installation keeps them permanently. The mark is
+     * stored on disk, so it also applies if a crash interrupts the installation and recovery completes it.
+     */
     void markDiverged() throws IOException {
         dir.replaceText(dir.divergedMarker(), "");
     }
@@ -154,9 +157,9 @@ final class HistoryRewriter {
     }
 
     private void finishInstall(long zxid) throws IOException {
-        // Make the rename durable before touching the old files. Recovery needs this sync too, since the previous
-        // process may have died right after the rename. Then clear the marker that names the newest log file, since the
-        // logs are about to be moved away.
+        // Make the received snapshot's rename durable before touching the old files. Recovery needs this sync too,
+        // since the previous process may have died right after the rename. Then clear the marker that names the newest
+        // log file, since the logs are about to be moved away.
         files.sync(dir.snapshots());
         new LogMarker(dir).clear();
         List<DataDir.Numbered> logs = new ArrayList<>(dir.logFiles());

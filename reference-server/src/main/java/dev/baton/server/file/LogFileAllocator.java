@@ -54,8 +54,8 @@ final class LogFileAllocator implements AutoCloseable {
     private volatile long failedNanos;
 
     /**
-     * The number of bytes logged since the last period of heavy load or the last snapshot. It determines how much to
-     * preallocate, and is 0 under heavy load.
+     * The number of bytes logged under light load. It determines how much to preallocate, is reset to 0 by heavy load,
+     * and is reduced after each snapshot.
      */
     private long lightBytes;
 

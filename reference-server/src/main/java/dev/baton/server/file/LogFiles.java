@@ -107,8 +107,8 @@ final class LogFiles implements AutoCloseable {
                     : damaged(torn, "the log continues in " + file + " at " + Zxid.format(recordZxid));
         }
         // The check above cannot detect that the end of the old epoch is missing, because a new epoch may follow any
-        // zxid. So also compare with the preceding zxid in the file header. Skip this at the start of an epoch, which
-        // can be a snapshot's zxid but is never logged.
+        // zxid. So also check the file header, which records the zxid that precedes the file. Skip the check if that
+        // zxid is the start of an epoch, which can be a snapshot's zxid but never appears in a log.
         if (recordBegin == LogFormat.HEADER_BYTES && previousZxid > zxid && !Zxid.isStart(previousZxid)) {
             throw new StorageException("Transactions are missing: " + file + " continues after "
                     + Zxid.format(previousZxid) + ", but the files before it end at " + Zxid.format(zxid)

@@ -59,7 +59,10 @@ final class LogMarker {
         }
     }
 
-    /** Returns the directory where the log used to be if the log is needed but missing, or null otherwise. */
+    /**
+     * Returns the former log directory if the marker says that a log is required but there are no log files. Otherwise
+     * returns null.
+     */
     @Nullable
     String missingLogDir() throws IOException {
         return dir.files().exists(file) && dir.logFiles().isEmpty() ? lines().get(0) : null;

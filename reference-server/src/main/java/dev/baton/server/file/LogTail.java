@@ -85,8 +85,8 @@ final class LogTail {
     }
 
     /**
-     * Returns whether the bad record is real damage rather than a torn write. It is if the record had already been
-     * synced, or if the last batch shows no sign of a lost sector.
+     * Returns whether the bad record is real damage rather than a torn write. That is the case if the record had
+     * already been synced, or if the last batch shows no sign of a lost sector.
      */
     private static boolean isDamaged(FileChannel channel, long position, long lastBatchEnd, BatchEnd last)
             throws IOException {
@@ -110,9 +110,9 @@ final class LogTail {
     }
 
     /**
-     * Returns whether the last sector of the batch was never written. The end-of-batch mark can survive that if only
-     * its leading zeros fall into the lost sector. The sign is then that the last record ends in zeros, which a
-     * complete record never does.
+     * Returns whether the last sector of the batch was never written. The end-of-batch mark can still look intact in
+     * that case, if only its leading zeros fall into the lost sector. The loss then shows because the last record ends
+     * in zeros, which a complete record never does.
      */
     private static boolean lacksLastSector(FileChannel channel, long begin, long end) throws IOException {
         long sector = (end - 1) / SECTOR_BYTES * SECTOR_BYTES;
@@ -262,9 +262,9 @@ final class LogTail {
          * Returns whether the zeros in the first record are probably part of its data rather than a lost sector. That
          * requires the record's framing to be intact, and no long run of zeros to begin or end at a sector boundary.
          *
-         * <p>Zero bytes in the adjacent data can make a lost sector's run slightly longer. A run therefore also counts
-         * as a lost sector if both of its ends are near a boundary, or if one is and other evidence shows that a write
-         * was {@code interrupted}.
+         * <p>Zero bytes in the adjacent data can make the run of a lost sector slightly longer. A run therefore also
+         * counts as a lost sector if both of its ends are near a boundary. One such end is enough if other evidence
+         * shows that a write was {@code interrupted}.
          */
         private boolean isZeroData(int nextValid, boolean interrupted) {
             int length = view.getInt(Long.BYTES);

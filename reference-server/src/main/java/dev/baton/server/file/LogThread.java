@@ -119,7 +119,8 @@ final class LogThread implements AutoCloseable {
     }
 
     private void drain() {
-        // Clear the flag before polling. In the other order, an operation submitted in between would never be run.
+        // Clear the flag before polling the queue. In the reverse order, an operation submitted between the two steps
+        // would never be run.
         scheduled.set(false);
         for (StorageOp[] ops = queue.poll(); ops != null; ops = queue.poll()) {
             // Never write after a failure: the operating system may have dropped unsynced data, so a later successful

@@ -66,7 +66,10 @@ final class Recovery {
     /** The snapshot and logs from which the tree was built. */
     private final Set<Path> used = new LinkedHashSet<>();
 
-    /** The zxid of the first digest mismatch if it begins an epoch, which suggests a log from another history; otherwise {@link Zxid#NONE}. */
+    /**
+     * The zxid of the first transaction with a digest mismatch, if that transaction begins an epoch, which suggests
+     * that the log comes from another history. Otherwise {@link Zxid#NONE}.
+     */
     private long foreignZxid = Zxid.NONE;
 
     private StartTimes times = StartTimes.NONE;
@@ -120,8 +123,8 @@ final class Recovery {
         }
         long replayed = System.nanoTime();
         syncUsedFiles();
-        // Don't record the log as required if it belongs to another history. The operator must be able to move it away
-        // without the server then reporting it as lost.
+        // Don't mark the log as required if it belongs to another history. The operator must be able to move such a log
+        // away without the server then reporting it as lost.
         if (foreignZxid == Zxid.NONE) {
             new LogMarker(dir).update(Long.MAX_VALUE);
         }
@@ -336,8 +339,8 @@ final class Recovery {
             return;
         }
         if (epochs.current(0) > 0) {
-            // This member once had data. If such members started empty, they could outvote those that still have the
-            // data, or truncate their history.
+            // This member once had data, so refuse to start. If several such members started empty, they could outvote
+            // the members that still have the data, or truncate their history.
             throw new StorageException("There is no snapshot in " + dir.snapshots()
                     + ", but its file currentEpoch shows that this member had data. Restore the missing files,"
                     + " or remove the whole data directory of this member so that it resynchronizes from the others.");
@@ -345,8 +348,8 @@ final class Recovery {
         if (dryRun) {
             return;
         }
-        // The disk may have been replaced. Record that before writing the empty snapshot, which would otherwise make
-        // the directory look like a valid empty database after a restart.
+        // The disk may have been replaced. Write a marker file to record that before writing the empty snapshot, which
+        // would otherwise make the directory look like a valid empty database after a restart.
         if (!options.autocreate() && !opener.exists(dir.initializeMarker())) {
             opener.open(dir.awaitsDataMarker(), StandardOpenOption.CREATE, StandardOpenOption.WRITE)
                     .close();
@@ -399,8 +402,9 @@ final class Recovery {
                     + " another member of the ensemble.");
         }
         DataDir.Numbered last = logs.isEmpty() ? null : logs.get(logs.size() - 1);
-        // The name of the last log file also proves that its zxid existed, even if the file holds no readable record.
-        // Only a file for the very next zxid is harmless: the server crashed before the first record reached it.
+        // The name of the last log file proves that the zxid in it existed, even if the file holds no readable record.
+        // Such a file is harmless only if it is named after the very next zxid, which means that the server crashed
+        // before writing the file's first record.
         if (last != null
                 && Long.compareUnsigned(last.zxid(), lastZxid) > 0
                 && !LogFiles.follows(last.zxid(), lastZxid)) {

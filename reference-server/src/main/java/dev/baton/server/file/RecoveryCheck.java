@@ -48,8 +48,8 @@ public record RecoveryCheck(RecoveredState state, Set<Path> rejectedSnapshots, b
         }
         Recovery recovery = new Recovery(dir, options, new EpochFiles(dir), new EnsembleFile(dir));
         RecoveredState state = recovery.check();
-        // Predict whether the member would wait for data from others. A real recovery records that if it finds no
-        // snapshot, and clears it if it finds an "initialize" file.
+        // Predict whether the member would wait for data from others. A real recovery writes a marker file for this if
+        // it finds no snapshot and db.autocreate is false, and deletes the marker if it finds an "initialize" file.
         boolean marked = !dir.files().exists(dir.initializeMarker())
                 && (dir.files().exists(dir.awaitsDataMarker())
                         || (!options.autocreate() && dir.snapshotFiles().isEmpty()));

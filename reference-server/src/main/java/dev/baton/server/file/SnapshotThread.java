@@ -69,7 +69,10 @@ final class SnapshotThread implements AutoCloseable {
         worker.execute(() -> run(op));
     }
 
-    /** Sets the snapshots that recovery could not use. A purge does not count them among those that it keeps. */
+    /**
+     * Sets the snapshots that recovery could not use. They do not count toward the number of snapshots that a purge
+     * keeps.
+     */
     void refuse(Set<Path> damaged) {
         refused = damaged;
     }

@@ -133,8 +133,8 @@ public final class StoredHistory {
      * @throws StorageException if the log is damaged, or transactions after the snapshot are missing
      */
     public void forEachEntry(long snapshotZxid, Predicate<byte[]> visitor) throws IOException {
-        // The log must reach every later snapshot. This is the only way to detect a lost log file if no other one
-        // follows, or if the next one begins a new epoch.
+        // Check that the log reaches the zxid of every later snapshot. This is the only way to detect a lost log file
+        // if it was the last file, or if the next file begins a new epoch.
         Deque<Long> later = new ArrayDeque<>();
         snapshots().stream()
                 .map(Snapshot::zxid)

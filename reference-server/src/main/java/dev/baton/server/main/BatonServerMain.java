@@ -60,8 +60,8 @@ public final class BatonServerMain implements Callable<Integer> {
     private static final int WRONG_USE = 2;
 
     /**
-     * The exit code for unusable data. It differs from 3, which the JVM uses when it runs out of memory, because a
-     * restart helps in that case but not with damaged data.
+     * The exit code for unusable data. It differs from 3, the JVM's exit code for running out of memory, because a
+     * restart helps after running out of memory but not with damaged data.
      */
     private static final int BAD_DATA = 4;
 

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 final class ClassLoading {
     static final String OPTION = "--load-classes";
 
-    /** The timeout for the training run, which the real server's startup waits for. */
+    /** The timeout for the training run. It must be limited because the real server's startup waits for that run. */
     private static final int SECONDS_MAX = 30;
 
     private static final int MILLIS_MAX = 5_000;

@@ -1,8 +1,8 @@
 package dev.baton.server.main;
 
 /**
- * Starts the server from scripts that invoke Apache ZooKeeper's main class. In the runnable jar, this class has the
- * same fully qualified name as that one.
+ * The entry point for scripts that invoke Apache ZooKeeper's main class. In the runnable jar, this class has the same
+ * fully qualified name as Apache ZooKeeper's {@code QuorumPeerMain}.
  */
 final class QuorumPeerMain {
     private QuorumPeerMain() {}

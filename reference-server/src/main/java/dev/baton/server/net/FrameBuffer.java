@@ -12,8 +12,8 @@ public final class FrameBuffer {
     private static final byte[] NONE = new byte[0];
 
     /**
-     * Limits the size of the array that a connection keeps between reads: at most four times the needed length plus
-     * this many bytes.
+     * The spare capacity, in bytes, allowed in the array that a connection keeps between reads. The array may be at
+     * most four times the needed length plus this amount.
      */
     private static final int KEPT_BYTES_SLACK_MAX = 4096;
 
@@ -24,8 +24,8 @@ public final class FrameBuffer {
     private int end;
 
     /**
-     * Consumes all bytes of a read. Together with any retained bytes, they form the readable window until
-     * {@link #keepRest()}.
+     * Consumes all bytes of a socket read. They are readable, after any bytes retained from earlier reads, until
+     * {@link #keepRest()} is called.
      */
     public void accept(ByteBuf read, SharedArray shared) {
         accept(read, shared, Integer.MAX_VALUE);
@@ -110,7 +110,9 @@ public final class FrameBuffer {
         keepRest();
     }
 
-    /** Drops the bytes that were kept for the next read. The window, if there is one, stays valid. */
+    /**
+     * Drops the bytes that were kept for the next socket read. The bytes of the current read, if any, stay readable.
+     */
     public void release() {
         kept = NONE;
         keptLength = 0;

@@ -147,7 +147,8 @@ final class GuardedEventLoop extends SingleThreadIoEventLoop implements ServerEv
     }
 
     /**
-     * Terminates the server after an {@link Error}, which is never confined to one connection. Exceptions are ignored.
+     * Terminates the server if the cause is an {@link Error}, since an error never affects just one connection. An
+     * ordinary exception is ignored here.
      */
     @Override
     public void onInternalError(Throwable cause) {

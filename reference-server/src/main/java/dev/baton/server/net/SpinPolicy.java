@@ -47,8 +47,8 @@ final class SpinPolicy {
     }
 
     /**
-     * Records that the loop has found work. This counts in favor of busy-polling only if it took more than one poll,
-     * because the first poll happens anyway.
+     * Records that the loop has found work. This counts in favor of busy-polling only if finding the work took more
+     * than one poll, because the first poll happens anyway.
      */
     void foundWork() {
         if (pollCount > 1) {

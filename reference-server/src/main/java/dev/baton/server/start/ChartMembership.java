@@ -53,8 +53,8 @@ public final class ChartMembership {
         }
         if (state.lastZxid() == Zxid.NONE && state.acceptedEpoch() == 0) {
             // This member has no data and has accepted no epoch, so its stored member list must come from an earlier
-            // start that the size check aborted. The ensemble may have grown since, so drop the list and learn it again
-            // from the others, like a member with a new disk.
+            // start that was aborted because of an unsafe change in ensemble size. The ensemble may have grown since,
+            // so drop the list and learn it again from the others, like a member with a new disk.
             return state.withEnsemble(stored.withConfigs(null, null));
         }
         throw new StorageException(refusal + " If only this member's volume is left over from an earlier size, and the"

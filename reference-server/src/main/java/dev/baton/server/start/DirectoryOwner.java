@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks whether a data directory belongs to the ensemble that the options describe. Without this check, a server with
- * a copied directory would connect to the members in its data. It would then join the ensemble from which the directory
- * was copied.
+ * a copied directory would connect to the members listed in the copied data, and would join the ensemble from which the
+ * directory was copied.
  */
 public final class DirectoryOwner {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryOwner.class);
@@ -45,8 +45,8 @@ public final class DirectoryOwner {
     private DirectoryOwner() {}
 
     /**
-     * Returns the options for a start with {@code forceMembers}. This member's own server entries then take precedence,
-     * so a reconfiguration cannot change the membership until the operator removes the option.
+     * Returns the options with reconfiguration disabled if {@code forceMembers} is set. This member's own server
+     * entries then take precedence, so the membership cannot be reconfigured until the operator removes that option.
      */
     public static ServerOptions withForcedMembers(ServerOptions options) {
         if (!options.get(OptionTable.FORCE_MEMBERS) || !options.get(OptionTable.RECONFIG_ENABLED)) {
@@ -118,8 +118,8 @@ public final class DirectoryOwner {
     }
 
     /**
-     * Returns the state of a member that starts with an empty directory although {@code db.autocreate} is false. It
-     * counts as a member that has lost its data, and gets it from the others.
+     * Returns the state of a member that starts with an empty directory although {@code db.autocreate} is false. Such a
+     * member is treated as having lost its data, and synchronizes from the other members.
      *
      * @throws StorageException for a standalone server
      */
@@ -202,9 +202,9 @@ public final class DirectoryOwner {
         if (known == null || !isElsewhere(known, listed)) {
             return;
         }
-        // The server entries may just be stale: a reconfiguration cannot update a read-only zoo.cfg, so only the
-        // dynamic file has the current list. That explanation holds only if the stored list came from a
-        // reconfiguration, in which case the counter in its version is not 0. Otherwise someone has edited the entries.
+        // The server entries may just be stale rather than edited: a reconfiguration cannot update a read-only zoo.cfg,
+        // so only the dynamic file has the current list. That is possible only if the stored list came from a
+        // reconfiguration, in which case the counter in its version is not 0.
         boolean entriesAreStale = kept != null && !isElsewhere(known, kept) && Zxid.counter(known.version()) != 0;
         if (!entriesAreStale) {
             throw new StorageException("The data in " + options.dataDir() + " belongs to an ensemble with the members "
@@ -290,9 +290,9 @@ public final class DirectoryOwner {
     }
 
     /**
-     * Returns the options with the recorded member list, if it is newer than the one in the configuration files. If
-     * that list came from static configuration and the server entries have the same voters, the entries' addresses are
-     * used.
+     * Returns the options with the member list recorded in the data directory, if that list is newer than the one in
+     * the configuration files. If the recorded list came from static configuration and has the same voters as the
+     * server entries, the addresses in the server entries are used.
      */
     private static ServerOptions withRecordedMembers(
             ServerOptions kept, EnsembleConfig configured, RecoveredState state) {

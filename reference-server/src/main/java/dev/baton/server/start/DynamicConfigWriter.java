@@ -52,8 +52,9 @@ public final class DynamicConfigWriter implements Consumer<EnsembleConfigChange>
     }
 
     /**
-     * Writes the active configuration unless this server is not a member of it. The server needs its own entry at the
-     * next start, and the other members send it the current configuration then.
+     * Writes the active configuration, unless it does not list this server. In that case the old files are kept,
+     * because the server needs its own entry at the next start; the other members then send it the current
+     * configuration.
      */
     private void keepActive(EnsembleConfig active) throws IOException {
         activeVersion = active.version();

@@ -53,8 +53,8 @@ public final class OptionMapper {
     private static final int HEAP_PER_WINDOW = 16;
 
     /**
-     * The preferred minimum memory for recent proposals. With a small heap, they may use up to twice their usual share
-     * to reach it, so that writers are throttled before a lagging voter has to be dropped.
+     * The preferred minimum memory for recent proposals. On a small heap, proposals may use up to twice their usual
+     * share in order to reach this minimum, so that writers are throttled before a lagging voter has to be dropped.
      */
     private static final long SMALL_WINDOW_BYTES = 16 << 20;
 

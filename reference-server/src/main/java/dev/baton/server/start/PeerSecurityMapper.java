@@ -109,8 +109,9 @@ final class PeerSecurityMapper {
                 options.get(PeerOptions.PORT_UNIFICATION),
                 checksHosts,
                 checksHosts && options.get(PeerOptions.CLIENT_HOSTNAME_VERIFICATION),
-                // The Helm chart trusts one CA for both members and clients. Without this check, a client could connect
-                // as an observer with its own certificate, and receive all data regardless of the ACLs.
+                // The Helm chart trusts one CA for both members and clients, so require unlisted members to present the
+                // members' shared certificate. Otherwise a client could connect as an observer with its own
+                // certificate, and receive all data regardless of the ACLs.
                 ChartMembership.applies(options),
                 options.get(PeerOptions.DETECTION_TIMEOUT));
     }

@@ -105,7 +105,10 @@ class LogFileAllocatorTest {
         assertThat(done.await(1, TimeUnit.MINUTES)).isTrue();
     }
 
-    /** Begins the next file and prepares the one after it. Returns the number of zeros in the file. */
+    /**
+     * Begins the next log file and prepares the one after it. Returns the number of preallocated bytes in the file that
+     * was begun.
+     */
     private long next() throws Exception {
         LogFileAllocator.Fresh fresh = allocator.begin(++zxid);
         allocator.finish(fresh.channel(), LogFormat.HEADER_BYTES);

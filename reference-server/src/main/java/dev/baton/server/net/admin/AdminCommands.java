@@ -181,8 +181,9 @@ public final class AdminCommands {
     }
 
     /**
-     * Runs the work of one request on the event loop. The next request is started from the worker, so the event loop
-     * serves clients between requests, no matter how many arrive concurrently.
+     * Runs the work of one request on the event loop, after that of all earlier requests. Each request is handed to the
+     * event loop by way of the {@code worker} executor, so that the loop can serve clients between requests, no matter
+     * how many arrive concurrently.
      */
     private synchronized <R> CompletableFuture<R> afterOthers(Supplier<R> work, Executor worker) {
         CompletableFuture<R> result =

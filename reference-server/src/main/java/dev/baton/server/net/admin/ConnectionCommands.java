@@ -54,7 +54,7 @@ final class ConnectionCommands {
                 .with("max_latency", c.latency().maxMillis());
     }
 
-    /** Closes the share of connections given by the {@code percentage} parameter. */
+    /** Closes a percentage of the client connections, as given by the {@code percentage} parameter. */
     static JsonObject shed(AdminContext context) {
         String text = context.parameter("percentage");
         if (text == null || !text.matches("\\d{1,2}|100")) {

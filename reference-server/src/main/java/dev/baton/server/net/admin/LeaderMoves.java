@@ -91,8 +91,8 @@ public final class LeaderMoves implements ServerEvents {
         Move move = begin(leader, to == null ? ANY : to);
         reply.whenComplete((body, failure) -> {
             if (failure == null) {
-                // A completed transfer would have closed the connection, so a successful reply means that the leader
-                // has not changed.
+                // A completed transfer would have closed the connection to the old leader, so a successful reply means
+                // that the leader has not changed.
                 move.result().complete(new Moved(leader, leader, 0));
             } else if (!(failure instanceof AdminException refusal && refusal.isDisconnected())) {
                 move.result().completeExceptionally(failure);

@@ -16,9 +16,10 @@ final class LockRelease {
     private LockRelease() {}
 
     /**
-     * Deletes the znodes of the given lock holders under the {@code path} parameter. The {@code holders} parameter
-     * identifies them by fencing token, so the command never takes the lock from a later holder. Only sequential znodes
-     * are deleted, because a fixed name may have been reused by a later holder that this member does not know of yet.
+     * Deletes the znodes of the given lock holders from the lock named by the {@code path} parameter. The
+     * {@code holders} parameter identifies the holders by fencing token, so the command never takes the lock from a
+     * later holder. Only sequential znodes are deleted, because a fixed name may have been reused by a later holder
+     * that this member does not know of yet.
      */
     static CompletableFuture<JsonObject> run(AdminContext context) {
         context.requireServing();

@@ -54,8 +54,8 @@ public final class MemberRelay implements ServerEvents {
     private static final int CALLS_MAX = 32;
 
     /**
-     * The limit on concurrent read-only commands, which is lower than the overall limit. Anyone can send most of these
-     * commands, so they must not crowd out those that make changes.
+     * The limit on concurrent read-only commands, which is lower than the overall limit. Anyone can send most read-only
+     * commands, so they must not crowd out the commands that make changes.
      */
     private static final int READS_MAX = 16;
 

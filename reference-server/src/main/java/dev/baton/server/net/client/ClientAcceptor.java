@@ -49,8 +49,9 @@ public final class ClientAcceptor {
     private static final int ACCEPTED_TOGETHER_MAX = 4;
 
     /**
-     * The number of local connections accepted beyond the limits, for four-letter words only. Without them, health
-     * probes would fail and an orchestrator would kill a healthy server that has many clients.
+     * The number of extra loopback connections that are accepted beyond the connection limits, for four-letter words
+     * only. Without this allowance, health probes would fail and an orchestrator would kill a healthy server that has
+     * many clients.
      */
     private static final int PROBES_MAX = 8;
 

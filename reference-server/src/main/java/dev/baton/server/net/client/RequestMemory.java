@@ -18,8 +18,8 @@ final class RequestMemory {
     static final long POLL_MILLIS = 20;
 
     /**
-     * How long a connection may take to complete its request while others are waiting for memory, as a number of polls.
-     * It amounts to two seconds.
+     * How many times a connection may be polled without having completed its request while other connections are
+     * waiting for memory. This amounts to two seconds.
      */
     static final int PATIENCE_POLLS = 100;
 

@@ -25,7 +25,10 @@ final class SocketClientChannel extends LoopClientChannel {
     private static final Logger LOG = LoggerFactory.getLogger(SocketClientChannel.class);
     private static final int WRITER_BYTES_KEPT = 1 << 16;
 
-    /** Output of this size is moved out of the writer, which would otherwise double its array for the next frame. */
+    /**
+     * The size at which buffered output is moved out of the writer into a separate chunk. The writer would otherwise
+     * double its array for the next frame.
+     */
     private static final int PIECE_BYTES = 256 << 10;
 
     private static final long LINGER_MILLIS = 1_000;

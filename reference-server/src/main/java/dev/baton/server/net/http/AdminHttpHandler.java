@@ -229,7 +229,7 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
             return health(path.substring(HEALTH.length()), service);
         }
         // Don't treat ruok as a health probe if it is addressed to another member. Anyone could otherwise use up the
-        // relay capacity that operators need.
+        // capacity for relaying commands between members, which operators need.
         boolean probe = path.equals(server.commandPath() + "/ruok") && !parameters.containsKey("member");
         if (!metricsOnly && server.acceptsOnlyProbes(ctx.channel()) && !probe) {
             return done(failure(

@@ -236,8 +236,9 @@ public final class AdminHttpServer implements AutoCloseable {
     }
 
     /**
-     * Returns whether a connection to the admin port may only send probes. This depends on the address that the client
-     * connected to and not on the client's own, because a sidecar proxy forwards remote requests from a loopback address.
+     * Returns whether a connection to the admin port may only send health probes. This depends on the server address
+     * that the client connected to, not on the client's source address, because a sidecar proxy forwards remote
+     * requests from a loopback address.
      */
     boolean acceptsOnlyProbes(Channel channel) {
         return settings.loopbackOnly()

@@ -58,10 +58,13 @@ final class ElectionPort extends PeerPort {
 
     static final int SETTLED_MILLIS = 300;
 
-    /** How long to wait for a peer to close a connection that it has replaced, before counting it as still live. */
+    /**
+     * How long a peer that has opened a new connection is given to close its old one. After that, the old connection
+     * counts as still in use, which suggests a duplicate server ID.
+     */
     static final int REPLACED_MILLIS = 500;
 
-    /** How long to wait for a peer to close a connection that only asked it to connect back. */
+    /** How long to keep a TLS connection open whose only purpose was to ask the peer to connect back. */
     private static final int HANG_UP_MILLIS = 2_000;
 
     /** The timeout for the first packet of an optional login, after which the peer is assumed not to log in. */
@@ -103,7 +106,7 @@ final class ElectionPort extends PeerPort {
     }
 
     /**
-     * Applies a changed list of members. A removed member keeps its connection until it closes it.
+     * Applies a changed list of members. An existing connection to a removed member is left open.
      *
      * @param before the settings before the change
      * @param proposed the members' addresses in a proposed configuration
@@ -405,8 +408,8 @@ final class ElectionPort extends PeerPort {
         PeerConnection connection;
 
         /**
-         * Other addresses of the peer, from its own hello message or from a proposed configuration. After a member has
-         * missed a change of addresses, it may be reachable only there.
+         * Alternative addresses of the peer, from its hello message or from a proposed configuration. If this member
+         * has missed a change of addresses, the peer may be reachable only at one of these.
          */
         List<Address> otherAddresses = List.of();
 
@@ -603,8 +606,8 @@ final class ElectionPort extends PeerPort {
             if (serverId > network.settings().self()) {
                 return replacement.openedNanos < requestedUntilNanos;
             }
-            // A peer with a lower ID keeps asking this member to connect until it sees the connection, and its first
-            // vote is the only sign that it has. Requests that arrive until shortly after that vote are therefore
+            // A peer with a lower ID keeps asking this member to connect until it sees the connection, and only its
+            // first vote shows that it has seen it. Requests that arrive until shortly after that vote are therefore
             // expected.
             return !hasVoted
                     || replacement.openedNanos - firstVoteNanos < TimeUnit.MILLISECONDS.toNanos(SETTLED_MILLIS);

@@ -86,8 +86,8 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     private boolean receivesFrames;
 
     /**
-     * The connection that takes over the remaining received bytes once a {@link StreamPacket} has switched the input to
-     * resumable frames.
+     * The connection that is to process the rest of the received bytes, after a {@link StreamPacket} has switched the
+     * input to resumable frames.
      */
     private @Nullable PeerConnection restReceiver;
 

@@ -175,8 +175,8 @@ public final class PeerNetwork implements PeerConnections {
     }
 
     /**
-     * Starts connecting to the other members and accepting their connections. The state machine gets no events until
-     * then; otherwise it could take its first step before this network is ready to receive the member list from it.
+     * Starts connecting to the other members and accepting their connections. The state machine gets no events before
+     * this call; otherwise it could report its member list before the network is ready to receive it.
      */
     public void start() {
         accept();
@@ -310,7 +310,10 @@ public final class PeerNetwork implements PeerConnections {
         return election.connectedAddress(peer);
     }
 
-    /** Makes the election port reconnect wherever it uses a local address that has failed for a quorum connection. */
+    /**
+     * Reports that a quorum connection from the given local address has failed, so that election connections that use
+     * the same address are closed and reopened.
+     */
     void networkFailed(InetAddress ownAddress) {
         election.closeConnectionsAt(ownAddress);
     }

@@ -266,8 +266,8 @@ abstract class PeerPort {
                 byte @Nullable [] hello) {
             this.peer = peer;
             addresses.forEach(address -> waiting.add(new Target(address, null)));
-            // Use the address that the member was seen at only if it has a single configured address. With several, it
-            // is unknown which of their ports to dial.
+            // Use the address at which the member was last seen only if the member has a single configured address. If
+            // it has several, the port to dial is unknown.
             this.seenAt = addresses.size() == 1 ? seenAt : null;
             this.timeoutMillis = timeoutMillis;
             this.hello = hello;
@@ -300,9 +300,9 @@ abstract class PeerPort {
             Endpoint endpoint = new Endpoint(address.host(), port);
             network.names().find(endpoint, found -> {
                 if (seenAt != null && !endpoint.isLiteral() && (found == null || !seenAt.equals(found.getAddress()))) {
-                    // Also try the address that the member was seen at, since DNS caches keep a restarted pod's old
-                    // address, by default for 30 s. The name still goes first, because behind NAT or a proxy the source
-                    // address is unreachable.
+                    // Also try the address at which the member was last seen, since DNS caches keep a restarted pod's
+                    // old address, by default for 30 s. The host name is still tried first, because behind NAT or a
+                    // proxy the member's source address is unreachable.
                     waiting.add(new Target(address, seenAt));
                     callNextSoon();
                 }
@@ -324,7 +324,8 @@ abstract class PeerPort {
                 fail(reason);
                 return;
             }
-            // Give up early, because the failed address may recover long before an unresponsive one times out.
+            // Limit the wait for the remaining addresses, because the address that failed may recover long before an
+            // unresponsive one times out.
             PeerSettings settings = network.settings();
             network.schedule(settings.replyMillis() + (long) waiting.size() * settings.heartbeatMillis(), () -> {
                 if (connected == null) {
@@ -377,8 +378,8 @@ abstract class PeerPort {
 
             private void secure(SocketChannel channel) {
                 if (connected != null) {
-                    // Another address of this member has connected first. Close this socket, but queue its address
-                    // again in case TLS or the login fails on the other one.
+                    // A socket to another of the member's addresses has connected first. Close this socket, but queue
+                    // its address again in case TLS or the login fails on the other socket.
                     channel.close();
                     calls.remove(this);
                     waiting.add(target);

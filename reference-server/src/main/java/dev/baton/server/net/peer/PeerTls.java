@@ -151,10 +151,10 @@ final class PeerTls {
     }
 
     /**
-     * Returns whether the certificate of an accepted connection may belong to this member. It must contain a host of
-     * the member's server entry. An unlisted member has no entry, so any trusted certificate is enough unless the
-     * members share one. A connection without TLS or without a certificate passes, since the settings have already
-     * allowed it.
+     * Returns whether the certificate of an accepted connection may belong to the member with the given server ID. The
+     * certificate must contain a host from that member's server entry. An unlisted member has no entry, so any trusted
+     * certificate is enough, unless all members share one certificate. A connection without TLS or without a
+     * certificate passes, since the settings have already allowed it.
      */
     static boolean mayBelongTo(long sid, SocketChannel channel, PeerSettings members) {
         PeerSecurity.Tls settings = members.security().tls();

@@ -357,7 +357,8 @@ final class QuorumPort extends PeerPort {
     }
 
     /**
-     * Defers a report to a later event loop task, because the caller may be in the middle of executing the state machine's commands. The report is dropped if one of them has closed the connection.
+     * Defers a report to a later event loop task, because the caller may be in the middle of executing the state
+     * machine's commands. The report is dropped if the connection has been closed in the meantime.
      */
     private void laterIfKnown(PeerConnection connection, Runnable report) {
         network.eventLoop.executor().execute(() -> {

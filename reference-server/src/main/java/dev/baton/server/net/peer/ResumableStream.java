@@ -140,8 +140,8 @@ final class ResumableStream {
     }
 
     /**
-     * Counts one heartbeat interval. Returns true, and restarts the count, if the socket is silent. A pause of this
-     * process counts as only one interval, however long it is.
+     * Counts one heartbeat interval without input. Returns true, and restarts the count, once enough have passed for
+     * the socket to count as silent. A pause of this process counts as only one interval, however long it is.
      */
     boolean countSilence() {
         boolean silent = ++silentHeartbeats > SILENT_HEARTBEATS_MAX;

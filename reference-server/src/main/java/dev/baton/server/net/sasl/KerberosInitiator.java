@@ -31,8 +31,7 @@ public final class KerberosInitiator implements SaslLogin {
     private static final String ANY_HOST = "_HOST";
 
     /**
-     * Determines when to renew the login: once the ticket's remaining time is at most its lifetime divided by this
-     * value.
+     * The login is renewed once the ticket has one fifth of its lifetime left. This is the divisor for that fraction.
      */
     private static final int REST_DIVISOR = 5;
 

@@ -16,10 +16,10 @@ public interface TlsPort {
     long handshakeMillis();
 
     /**
-     * Admits the connection. Its bytes are delivered after this call, so the port must add its handler here unless it
-     * already has.
+     * Admits the connection. Its bytes are delivered after this call, so the port must add its channel handler now if
+     * it has not done so already.
      *
-     * @param before the handler after which to add the new one
+     * @param before the context of the handler that is to precede the port's handler
      * @param session the TLS session with the authenticated identity, or null without TLS
      */
     void admit(ChannelHandlerContext before, @Nullable SSLSession session);

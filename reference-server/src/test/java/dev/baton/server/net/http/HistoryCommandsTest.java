@@ -286,8 +286,8 @@ class HistoryCommandsTest {
     }
 
     /**
-     * A member can apply a transaction before its own disk has it. The history that is read from that disk must then
-     * neither leak data nor cause a wrong undo.
+     * A member can apply a transaction before writing it to its own disk. A history that is read from disk at that
+     * moment must neither leak data nor cause a wrong undo.
      */
     @Test
     void aLogBehindTheTreeRevealsNothingAndCausesNoWrongUndo() throws IOException {

@@ -59,8 +59,8 @@ class ElectionConnectionsTest extends PeerSuite {
     }
 
     /**
-     * Members that do not list this one close each of its connections right away. An earlier version then retried
-     * without backing off.
+     * If the other members do not list a member, they close each of its connections right away. In an earlier version,
+     * the unlisted member then retried without backing off.
      */
     @Test
     void aMemberThatOthersDoNotListCallsThemLessAndLessOften() throws IOException {

@@ -236,7 +236,10 @@ class SecureConnectionsTest extends PeerSuite {
         assertNoConnection(one);
     }
 
-    /** The leader, member 3, does not list member 1. Both certificates are trusted, but only one names the leader. */
+    /**
+     * The leader, member 3, does not list member 1. Both certificates under test are trusted, but only one is the
+     * shared certificate that names the leader's host.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"member.pem", "other.pem"})
     void withASharedCertificateAnUnlistedMemberNeedsThatCertificate(String key) throws IOException {

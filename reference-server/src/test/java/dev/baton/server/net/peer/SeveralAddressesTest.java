@@ -190,8 +190,8 @@ class SeveralAddressesTest extends PeerSuite {
         learner.getOutputStream().write(packet(RESUMABLE));
         long id = StreamPacket.read(new WireReader(learner.getInputStream().readNBytes(STREAM_PACKET_BYTES)))
                 .streamId();
-        // The leader refuses to resume the stream until the learner has accepted it, because it cannot know where in
-        // the byte stream the frames began.
+        // The leader refuses to resume the stream until the learner has accepted the stream offer. Before that, the
+        // leader cannot know where in the learner's bytes the frames begin.
         assertRefused(new StreamPacket(id, 1));
         learner.getOutputStream().write(bytesOf(new StreamPacket(id, 1)));
         assertRefused(new StreamPacket(id + 1, 1));
