@@ -36,7 +36,7 @@ public final class Reloader<T> {
         T load() throws GeneralSecurityException;
     }
 
-    /** A value, the state of the files when they were last read, and whether that attempt failed. */
+    /** A cached value, the stamps of the files when they were last read, and whether that last read failed. */
     private record State<T>(T value, List<String> stamps, boolean failed) {}
 
     private final List<Path> paths;
