@@ -4,8 +4,9 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * The IDs of the global sessions that were closed while this member was the leader. With local sessions enabled, an
- * unknown ID could be either closed or local to a learner, and this class tells the two apart.
+ * The IDs of the global sessions that were closed while this member was the leader. With local sessions enabled, a
+ * session that the leader does not know could be either closed or local to a learner, and this class tells the two
+ * cases apart.
  *
  * <p>A lagging learner may still answer pings in time, so there is no bound on how late it learns that a session was
  * closed. The IDs are therefore kept for as long as this member leads, up to a maximum number, beyond which the oldest

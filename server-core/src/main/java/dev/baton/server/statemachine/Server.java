@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * A complete server as a state machine without threads, clocks or I/O. It has one method for each event, and collects
  * the resulting work in {@link #out()}. This class is not thread-safe.
  *
- * <p>In each turn, the driver does the following:
+ * <p>The caller, known as the driver, does the following in each turn of the event loop:
  *
  * <ol>
  *   <li>It calls {@link #beginTurn}.
@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>It processes the outbox.
  * </ol>
  *
- * <p>The {@link ZabMachine} never calls the server. Instead, every event that reaches the core or a client finishes
- * with {@link #takeResults()}, which drains the core's results, so event handling is never reentrant.
+ * <p>The {@link ZabMachine} never calls the server. Instead, every event that involves ZAB or a client finishes with
+ * {@link #takeResults()}, which drains the ZAB results, so event handling is never reentrant.
  *
  * <p>The server rejects a bad message or request before changing any state. An exception from one of these methods
  * therefore indicates a bug, and the driver must not use the server afterwards.
@@ -512,8 +512,8 @@ public final class Server implements PeerListener {
     // ---- operators ----
 
     /**
-     * Records a sample for the {@link Trends}. The driver calls this method once {@link Trends#millisUntilSample} has
-     * elapsed.
+     * Records a sample for the {@link Trends}. The event loop calls this method once {@link Trends#millisUntilSample}
+     * has elapsed.
      *
      * @param syncMicros the 99th percentile of the recent disk syncs, or {@link PeerMessage.Sample#NONE}
      */
@@ -539,8 +539,9 @@ public final class Server implements PeerListener {
     }
 
     /**
-     * Returns the tree for a final snapshot at shutdown, once no more events are delivered. Returns null if the server
-     * was not serving, because the tree may then contain transactions that were never committed.
+     * Returns the tree for a final snapshot at shutdown. Call this only after the last event has been delivered.
+     * Returns null if the server was not serving, because the tree may then contain transactions that were never
+     * committed.
      */
     public @Nullable DataTree committedTree() {
         return context.isServing() && !halted && !awaitsTree() ? context.tree : null;

@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All the work that one turn of the server's event loop produces for the driver, which performs the I/O. It extends
- * {@link Ready} with client channels and operator events. The driver does the work and then calls {@link #clear()}.
+ * All the I/O that the server requests in one turn of its event loop. This class extends {@link Ready} with client
+ * channels and operator events. The caller performs the I/O and then calls {@link #clear()}.
  *
  * <p>No frame in a channel depends on a storage operation from the same turn, because the server replies to a write
  * only after it is committed.

@@ -64,8 +64,8 @@ public final class DataTree {
 
     /**
      * Takes over the content of another tree, which must not be used afterwards. Existing references to this tree see
-     * the new content. Callers must first cancel all running snapshots, and must drop any references to the old
-     * content, such as znodes and tables.
+     * the new content. Callers must first cancel all running snapshots, and must drop any references into this tree's
+     * old content, such as znodes and tables.
      */
     public void become(DataTree other) {
         store = other.store;

@@ -6,7 +6,7 @@ import java.util.List;
 
 /**
  * Several operations that succeed or fail together. If one of them is an {@link ErrorTxn}, the multi has failed and the
- * server applies none of them. In that case the operations before the failed one are still stored in full, and those
+ * server applies no operation. In that case the operations before the failed one are still stored in full, and those
  * after it are stored as errors.
  */
 public record MultiTxn(List<SubTxn> txns) implements Txn {

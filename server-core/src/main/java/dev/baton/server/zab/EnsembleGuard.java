@@ -133,8 +133,9 @@ final class EnsembleGuard {
     }
 
     /**
-     * Adopts the ensemble identity that a leader sends with its history. If the leader sends none, this member drops
-     * any identity derived from its own standalone data, because other followers may have derived a different one.
+     * Adopts the ensemble identity that a leader sends with its history. If the leader sends no identity, this member
+     * drops any identity that it derived from its own standalone data, because other followers may have derived a
+     * different one.
      */
     void follow(EnsembleId leader) {
         EnsembleId own = ensemble.id();

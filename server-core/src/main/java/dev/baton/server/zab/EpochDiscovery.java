@@ -24,8 +24,8 @@ final class EpochDiscovery {
         this.context = context;
         this.learners = learners;
         ReportedHistories histories = context.election.histories();
-        // Also consider the epochs that the voters are known to have reached earlier: a voter that has lost its disk no
-        // longer reports the epoch that it once promised.
+        // Also consider the epochs that the voters are known to have reached in the past, because a voter that has lost
+        // its disk no longer reports the epoch that it once promised.
         agreement = new EpochAgreement(
                 context.quorum(),
                 context.self(),

@@ -689,7 +689,8 @@ final class FollowingState implements RoleState {
             observerMaster = new ObserverMaster(context, epoch, ensemble);
         }
         if (overflowed) {
-            // Entries that followed NEWLEADER may already be durable, and no later fsync would trigger their ACK.
+            // Acknowledge now if entries were logged early. Those that followed NEWLEADER may already be durable, and
+            // no later fsync would trigger their ACK.
             onPersisted(context.nowNanos());
         }
         return true;

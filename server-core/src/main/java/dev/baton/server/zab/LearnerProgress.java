@@ -202,7 +202,7 @@ final class LearnerProgress {
             return 1 + heardAt + transferNanos + config.initLimitNanos();
         }
         // Count PROGRESS messages as a sign of life. UPTODATE is queued behind all the entries that were proposed
-        // during the transfer, and the learner cannot acknowledge any of them until UPTODATE arrives.
+        // during the transfer, and the learner cannot acknowledge those entries until UPTODATE arrives.
         return servedUntil(config, heardAt, Math.max(unackedSince, progressAt));
     }
 

@@ -8,13 +8,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The storage and network work produced by one turn of the event loop. The driver processes the three lists in order
+ * The storage and network work produced by one turn of the event loop. The caller processes the three lists in order
  * and then calls {@link #clear()}.
  *
  * <p>LEADERINFO, ACKEPOCH and the ACK of NEWLEADER promise an epoch, so each is held back until a given storage
  * operation is durable. The ACK of a proposal is not held here, since a follower creates it only after the fsync. Other
- * messages can overtake a held one. That is harmless, because whenever the order of two messages to a peer matters, the
- * core never holds back only the first.
+ * messages can overtake a held message. That is harmless, because the ZAB state machine never holds back only the first
+ * of two messages whose order matters.
  */
 public abstract class Ready {
     /** A message that is held back until all storage operations up to a token are durable. */

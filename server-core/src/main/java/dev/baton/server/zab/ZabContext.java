@@ -273,8 +273,8 @@ final class ZabContext {
         quorum = lists.withFile(
                 newActive, next, next == null ? present : new JointQuorum(present, QuorumVerifier.of(next)));
         if (quorum.isVoter(self()) && !newActive.isVoter(self())) {
-            // This member votes only in the pending configuration, so it cannot be elected. It must still vote, because
-            // members that require a quorum of that configuration may be waiting for it.
+            // This member is a voter only in the pending configuration, so it cannot be elected. It must still relay
+            // votes, because members that require a quorum of that configuration may be waiting for its vote.
             election.relayVotes();
         }
         election.configure(newActive, quorum);
@@ -491,8 +491,9 @@ final class ZabContext {
     }
 
     /**
-     * Returns whether a history of the same ensemble up to {@code zxid} is certain to contain all of this member's
-     * entries. An epoch has only one leader, so all members have its entries in the same order.
+     * Returns whether a history of the same ensemble that ends at {@code zxid} is certain to contain all of this
+     * member's entries. That holds within an epoch, because an epoch has only one leader and all members log its
+     * entries in the same order.
      */
     private boolean isContainedIn(long zxid) {
         return guard.boundId().isConfirmed()

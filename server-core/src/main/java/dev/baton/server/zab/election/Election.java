@@ -42,8 +42,8 @@ public final class Election {
     private static final long UNUSABLE_ZXID = -1;
 
     /**
-     * The maximum interval at which this member resends its vote while it is waiting for more voters than a quorum, as
-     * a multiple of the minimum interval.
+     * Caps the interval at which this member resends its vote while a quorum agrees but more voters are still awaited.
+     * The value is a multiple of the minimum resend interval.
      */
     private static final int HELD_BACKOFF_FACTOR_MAX = 10;
 
@@ -743,8 +743,8 @@ public final class Election {
     /** Returns whether all voters that could still send a better vote have cast the wanted one. */
     private boolean allPeersReplied(Notification wanted) {
         // Don't skip the wait for a better vote if the last election failed to establish a leader. In a partial
-        // partition, another member may still relay the better vote of an unreachable voter, and deciding too early
-        // forces everyone into a new round.
+        // partition, another member may still relay a better vote from a voter that this member cannot reach, and
+        // deciding too early would force everyone into a new round.
         boolean skipsSilent = settings.decideWhenReachableAgree() && !lastDecisionUnconfirmed;
         for (long voter : quorum.voters()) {
             boolean agrees = voter == self || looking.hasGiven(voter, wanted);

@@ -116,9 +116,9 @@ public record EnsembleRecord(
     /**
      * Returns this record adjusted for a server that is starting as an ensemble member.
      *
-     * <p>Transactions written in standalone mode are a separate history that no other member knows. A standalone server
-     * does not start a new epoch, so a later epoch in the log shows that an ensemble, possibly of Apache ZooKeeper
-     * servers, has since adopted those transactions.
+     * <p>Transactions written in standalone mode are a separate history that no other member knows, unless an ensemble,
+     * possibly of Apache ZooKeeper servers, has since adopted them. A later epoch in the log shows that this has
+     * happened, because a standalone server does not start a new epoch.
      *
      * @param lastZxid the last transaction in the directory
      * @param digest the digest of the tree at that transaction

@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log of one member, as the core sees it: the {@link ZxidRanges}, a window of recent entries, and four positions.
+ * The log of one member, as ZAB sees it: the {@link ZxidRanges}, a window of recent entries, and four positions.
  *
  * <pre>
  *    floor  ...  windowFloor ... applied ... committed ... last
