@@ -259,8 +259,8 @@ public final class BatonCommand implements AutoCloseable {
     }
 
     /**
-     * Asks before a command deletes or overwrites many znodes. Unlike {@link #confirm}, it proceeds if there is no
-     * terminal, because scripts written for ZooKeeper's shell have no {@code --yes}.
+     * Asks before a command deletes or overwrites many znodes. Unlike {@link #confirm}, this method proceeds without
+     * asking if there is no terminal, because scripts written for ZooKeeper's shell have no {@code --yes}.
      *
      * @throws CommandException if the operator declines
      */

@@ -254,7 +254,7 @@ class ArchiveIT {
                         script("baton"),
                         home.resolve("conf/zoo.cfg").toString());
                 millis.merge(line, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start), Math::min);
-                // A command that fails immediately must not count as fast.
+                // Check the output too, so that a command that fails immediately does not pass as fast.
                 assertThat(output)
                         .as(line)
                         .containsIgnoringCase(line.endsWith("127.0.0.1:1") ? "connection refused" : "exit=0");

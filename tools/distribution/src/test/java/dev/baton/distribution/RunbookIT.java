@@ -175,7 +175,7 @@ class RunbookIT {
     static List<String> pages() throws IOException {
         try (Stream<Path> files = Files.list(RunbookPage.DIRECTORY)) {
             return files.map(file -> file.getFileName().toString().replace(".md", ""))
-                    // KubernetesIT runs this page.
+                    // Skip the Kubernetes page, which KubernetesIT runs.
                     .filter(name -> !name.equals("kubernetes"))
                     .filter(name -> Boolean.getBoolean("baton.full") || !LONG.contains(name))
                     .sorted()
@@ -277,7 +277,10 @@ class RunbookIT {
         page.prints("zk1", "baton_certificate_expiry_seconds  1       315");
     }
 
-    /** Changes a value in the log of a member, while the voter that could outvote it is down. */
+    /**
+     * Tampers with a value in one member's log, and restarts that member while the third voter is down, so that no
+     * quorum can tell which data is right.
+     */
     private static void dataDiffers(RunbookPage page) throws IOException {
         run("zk1", "baton create /value good && touch /run/stopping && systemctl stop baton");
         // The next start must replay the log.

@@ -164,15 +164,16 @@ public final class BackupCommand {
             baton.printNote("Following the ensemble. " + dataDir + " is in sync.");
             boolean savedLastState = false;
             while (true) {
-                // A new observer has no log yet. Passing the log directory explicitly keeps that from being an error.
+                // A new observer has no log files yet. Pass the log directory explicitly, so that their absence is not
+                // an error.
                 if (observer.follows()) {
                     saveOrNote(dataDir, dataDir, target, keep);
                     savedLastState = false;
                 } else {
                     baton.printNote("The observer is not connected to a leader, so the backups may be missing recent"
                             + " transactions, and none are deleted. " + BackupObserver.AFTER_RESTORE);
-                    // Save the last state only once. Old backups are not deleted while the observer is disconnected, so
-                    // repeated copies would fill the disk.
+                    // Back up the disconnected observer's state only once. Old backups are not deleted while it is
+                    // disconnected, so repeated copies would fill the disk.
                     if (!savedLastState) {
                         savedLastState = saveOrNote(dataDir, dataDir, target, null);
                     }

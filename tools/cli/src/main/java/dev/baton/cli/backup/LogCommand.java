@@ -105,7 +105,10 @@ public final class LogCommand {
         }
     }
 
-    /** Prints the lines, notes what was omitted, and returns whether there were any. */
+    /**
+     * Prints the matching changes, followed by a note on any that are not shown. Returns whether any change was
+     * printed.
+     */
     private boolean print(LogLines found, History history, Source source) {
         List<Line> lines = found.finish();
         Table<Line> table = new Table<Line>()

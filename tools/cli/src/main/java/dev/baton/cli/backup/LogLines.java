@@ -22,8 +22,8 @@ final class LogLines {
     private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
 
     /**
-     * The longest pause across a leader election after which a client's changes still count as the same burst. The
-     * client carries on after the election, and the operator needs the state from before the whole burst.
+     * The longest pause after which a client's changes still count as the same burst if a leader election lies in
+     * between. The client carries on after the election, and the operator needs the state from before the whole burst.
      */
     private static final Duration ELECTION_PAUSE_MAX = Duration.ofSeconds(60);
 

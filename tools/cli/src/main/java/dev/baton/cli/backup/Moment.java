@@ -97,8 +97,8 @@ record Moment(@Nullable Instant time, long zxid, boolean isImplicit) {
     }
 
     /**
-     * Returns why the files may be missing changes up to this moment, or null if they contain a later transaction. A
-     * member that is lagging or stopped has only an earlier state.
+     * Returns why the files may be missing changes up to this moment, or null if they contain a later transaction. The
+     * files of a lagging or stopped member can end before this moment.
      */
     @Nullable
     String gapIn(History history) {

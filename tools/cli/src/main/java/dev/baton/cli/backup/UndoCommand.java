@@ -164,7 +164,10 @@ public final class UndoCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    /** Rejects a currently missing path if it appears to be mistyped, or if its parent is missing too. */
+    /**
+     * Rejects a path that does not exist now if it did not exist in the earlier state either, or if its parent is
+     * missing too.
+     */
     private void requireRestorable(BatonClient client, SortedMap<String, ZnodeState> past, Moment moment) {
         if (past.isEmpty()) {
             throw new CommandException(
@@ -192,8 +195,8 @@ public final class UndoCommand implements Callable<Integer> {
                 .filter(node -> !ZnodePath.isWithin(node.path(), "/zookeeper"))
                 .forEach(node -> sequences.need(node.path(), SequenceCounter.of(node.stat())));
         if (pastParent != null && SequenceCounter.numberOf(path) >= 0) {
-            // The path is a sequential znode, so also restore its parent's counter. The parent is outside the subtree,
-            // but it may have been recreated, which resets the counter.
+            // The path is a sequential znode, so also restore its parent's sequence counter. The parent is outside the
+            // subtree being restored, but its counter was reset if it has been recreated.
             sequences.need(pastParent.path(), SequenceCounter.of(pastParent.stat()));
         }
         sequences.plan(steps);
@@ -201,8 +204,8 @@ public final class UndoCommand implements Callable<Integer> {
 
     /**
      * Reports the znodes that were recreated as containers or TTL nodes since the earlier state, and returns whether
-     * there are any. Servers show such znodes as persistent, so only the log reveals their type. Changing the type back
-     * would mean deleting the whole subtree, including any held locks, so that is left to the operator.
+     * any were found. Servers show such znodes as persistent, so only the log reveals their type. Changing the type
+     * back would mean deleting the whole subtree, including any held locks, so that is left to the operator.
      */
     private boolean noteWrongTypes(
             Map<String, ZnodeState> present, Map<String, ZnodeState> past, Map<String, Creation> recreated) {
@@ -307,7 +310,7 @@ public final class UndoCommand implements Callable<Integer> {
     }
 
     /**
-     * Returns the direct child of the path being restored that contains the znode. That is the znode itself if it is no
+     * Returns the znode's ancestor that is a direct child of the path being restored, or the znode itself if it is no
      * deeper than a direct child.
      */
     private String childAbove(String znode) {

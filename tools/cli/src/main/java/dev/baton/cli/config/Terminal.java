@@ -51,7 +51,10 @@ public interface Terminal {
         };
     }
 
-    /** Returns the terminal of this process. It asks {@code stty}, because JLine would first unpack a native library. */
+    /**
+     * Returns the terminal of this process. Its width is obtained from {@code stty}, because JLine would first have to
+     * unpack a native library.
+     */
     static Terminal ofProcess() {
         return new Terminal() {
             @Override

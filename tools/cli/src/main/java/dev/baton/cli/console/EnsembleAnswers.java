@@ -115,8 +115,8 @@ final class EnsembleAnswers implements AutoCloseable {
     }
 
     /**
-     * Returns a connected client. Without a connection, a request would wait for the session timeout, and the health
-     * query behind it could not report the outage in the meantime.
+     * Returns a connected client, or fails promptly if there is no connection. A request would otherwise block until
+     * the session timeout, and a health query queued behind it could not report the outage in the meantime.
      */
     private BatonClient client(@Nullable AuthInfo operator) throws InterruptedException {
         BatonClient client = clientOf(operator);

@@ -185,7 +185,7 @@ final class ConfigCheck {
             check.rejectedSnapshots()
                     .forEach(snapshot -> findings.add(Finding.warn(
                             "data", snapshot + " is corrupt. The server will fall back to an older snapshot.")));
-            // A missing directory already has a finding of its own.
+            // Skip the data check if a data directory is unusable, since that has already been reported.
             if (errors().noneMatch(List.of("dataDir", "dataLogDir")::contains)) {
                 StartChecks.checkData(loaded, check);
             }
@@ -251,8 +251,8 @@ final class ConfigCheck {
             return;
         }
         Path dir = Path.of(value);
-        // Before the first start, both directories are missing. If only the log directory is, its disk may not be
-        // mounted.
+        // Before the first start, both directories are missing, which is only worth a warning. If only the log
+        // directory is missing, its disk may not be mounted.
         if (Files.notExists(dir)
                 && Files.notExists(Path.of(options.getOrDefault("dataDir", value)))
                 && Boolean.parseBoolean(options.getOrDefault(OptionTable.DATA_DIR_AUTOCREATE.key(), "true"))) {

@@ -124,8 +124,8 @@ record ServerProcess(Path directory, Map<String, String> properties, long pid) {
     }
 
     /**
-     * Returns system properties with absolute paths, so that a server started in any directory reads the same files as
-     * this one.
+     * Returns the system properties with all paths made absolute, so that they refer to the server's files regardless
+     * of the working directory.
      */
     Properties absoluteProperties(Map<String, String> options) {
         Properties system = new Properties();

@@ -61,14 +61,16 @@ public final class EnsembleProbe {
     /**
      * How long {@link #runBriefly} waits for a response to {@code srvr} before it assumes that the server is a hung
      * leader. If no leader responds, every probe also waits this long for the admin HTTP endpoints, because they can
-     * reveal a common cause: a full disk.
+     * reveal a full disk, which is a common cause of a missing leader.
      */
     private static final Duration WAIT_WITHOUT_LEADER = Duration.ofMillis(500);
 
     /** How long to wait for a session on one server before also requesting one from the others. */
     private static final Duration WAIT_FOR_FIRST_SESSION = Duration.ofMillis(100);
 
-    /** How long to wait for the other members once the first one has listed them. */
+    /**
+     * How long to wait for the remaining members to respond once the member list is known and the leader has responded.
+     */
     private static final Duration WAIT_FOR_OTHERS = Duration.ofMillis(250);
 
     /** The timeout for later admin commands, which can take longer than a status query. */
@@ -108,8 +110,8 @@ public final class EnsembleProbe {
     private final Map<ServerAddress, Config> sessions = new HashMap<>();
 
     /**
-     * The member list, taken from an earlier probe, from an admin HTTP endpoint or through a client session. Only the
-     * last of these includes the observers.
+     * The member list, taken from an earlier probe, from an admin HTTP endpoint or through a client session. An admin
+     * HTTP endpoint lists only the voters, whereas a session also reveals the observers.
      */
     private List<Member> list = List.of();
 
@@ -176,9 +178,9 @@ public final class EnsembleProbe {
     }
 
     /**
-     * Returns the state of the ensemble quickly, normally in less than a second even if the leader hangs. It waits
-     * longer if all known servers answer {@code srvr}, or if the responses so far were slow, because the machine may
-     * just be busy. If clients cannot write, the result may lack some members.
+     * Returns the state of the ensemble quickly, normally in less than a second even if the leader hangs. The probe
+     * waits longer if all known servers answer {@code srvr}, or if the responses so far were slow, because the machine
+     * may just be busy. If clients cannot write, the result may lack some members.
      *
      * @param lastList the members that an earlier run has found, or an empty list
      */
@@ -235,8 +237,8 @@ public final class EnsembleProbe {
             wait = WAIT;
         }
         if (phase == Phase.SESSION && isBrief && !isLeaderAnswering && !unanswered.isEmpty()) {
-            // A server that has not responded may be the leader, so wait briefly, counting from the most recent
-            // unanswered query.
+            // A server that has not responded yet may be the leader, so wait briefly for it. The wait is measured from
+            // the most recent unanswered query.
             waitStart = Math.max(phaseStart, Collections.max(unanswered.values()));
             wait = WAIT_WITHOUT_LEADER;
         }
@@ -247,7 +249,7 @@ public final class EnsembleProbe {
 
     /**
      * Returns whether the probe must wait for a pending admin HTTP query because no member has responded at its listed
-     * address. In that case the members can be reached only if that admin port relays the queries.
+     * address. In that case the members can be reached only by relaying through an admin port.
      */
     private boolean dependsOnRelay() {
         RelayedMembers relayed = relayedMembers();
@@ -315,9 +317,9 @@ public final class EnsembleProbe {
     }
 
     /**
-     * Replaces the voters read through a session with those that the server's admin port reports, if they differ. While
-     * the members' static configuration files disagree, a session shows only that server's own file, whereas the admin
-     * port shows the voters that actually form the quorum.
+     * Replaces the voters that were read through a session with those that the server's admin port reports, if the two
+     * differ. While the members' static configuration files disagree, a session shows only the list in that server's
+     * own file, whereas the admin port shows the voters that actually form the quorum.
      */
     private void preferActiveVoters(ServerAddress source) {
         Admin admin = adminOf(source);
@@ -497,7 +499,7 @@ public final class EnsembleProbe {
             int port = servers.keySet().iterator().next().port();
             Duration wait = timeout.apply(isBrief ? WAIT_FOR_RELAY : WAIT).plusNanos(slowestAnswerNanos.get());
             // Relayed queries pass through the leader. If no session could be created, the leader is missing or hung,
-            // so a quick probe relays nothing and queries only the member that owns the admin port.
+            // so a brief probe skips relaying and queries only the member that the admin port belongs to.
             boolean hasSession = sessions.values().stream().anyMatch(session -> session.problem() == null);
             states = relayed.complete(states, gateway, port, isBrief, hasSession || !isBrief, wait);
         }
@@ -567,8 +569,8 @@ public final class EnsembleProbe {
 
     /**
      * Returns the ID of the member that a server should be shown as. That is the ID that the server reports, unless the
-     * member list has a different member at its address. Otherwise a server with the wrong {@code myid} would be hidden
-     * as a duplicate of the member that really has that ID.
+     * member list has a different member at the server's address. Without this exception, a server with the wrong
+     * {@code myid} would be hidden as a duplicate of the member that really has that ID.
      */
     private long memberIdOf(ServerAddress server, Admin admin) {
         List<Long> listedHere = list.stream()
@@ -582,8 +584,8 @@ public final class EnsembleProbe {
 
     private MemberState stateOf(ServerAddress server, @Nullable Srvr answer) {
         Admin admin = adminOf(server);
-        // With TLS, the member list may contain plaintext ports, which do not respond. So match a server to a member by
-        // its address only if it has responded there.
+        // With TLS, the member list may contain plaintext ports, which do not answer TLS queries. So match a server to
+        // a member by address only if the server has responded at that address.
         boolean isAddressCertain = !queries.usesTls() || answer != null && answer.isFromServer();
         // Server IDs are unique only within an ensemble.
         boolean isForeign = admin != null && relayedMembers().isForeign(server, admin.voters());

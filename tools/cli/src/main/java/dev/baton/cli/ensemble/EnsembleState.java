@@ -32,7 +32,7 @@ public record EnsembleState(
 
     /** Returns how many voters are serving clients. */
     public long servingVoters() {
-        // Count servers whose ID is unknown as voters, but no more of them than there are voters without a matching
+        // Also count serving servers with an unknown ID as voters, up to the number of voters that have no matching
         // server.
         return count(state -> isVoter(state) && state.isServing())
                 + Math.min(votersWithoutServer(), count(state -> isUnnamed(state) && state.isServing()));

@@ -76,8 +76,8 @@ public record Health(Verdict verdict, int exitCode) {
         if (!quorum.isQuorum(id -> members.stream()
                 .anyMatch(member ->
                         member.id() == id && (member.isAvailable() || member.presence() == Presence.UNKNOWN)))) {
-            // The reachable voters are not a quorum, yet a server is in contact with one. So the other voters are up,
-            // and only this machine cannot reach them.
+            // The reachable voters are not a quorum, yet some server has a quorum. So the other voters must be up, and
+            // only this machine cannot reach them.
             return stating(
                     Level.WARNING,
                     "Clients can write, but only " + ensemble.servingVoters() + " of " + ensemble.voters()
@@ -122,8 +122,9 @@ public record Health(Verdict verdict, int exitCode) {
             return separate.get().address() + " " + MemberState.SEPARATE;
         }
         List<MemberState> blocked = select(serving, state -> state.isBlocked() || state.isOutOfContact());
-        // Report a fault if any server fails to create sessions, or if all are out of contact. A single follower that
-        // has lost contact merely counts as missing, which is also how its leader reports it.
+        // Report a fault if any server fails to create sessions, or if all servers have lost contact with the other
+        // members. A single follower that has lost contact merely counts as missing, which is also how its leader
+        // reports it.
         if (blocked.size() == serving.size() || blocked.stream().anyMatch(MemberState::isBlocked)) {
             return "Clients" + (blocked.size() == serving.size() ? "" : " of " + addresses(blocked))
                     + " cannot write, or their writes are very slow." + (isPartial ? ADD_MISSING : "");

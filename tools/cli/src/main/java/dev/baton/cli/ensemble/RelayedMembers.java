@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Completes a probe's view of the members that this machine cannot reach directly. Admin ports listen on loopback by
  * default, and through a tunnel or a load balancer not even the client ports are reachable under their listed
- * addresses. In both cases a single admin port, the gateway, relays the queries.
+ * addresses. In both cases, the queries are relayed through one reachable admin port, which is called the gateway.
  */
 final class RelayedMembers {
     private final List<Member> list;
@@ -84,7 +84,7 @@ final class RelayedMembers {
     }
 
     /**
-     * Returns whether a server belongs to another ensemble. Lists that merely differ do not show that, because they
+     * Returns whether a server belongs to another ensemble. A different member list alone is not proof, because lists
      * also differ while the membership changes.
      *
      * @param itsList the members according to that server; empty if they are unknown
@@ -197,8 +197,8 @@ final class RelayedMembers {
                                 ? withAdmin(state, relayed.metrics(), admin)
                                 : relayedState(member, state, relayed, admin, port, reachesOthers));
             } else if (state != null && state.admin() != null && gateway.local() && !state.isApache()) {
-                // The member's own admin port may require credentials from this machine, whereas a local admin port
-                // that relays the command does not. Fall back to relaying if permission is denied.
+                // The member's own admin port may require credentials from this machine, whereas an admin port on this
+                // machine would relay the command without them. Fall back to relaying if permission is denied.
                 AdminClient own = state.admin();
                 states.remove(state);
                 states.add(withAdmin(

@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Reports which client holds a lock while this one is waiting, and again whenever the holder changes. */
 final class HolderReporter {
-    /** The delay before the first report. A free lock is acquired sooner than this, and then no request is needed. */
+    /**
+     * The delay before the holder is first reported. A free lock is acquired within this time, in which case the holder
+     * is never looked up.
+     */
     private static final long FIRST_MILLIS = 100;
 
     private static final long NEXT_MILLIS = 1000;

@@ -118,8 +118,8 @@ public final class LockCommand implements Callable<Integer> {
                     process.destroyForcibly().waitFor();
                 }
             }
-            // Wait for the main thread to release the lock. If it has only just acquired it, it terminates the command
-            // itself after starting it.
+            // Wait for the main thread to release the lock. If the main thread has only just acquired the lock, it will
+            // start the command and then terminate it itself.
             released.await(STOP_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -53,8 +53,8 @@ public final class LocksCommand implements Callable<Integer> {
     private record Held(LockStatus lock, LockParticipant holder, long childrenZxid) {
         /**
          * Returns when the holder acquired the lock, or null if that is unknown. The holder's znode records only when
-         * it joined the queue. That is also the time of acquisition if it never had to wait: if it is the lock's first
-         * participant ever, or if the queue has not changed since.
+         * the holder joined the queue. That equals the time of acquisition only if the holder never had to wait, which
+         * is certain if it is the lock's first participant ever or if the queue has not changed since it joined.
          */
         @Nullable
         String heldSince(Function<Instant, String> format) {

@@ -141,8 +141,8 @@ final class CommandTable implements Commands {
     /**
      * {@inheritDoc}
      *
-     * <p>If a word names a command, the parser knows only that one, because reading the annotations of all commands
-     * takes longer than running most of them.
+     * <p>If the first word names a command, only that command is registered with the parser, because reading the
+     * annotations of all commands takes longer than running most of them.
      */
     @Override
     public CommandLine parser(BatonCommand baton, String... words) {
@@ -203,7 +203,10 @@ final class CommandTable implements Commands {
                 .replaceFirst("is not an? (long|int)$", "is not a valid integer");
     }
 
-    /** Runs the command. If it only groups other commands, as {@code baton} and {@code baton log} do, lists those. */
+    /**
+     * Runs the command. For a command that only groups subcommands, such as {@code baton} or {@code baton log}, prints
+     * its usage instead.
+     */
     private static int runOrShowHelp(ParseResult parsed) {
         Integer helped = CommandLine.executeHelpRequest(parsed);
         if (helped != null) {

@@ -79,7 +79,10 @@ record MemberChange(
         return reasonToWait(states);
     }
 
-    /** Returns why the new member cannot join yet, or null. Such a reason goes away once the member is in sync. */
+    /**
+     * Returns why the new member cannot join yet, or null if it can. Unlike other reasons to refuse a change, this one
+     * goes away once the member is in sync.
+     */
     @Nullable
     String reasonToWait(List<MemberState> states) {
         ServerAddress client = joining == null ? null : joining.client();

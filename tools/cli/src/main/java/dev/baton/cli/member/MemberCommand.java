@@ -149,8 +149,8 @@ public final class MemberCommand implements Callable<Integer> {
         List<ServerAddress> others = address == null ? List.of() : List.of(address);
         boolean isAnnounced = false;
         if (!wait.isZero()) {
-            // Probe once with the default timeouts, to tell the operator promptly why the command waits. With
-            // --timeout, each probe in the loop below waits that long for an unresponsive server.
+            // Probe once with the default timeouts, so that the operator is told promptly why the command is waiting.
+            // The probes in the loop below honor --timeout, and so can wait a long time for an unresponsive server.
             EnsembleState early = EnsembleProbe.runWithDefaultTimeouts(baton, others);
             isAnnounced = announce(change, early.members(), wait);
         }
@@ -168,7 +168,10 @@ public final class MemberCommand implements Callable<Integer> {
         }
     }
 
-    /** Prints why the command has to wait, if it does, and returns whether it does. */
+    /**
+     * Tells the operator if the command has to wait for the new member, and why. Returns whether such a note was
+     * printed.
+     */
     private boolean announce(MemberChange change, List<MemberState> states, Duration wait) {
         String reason = change.reasonToWait(states);
         if (reason == null || !reason.equals(change.refusal(states))) {

@@ -30,7 +30,7 @@ public final class MembershipOwner {
      */
     static void requireReconfig(BatonCommand baton, Member anyMember) throws InterruptedException {
         try {
-            // No configuration has this version, so the request never changes anything.
+            // No configuration has the version Long.MAX_VALUE, so this probing request never changes anything.
             baton.client().reconfig(Reconfiguration.ofJoining(anyMember.line()).withFromVersion(Long.MAX_VALUE));
         } catch (ServerErrorException e) {
             // Servers check first whether reconfig is enabled, so any other error means that it is.

@@ -89,7 +89,8 @@ public record AdminClient(
 
     /** Prepares a request, and fails if the host does not respond. The caller reads the response. */
     public HttpURLConnection open(String method, String command) throws IOException {
-        // If the command already names a member, that one wins, because the server uses the first value.
+        // If the command already has a member parameter, it takes precedence over the one appended here, because the
+        // server uses the first value.
         String query = member == null ? "" : (command.contains("?") ? "&" : "?") + "member=" + member;
         URL target = URI.create(url + "/commands/" + command + query).toURL();
         int port = target.getPort() < 0 ? target.getDefaultPort() : target.getPort();

@@ -14,8 +14,8 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * Finds the work queues at and below a path, recognizing them by their items, or by the state or dead-letter znodes
- * next to them.
+ * Finds the work queues at and below a path. A queue is recognized by its item znodes, or by sibling znodes that hold
+ * its claims, state or dead letters.
  */
 final class QueueFinder {
     private static final Pattern ITEM = Pattern.compile("queue-.*\\d{10}");
@@ -62,8 +62,9 @@ final class QueueFinder {
     }
 
     /**
-     * Returns whether the children are queue items. Claims have the same names but are ephemeral, so this checks one
-     * child's stat, starting with the newest, which is the least likely to have been deleted already.
+     * Returns whether a znode's children are queue items. Claims have the same names as items but are ephemeral, so
+     * this method checks the stat of one child. It tries the newest child first, which is the least likely to have been
+     * deleted already.
      */
     private boolean hasItems(String path, List<String> children) {
         try {

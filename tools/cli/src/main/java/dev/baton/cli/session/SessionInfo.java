@@ -76,8 +76,8 @@ public record SessionInfo(long id, String client, String member, long timeout, l
                     && !state.isAnswering()
                     && unseen.isEmpty()
                     && !ensemble.namedMembers().isEmpty()) {
-                // Skip an unresponsive server that is not a member. Servers without an ID come last, so all members
-                // have been seen by now, and this address must be obsolete.
+                // Skip an unresponsive server that is not a member. Servers without an ID are sorted last, so every
+                // member has already been seen at another address, and this address must be obsolete.
                 continue;
             }
             if (member != null) {

@@ -73,7 +73,8 @@ public final class BulkWriter {
     }
 
     private static void createLarge(BatonClient client, CreateRequest create) {
-        // A create also carries the ACL, so the largest values fit only into a setData.
+        // A create request also carries the ACL, so the largest values do not fit into it and must be written with a
+        // separate setData.
         boolean needsSetData = sizeOf(create) > REQUEST_BYTES_MAX
                 && sizeOf(new SetData.Request(create.path(), create.data(), 0)) <= REQUEST_BYTES_MAX;
         client.create(create.path(), needsSetData ? null : create.data(), optionsOf(create));

@@ -206,9 +206,9 @@ public final class ImportCommand extends ZnodeCommand {
     }
 
     /**
-     * Compares a batch with the ensemble, and returns what must change.
+     * Compares a batch of znodes from the export with the ensemble, and returns the changes to make.
      *
-     * @param isNew whether the whole subtree was missing, which saves the reads
+     * @param isNew whether the whole target subtree was missing, in which case no znodes are read
      * @param plans whether to record which sequence counters must be advanced
      */
     private List<Difference> stepsOf(BatonClient client, List<ZnodeState> part, boolean isNew, boolean plans)

@@ -102,9 +102,9 @@ public final class SequenceRestorer {
     }
 
     /**
-     * Writes the changes. A new parent is created in the same transaction that advances its sequence counter and
-     * creates its first child. If the counter were advanced later, running producers could take the names of the other
-     * children. Without the first child, the server could delete the parent as an empty container.
+     * Writes the changes. A single transaction creates a new parent, advances its sequence counter and creates its
+     * first child. If the counter were advanced later, running producers could take the names of the other children. If
+     * the first child were created later, the server could delete the parent as an empty container.
      */
     public void write(BatonClient client, List<Difference> steps, ProgressListener progress) {
         Map<String, Difference> unwritten = new LinkedHashMap<>();
@@ -210,7 +210,8 @@ public final class SequenceRestorer {
     }
 
     /**
-     * Fails if a counter is still behind. This is checked only after writing, because the data matters more.
+     * Fails if any sequence counter is still too low. This is checked only after the znodes have been written, because
+     * restoring their data matters more.
      *
      * @param rerunAdvice tells the operator how to run the command again
      */
@@ -246,8 +247,8 @@ public final class SequenceRestorer {
 
     /** Advances a parent's sequence counter to a value, and returns how far it is still behind afterwards. */
     private int advance(BatonClient client, String parent, int value) {
-        // Start by creating and deleting a single child. A Baton leader then sets the counter directly to the value,
-        // whereas other servers advance it by only one each time.
+        // Start by creating and deleting a single marker child. A Baton leader then sets the counter directly to the
+        // value, whereas other servers advance the counter by only one per child.
         int steps = Math.min(1, distance(client, parent, value));
         while (steps > 0) {
             List<OpRequest> requests = new ArrayList<>();

@@ -45,7 +45,7 @@ class EnsembleCheckTest {
                         "is running, but is not a member of the ensemble. Stop it, or add it with 'baton member add'."
                                 + " If you are adding it to the server.N entries, finish the rolling restart."));
 
-        // One member's address is unknown, so the second server could be that member.
+        // Member 2 has no matching server, so the unidentified server could be that member and must not be reported.
         Member other = Member.parse("server.2=10.0.0.2:2888:3888");
         assertThat(new EnsembleCheck(new EnsembleState(List.of(member, other), List.of(first, removed))).findings())
                 .contains(Finding.ok("member zk2:2181", "is serving as follower"));

@@ -248,7 +248,8 @@ class AnyMemberTest {
         awaitFollower();
         assertThat(run(0, "backup save " + dir.resolve("backup.zip"))).contains("backup.zip");
 
-        // The admin port is closed at the first server's address, and the second server is on this machine.
+        // The first server in the connect string has no open admin port, so the backup must fall back to the second,
+        // which is on this machine.
         int here = awaitFollower();
         connect = "127.0.0.2:1,localhost:" + servers.get(here).clientPort();
         admin = "http://{host}:" + servers.get(here).adminPort();
@@ -328,7 +329,8 @@ class AnyMemberTest {
         start(Place.MEMBER, "");
         connect += "," + otherConnect;
 
-        // An admin port reveals the server's ID, which a member of the other ensemble has too.
+        // The foreign server must be reported even if its admin port reveals a server ID that also exists in this
+        // ensemble.
         for (String admins : List.of(admin, admin + "," + otherAdmin)) {
             admin = admins;
             assertThat(run(ExitCode.FAILED, "status")).contains("SEPARATE", "belongs to another ensemble");
