@@ -68,7 +68,7 @@ public final class WindowOptions {
         return -warmUp;
     }
 
-    /** Returns the index after that of the last round. */
+    /** Returns the exclusive upper bound of the round indexes. */
     public int endRound() {
         return rounds;
     }

@@ -113,8 +113,8 @@ final class RecipeBenchmarks {
 
     /**
      * Measures an election with three participants, each with a separate session. The leader closes its latch, the next
-     * one is elected, and the first one rejoins at the back of the queue. The next leader has waited for a whole round,
-     * so it already watches the leader in both libraries.
+     * one is elected, and the first one rejoins at the back of the queue. The successor has been waiting for a whole
+     * round, so in both libraries it is already watching the current leader.
      *
      * @param rest idle time before each handover
      */

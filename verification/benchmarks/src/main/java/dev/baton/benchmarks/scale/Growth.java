@@ -47,7 +47,10 @@ record Growth(ServerOptions options, Duration warmUp, Duration window, PrintWrit
     /** Limits JIT compilation in the observers, because they share cores with the leader. */
     private static final List<String> OBSERVER_JVM = List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
-    /** Keeps at most {@code connectionsMax} sessions connected. Rows with more sessions show that limit. */
+    /**
+     * Measures growing numbers of idle sessions, of which at most {@code connectionsMax} are connected. A table row for
+     * more sessions than that also shows the number connected.
+     */
     void sessions(List<Integer> sizes, int connectionsMax) throws Exception {
         try (ServerProcess server = ServerProcess.start(ServerKind.BATON, options);
                 var sessions = new IdleSessions(server.port(), connectionsMax)) {

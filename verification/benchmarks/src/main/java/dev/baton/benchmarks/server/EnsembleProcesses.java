@@ -111,8 +111,9 @@ public final class EnsembleProcesses implements Deployment {
             int election = direct.election();
             if (links != null && id != other) {
                 quorum = links.quorumPort(id, other);
-                // An Apache server with a lower ID only asks its peer to connect back, which would bypass the proxies.
-                // Point it at an unused port, so that this request never arrives.
+                // An Apache server connects to a peer with a higher ID only to ask it to connect back, and that
+                // connection would bypass the proxies. Give the server an unused port for such a peer, so that the
+                // request never arrives.
                 boolean arrives = id > other || kind != ServerKind.APACHE;
                 election = arrives ? links.electionPort(id, other) : Ports.free();
             }

@@ -98,7 +98,10 @@ class ArchitectureTest {
                 .containsExactlyInAnyOrderElementsOf(declared);
     }
 
-    /** Ensures one parser per storage format. A new reader must use it, and be listed here. */
+    /**
+     * Ensures that there is only one parser per storage format. A new class that reads a format must use that parser,
+     * and must be added to this test.
+     */
     @Test
     void theParsersOfLogAndSnapshotHaveTheseCallers() {
         assertThat(usersOf("dev.baton.server.file.LogFiles"))

@@ -351,7 +351,10 @@ class ConsoleIT {
         assertThat(header()).contains("Health unknown").doesNotContain("may fail");
     }
 
-    /** The operator switches pages more often than the ten-second timer, which is shortened to one second. */
+    /**
+     * Switching pages must not keep resetting the console's ten-second timeout for a hung server. The test shortens
+     * that timeout to one second.
+     */
     @Test
     @Order(1)
     void switchingPagesDoesNotKeepAVerdictWhileTheServerHangs() {
@@ -896,7 +899,8 @@ class ConsoleIT {
                 local.follow("tree", "Modified");
                 apache.kill(1);
                 apache.kill(2);
-                // Requests that wait for a connection would delay the verdict.
+                // The console must report the outage promptly. Znode requests that block waiting for a connection would
+                // delay its health verdict.
                 local.awaitText("Not connected to any server");
                 local.awaitText("No quorum");
                 assertThat(beforeStart).contains("The members are unknown");

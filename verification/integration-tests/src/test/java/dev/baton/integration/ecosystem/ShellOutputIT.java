@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs one script in Apache's shell and in Baton's, on the same server, and compares what scripts read. */
+/**
+ * Runs the same commands in Apache's shell and in Baton's, against the same server, and checks that both print the same
+ * output, since users' scripts parse it.
+ */
 @ExtendWith(ServerLogs.class)
 @Tag("extended")
 class ShellOutputIT {

@@ -29,7 +29,10 @@ final class BackupFollower implements AutoCloseable {
         thread.start();
     }
 
-    /** Waits until the observer's files contain the last transaction and give a znode this value. */
+    /**
+     * Waits until the backup observer's files contain the ensemble's last transaction, and the znode has the given
+     * value in them.
+     */
     void awaitValue(String path, String value) {
         Terminal reader = new Terminal(Map.of());
         await("the transaction in the files of the observer")

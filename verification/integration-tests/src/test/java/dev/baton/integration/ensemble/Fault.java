@@ -128,8 +128,8 @@ enum Fault {
     };
 
     /**
-     * More than the number of writes that can be in flight, so some acknowledged writes must have begun during the
-     * fault.
+     * The number of writes to wait for during a fault. It exceeds the number that can be in flight, so some of them
+     * must have begun during the fault.
      */
     private static final int PROOF = 50;
 

@@ -41,15 +41,18 @@ class LeaderFaultsIT {
     private static final int IN_FLIGHT = 32;
 
     /**
-     * More than the number of writes that can be in flight, so some acknowledged writes must have begun during the
-     * fault.
+     * The number of writes to wait for during a fault. It exceeds the number that can be in flight, so some of them
+     * must have begun during the fault.
      */
     private static final int PROOF = 500;
 
-    /** More writes than a leader accepts while its disk hangs, unless it commits without its disk. */
+    /** A number of writes that a leader with a hung disk can reach only by committing without its own disk. */
     private static final int BACKLOG = 5_000;
 
-    /** Small enough that most faults involve a new log file, but large enough that snapshots do not fill the disks. */
+    /**
+     * The snapCount setting. It is small enough that most faults involve a new log file, but large enough that
+     * snapshots do not fill the disks.
+     */
     private static final int SNAP_COUNT = 1_000;
 
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -239,8 +239,8 @@ class MixedEnsembleIT {
         ensemble.member(2).spawn();
         ensemble.member(3).spawn();
         ensemble.awaitServing();
-        // The old leader must rejoin before the new one commits a write. After that, an Apache leader would send a
-        // snapshot, since it uses TRUNC only within one epoch.
+        // The old leader must rejoin before the new leader commits a write. If it rejoined later, an Apache leader
+        // would send a snapshot, since Apache uses TRUNC only within one epoch.
         ensemble.restart(1);
         awaitSynchronised(ensemble, 1, "TRUNC");
         write(ensemble, "/trunc-", 5);

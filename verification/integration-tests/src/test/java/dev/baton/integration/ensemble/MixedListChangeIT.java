@@ -78,8 +78,8 @@ class MixedListChangeIT {
     }
 
     /**
-     * Restarts members with a new member list, the leader last. In between, an Apache member does not serve if its list
-     * lacks the leader.
+     * Restarts members with a new member list, the leader last. Until all have restarted, an Apache member does not
+     * serve if its list lacks the leader.
      */
     private static void restartWith(
             EnsembleUnderTest ensemble, List<Integer> restarted, List<Integer> list, Ledger ledger) {

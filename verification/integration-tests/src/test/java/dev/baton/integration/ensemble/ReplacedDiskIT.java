@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Members 1 and 3 acknowledge a write while member 2 is down. Then member 3 returns with a new disk, or an old copy of
- * its disk. Without member 1, it must not elect a leader together with member 2, because neither has the write.
+ * its disk. While member 1 is down, members 2 and 3 must not elect a leader, because neither has the write.
  *
  * <p>Every build replaces a disk in a Baton ensemble. {@code -Dbaton.full=true} adds the old copy, and ensembles in
  * which one of the members runs Apache ZooKeeper.

@@ -244,7 +244,8 @@ class ReportedFaultsIT {
         try (EnsembleUnderTest ensemble = EnsembleUnderTest.named(
                 List.of(BATON, BATON, BATON),
                 settings ->
-                        // The members start without the third one after initLimit.
+                        // Use a short initLimit, since the first two members wait that long before they start without
+                        // the third.
                         settings.withConfig("initLimit", "4"))) {
             ensemble.names().forget(VICTIM);
             ensemble.member(OTHER).spawn();

@@ -99,7 +99,10 @@ class SecureEnsembleIT {
         return Boolean.getBoolean(FULL) ? Stream.concat(always, full) : always;
     }
 
-    /** First the last member leads, and then a member of the other kind, if there is one. */
+    /**
+     * Checks that the ensemble serves under two leaders: first the last member, and then a member of the other server
+     * product, if there is one.
+     */
     @ParameterizedTest(name = "{0} {1}")
     @MethodSource("ensembles")
     void membersOfBothKindsServeTogether(List<Part> parts, String name, UnaryOperator<ServerSettings> security)

@@ -148,7 +148,7 @@ class SeveralNetworksIT {
     @MethodSource("mixed")
     void membersOfBothKindsFindEachOtherInTheRemainingNetwork(List<Part> parts) {
         try (EnsembleUnderTest ensemble = ensemble(parts, Duration.ofMillis(500))) {
-            // The first connections must use network 2.
+            // Cut network 1 before starting, so that the members' first connections use network 2.
             ensemble.networks().cut(1);
             ensemble.start();
             EnsembleChecks.writeThroughAll(ensemble, "equal");

@@ -366,7 +366,7 @@ class TerminalSessionsIT {
                 .containsPattern(ensemble.member(leader).connectString() + " +UNREACHABLE")
                 .doesNotContain("Fine.");
         if (terminal.exitCode() == ExitCode.VOTER_MISSING) {
-            // On a slow machine, another member can lead by now.
+            // On a slow machine, another member may have become the leader by now.
             assertThat(output).contains(" is missing. No other member may fail.", " leader ");
         } else {
             assertThat(output).containsAnyOf("Clients cannot write, or their writes are very slow.", "No quorum");

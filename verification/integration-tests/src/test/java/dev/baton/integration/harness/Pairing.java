@@ -86,8 +86,8 @@ public enum Pairing {
      * Waits until Apache's leader has applied all transactions that its follower has applied.
      *
      * <p>Apache's leader checks quotas and ACLs against its applied transactions. A follower can reply before the
-     * leader has applied a new limit or ACL, and then the leader accepts a write that they forbid. Baton's leader also
-     * takes pending proposals into account, so this method does not wait for it.
+     * leader has applied a new limit or ACL, in which case the leader accepts a write that the new limit or ACL
+     * forbids. Baton's leader also takes pending proposals into account, so with Baton this method returns immediately.
      */
     public void awaitLeader() {
         if (ensemble && server == ServerProduct.APACHE) {

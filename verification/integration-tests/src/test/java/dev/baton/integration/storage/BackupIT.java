@@ -144,7 +144,8 @@ class BackupIT {
         assertThat(terminal.run("undo", "/config", "--at", good, "--from", data))
                 .contains("add --yes");
         assertThat(terminal.exitCode()).isEqualTo(ExitCode.USAGE);
-        // An undo below a chroot must be refused. The files have no /config at that path, so the undo would delete it.
+        // An undo below a chroot must be refused. The data files contain full paths, so the undo would not find the
+        // znode under its chrooted path, and would delete it.
         assertThat(terminal.run(
                         "undo", "/a", "--at", good, "--from", data, "--yes", "--connect", connectString + "/config"))
                 .contains("Remove /config from the connect string and use the full path /config/a.");

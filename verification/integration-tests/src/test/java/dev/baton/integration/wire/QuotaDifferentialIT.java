@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Sends the same random writes to both servers, one after the other, while quotas appear, change and disappear. Both
  * servers must reject the same writes, and have the same statistics after each step.
  *
- * <p>The test has no transactions of several writes. Apache's server checks each of these writes against the state
+ * <p>The test sends no multi transactions, because Apache's server checks each operation of a multi against the state
  * before the whole transaction.
  */
 @ExtendWith(ServerLogs.class)

@@ -71,9 +71,9 @@ final class ListInForce {
      * Returns whether the ensemble is guaranteed to survive a member restarting from this older disk image.
      *
      * <p>Every other voter must know that the member once had a longer history, and must not have lost data itself, so
-     * an ensemble with one voter never qualifies. One of the other voters must also know that the current membership is
-     * active. Otherwise they would still need a quorum of the previous membership, whose other members the operator may
-     * already have stopped.
+     * an ensemble with one voter never qualifies. At least one other voter must also know that the current membership
+     * is active. Otherwise an election would still need a quorum of the previous membership, whose members the operator
+     * may already have stopped.
      */
     boolean survives(long member, DiskCopy content) {
         return quorum.isVoter(member)

@@ -86,8 +86,8 @@ public final class StorageChecker {
     }
 
     /**
-     * Returns whether this disk, or the one that it replaces, has stored the history with this hash. The former disk
-     * counts because the leader can receive an acknowledgment after the operator has replaced it.
+     * Returns whether this disk, or the former disk that it replaces, has stored the history with this hash. The former
+     * disk counts because an acknowledgment can still reach the leader after the disk has been replaced.
      */
     boolean hasStored(long zxid, long chain) {
         return hasDurably(zxid, chain) || lost.chainAt(zxid) == chain;
@@ -214,8 +214,8 @@ public final class StorageChecker {
     }
 
     /**
-     * Marks as durable the operations that were submitted before the write of the recovered epoch, since the storage
-     * executes operations in order.
+     * Marks as durable all operations that were submitted before the one that wrote the recovered epoch, since the
+     * storage executes operations in order.
      */
     private void takeEpoch(long recovered, boolean isAccepted) {
         long reported = isAccepted ? accepted : current;

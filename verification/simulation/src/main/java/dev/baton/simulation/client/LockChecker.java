@@ -75,8 +75,8 @@ public final class LockChecker implements HistoryChecker.SessionListener {
     }
 
     /**
-     * Records that a participant has acquired the lock. Its znode may already be deleted; if not, no later participant
-     * can have acquired the lock.
+     * Records that a participant has acquired the lock. If its znode still exists, no participant with a later fencing
+     * token may have acquired the lock before it.
      */
     void admitted(LockProgram program, String path, long token) {
         context.reached(CoveragePoint.LOCK_ADMITTED);

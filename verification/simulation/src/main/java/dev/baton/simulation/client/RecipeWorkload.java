@@ -10,7 +10,10 @@ public interface RecipeWorkload {
     /** Starts the program of a process. */
     Program join(SimClient client, SeededRandom random);
 
-    /** Checks the rules that must hold at any time. The simulation calls this after each action of a program. */
+    /**
+     * Checks the invariants that must hold at all times. The simulation calls this whenever a simulated client has run
+     * any code.
+     */
     void check();
 
     /** Stops the programs from causing disruptions, such as deleting znodes by hand or cancelling calls. */

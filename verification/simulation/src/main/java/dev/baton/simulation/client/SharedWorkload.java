@@ -19,7 +19,7 @@ public final class SharedWorkload {
 
     /**
      * @param strictLeases whether leases can be relied on, because no clock runs too fast
-     * @param paceNanos mean time between two actions of a program at the start
+     * @param paceNanos the initial mean time that a simulated client waits between operations
      */
     public SharedWorkload(SimContext context, HistoryChecker historyChecker, boolean strictLeases, long paceNanos) {
         this.context = context;
@@ -38,7 +38,7 @@ public final class SharedWorkload {
         return historyChecker;
     }
 
-    /** Returns the current mean time between two actions of a program. */
+    /** Returns the current mean time that a simulated client waits between operations. */
     public long paceNanos() {
         return paceNanos;
     }
@@ -49,8 +49,9 @@ public final class SharedWorkload {
     }
 
     /**
-     * Allows for the weaker guarantees of Apache mode: leases behind an observer master, plain reads after a sync that
-     * a deposed leader has answered, and the order of a session across reconnections.
+     * Relaxes the checks for Apache mode, in which three things are not guaranteed: leases of clients behind an
+     * observer master, up-to-date reads after a sync that a deposed leader has answered, and session ordering across
+     * reconnections.
      */
     public void expectApache(BooleanSupplier hasDeposedApacheLeader) {
         hasDeposedLeader = hasDeposedApacheLeader;

@@ -84,7 +84,10 @@ public final class SimClient implements Host, Receiver {
     private long viewZxid;
     private long behindMasterUntilNanos;
 
-    /** Whether this connection exists only to close the session. Such a connection does not restore watches. */
+    /**
+     * Whether this client is closing its session. Replies on a connection that exists only for that purpose are exempt
+     * from the watch checks, since such a connection does not restore watches.
+     */
     private boolean closing;
 
     /**

@@ -61,7 +61,7 @@ public enum CoveragePoint {
     DISKS_LOST_WITHOUT_WRITES,
     /** A member notices that disks were replaced, and some acknowledged writes are on no disk. */
     DISKS_LOST_WITH_WRITES,
-    /** A quorum with replaced disks starts without any member that could notice it. */
+    /** A quorum of members with replaced disks starts without any member that could detect the data loss. */
     DISKS_LOST_UNNOTICED,
     /** All disks are replaced one by one, with no leader elected in between. */
     DISKS_LOST_IN_ROLLING_UPDATE,

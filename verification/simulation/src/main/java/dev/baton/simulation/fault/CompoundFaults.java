@@ -56,8 +56,8 @@ final class CompoundFaults {
     }
 
     /**
-     * Isolates the leader without its noticing. The other members lose power and forget the leader. One of them is
-     * elected, and crashes at about the time it chooses an epoch. The others then reconnect to the old leader.
+     * Isolates the leader without its noticing. The other members lose power and so forget the leader. They elect a new
+     * one, which crashes at about the time it chooses an epoch. The remaining members then reconnect to the old leader.
      */
     void coup(SimServer leader, long nanos, int orders) {
         context.reached(CoveragePoint.FAULT_COUP);
@@ -207,12 +207,12 @@ final class CompoundFaults {
     }
 
     /**
-     * Stops some members, so that they miss transactions. Then all processes stop, and the target comes back with a
-     * different disk. It forms a quorum with the members that were stopped first, but the ensemble must wait for the
-     * rest.
+     * Stops some members, so that they miss transactions. Then all processes stop, and the target member comes back
+     * with a different disk. The target forms a quorum with the members that were stopped first, but that quorum must
+     * wait for the remaining members.
      *
-     * @param source the member whose disk image from an earlier epoch the target gets, possibly the target itself; null
-     *     for an empty disk
+     * @param source the member whose disk image from an earlier epoch is given to the target, possibly the target
+     *     itself; null for an empty disk
      */
     void replaceDisk(SimServer target, long awayNanos, @Nullable SimServer source) {
         DiskCopy content = DiskCopy.empty();
@@ -255,8 +255,8 @@ final class CompoundFaults {
      * Lets a client reach only the old leader, while the other members elect a new one without the old leader noticing.
      * The old leader's replies then do not prove that the client's session is alive.
      *
-     * @param ticks how long the leader is paused and isolated; if the value is small, the other members leave the
-     *     leader instead
+     * @param ticks how long the old leader is paused and isolated; with a small value it is not paused, and its
+     *     connections to the other members are broken instead
      */
     void lonely(SimClient client, SimServer leader, long aloneNanos, int ticks) {
         for (SimServer other : servers) {
@@ -276,9 +276,9 @@ final class CompoundFaults {
     }
 
     /**
-     * Delays the write of a paused client on its way to its member, and again on its way to the leader. The leader
-     * receives no ACK in the meantime, so the write arrives after the close of the expired session is proposed but
-     * before it is committed.
+     * Delays a paused client's write, first on the way to the client's member and then on the way to the leader. The
+     * leader receives no ACKs in the meantime, so the write arrives after the leader has proposed closing the expired
+     * session, but before that proposal is committed.
      */
     void late(SimClient client, SimServer leader) {
         context.reached(CoveragePoint.FAULT_CLIENT_LATE);
@@ -305,8 +305,8 @@ final class CompoundFaults {
     }
 
     /**
-     * Breaks the connections between the leader and the others so that only the others notice. They immediately elect a
-     * new leader, and the old one does not find out until the client can reach them again.
+     * Breaks the connections between the leader and the other members so that only those members notice. They
+     * immediately elect a new leader, while the old leader remains unaware for the given time.
      */
     private void desert(SimClient client, SimServer leader, long nanos) {
         if (!leader.isLeader()) {

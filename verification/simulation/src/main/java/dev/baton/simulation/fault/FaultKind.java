@@ -73,8 +73,9 @@ public enum FaultKind {
      */
     COUP(2),
     /**
-     * A client can reach only the old leader while the others elect a new one. The old leader is paused for the given
-     * number of ticks. If that number is small, the others leave the old leader instead, without its noticing.
+     * A client can reach only the old leader while the other members elect a new one. The fault's amount is the number
+     * of ticks for which the old leader is paused. If the amount is small, the other members instead disconnect from
+     * the old leader without its noticing.
      */
     CLIENT_LONELY(4),
     /** A member that missed the last commits joins a new epoch, and dies while writing them to disk. */
@@ -85,12 +86,16 @@ public enum FaultKind {
      */
     FALSE_STARTS(2),
     /**
-     * Some members miss the last transactions. Then all processes stop, and one of the others comes back with a
-     * different disk: an empty one (amount 0), an old copy of its own (1), or an old copy of the second member's (2).
-     * It forms a quorum with those that missed the transactions. The rest come back later.
+     * Some members miss the last transactions. Then all processes stop, and one of the up-to-date members comes back
+     * with a different disk: an empty disk (amount 0), an old copy of its own disk (1), or an old copy of the disk of
+     * the fault's other member (2). That member forms a quorum with the lagging ones. The remaining members come back
+     * later.
      */
     DISK_REPLACED(4),
-    /** An operator moves the leadership to the second member. {@link FaultPlan} adds this to some of the runs. */
+    /**
+     * An operator transfers leadership to the member in the fault's {@code other} field. {@link FaultPlan} adds this
+     * fault to some of the runs.
+     */
     MOVE_LEADER(0);
 
     private final int weight;

@@ -127,8 +127,8 @@ final class BackgroundFaults {
     }
 
     /**
-     * Returns the server that a client reaches when it dials. Without a leader, it reaches no server, since followers
-     * then close their connections.
+     * Returns the server that a client actually reaches when it dials the given one. While a crashed leader has no
+     * successor, that is the crashed member, since the followers would only close the connection.
      */
     Host reached(Host wanted) {
         SimServer down = unreachable;

@@ -6,7 +6,7 @@ import java.util.List;
 
 /** The environment in which recipes run: their client process, and the threads for their work. */
 public interface HostEnvironment {
-    /** Starts the process of a client. */
+    /** Returns the simulated process in which a new client runs, starting it if necessary. */
     SimClient connect(SessionConfig config);
 
     /** Runs an action after a delay. The action may block. */
@@ -26,7 +26,7 @@ public interface HostEnvironment {
     /** Runs a callback on the event loop of a client, where nothing may block. */
     void onLoop(SimClient client, Runnable callback);
 
-    /** Runs a task in the process of a client, after all earlier tasks. */
+    /** Submits a task to a client's event loop. Tasks run in the order in which they were submitted. */
     void toLoop(SimClient client, Runnable order);
 
     /** Handles an exception from a listener. The client must still call its other listeners. */

@@ -32,7 +32,7 @@ public final class SimulatedJdk {
     /**
      * Binds the calling thread to a run.
      *
-     * @param afterwards called after each action of a process
+     * @param afterwards called each time a simulated client has run a callback or task
      */
     public static void enter(SimContext context, Runnable afterwards) {
         enter(context, new SingleThreadedHost(afterwards));

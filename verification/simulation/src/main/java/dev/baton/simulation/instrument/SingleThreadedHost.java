@@ -13,7 +13,7 @@ final class SingleThreadedHost implements HostEnvironment {
     private final Runnable afterwards;
     private @Nullable SimClient actor;
 
-    /** @param afterwards called after each action of a process */
+    /** @param afterwards called each time a simulated client has run a callback or task */
     SingleThreadedHost(Runnable afterwards) {
         this.afterwards = afterwards;
     }
@@ -40,7 +40,10 @@ final class SingleThreadedHost implements HostEnvironment {
         return now;
     }
 
-    /** Returns the current process, which has already started its session machine with its own settings. */
+    /**
+     * Returns the current simulated process. The configuration is ignored, because the process has already started its
+     * session with its own settings.
+     */
     @Override
     public SimClient connect(SessionConfig config) {
         return actor();

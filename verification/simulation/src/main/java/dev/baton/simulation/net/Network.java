@@ -80,7 +80,8 @@ public final class Network {
     }
 
     /**
-     * Heals one cut. Does nothing if {@link #healAll} was called since {@link #healings()} returned {@code healing}.
+     * Heals one cut from one host to another. The {@code healing} argument is the value that {@link #healings()}
+     * returned when the cut was made. If {@link #healAll} has been called since then, this method does nothing.
      */
     public void mend(Host from, Host to, int healing) {
         if (healing != healings || --cuts[pair(from, to)] > 0) {
@@ -126,7 +127,10 @@ public final class Network {
     /** The bandwidth of a link, as a segment size and the time needed to transmit one segment. */
     public record Bandwidth(int bytes, long nanos) {}
 
-    /** Limits what one host sends to the other as a leader or an observer master. Null removes the limit. */
+    /**
+     * Limits the bandwidth from one host to another on quorum connections, including those to an observer master. Null
+     * removes the limit.
+     */
     public void limitBandwidth(Host from, Host to, @Nullable Bandwidth limit) {
         bandwidths.compute(pair(from, to), (link, before) -> limit);
     }

@@ -50,8 +50,8 @@ public record MemberPlan(Way way, List<SortedSet<Long>> lists) {
 
     /**
      * Draws the next membership. It keeps a majority of the former voters, whose agreement is still needed after the
-     * others have stopped. They must also be a majority of the new membership, or the new members, which have no data,
-     * could form an ensemble on their own.
+     * removed ones have stopped. The voters that stay must also be a majority of the new membership, or the new
+     * members, which have no data, could form an ensemble on their own.
      */
     private static SortedSet<Long> next(SeededRandom random, SortedSet<Long> list) {
         SortedSet<Long> next = new TreeSet<>(list);

@@ -170,8 +170,8 @@ public final class Operator {
     }
 
     /**
-     * Gives the new configuration to the joining members and one existing member first, and partitions them from the
-     * others for a while. They can be a majority of the new membership, but not of the old one.
+     * Gives the new configuration first to the joining members and one existing member, and partitions this group from
+     * the others for a while. The group can be a majority of the new membership, but not of the old one.
      */
     private void separateFirst(List<Long> order, SortedSet<Long> from, SortedSet<Long> to) {
         SortedSet<Long> first = new TreeSet<>(to);
@@ -229,8 +229,8 @@ public final class Operator {
     }
 
     /**
-     * Replaces the disk of a member. The ensemble survives this if all other members know that the member has had data.
-     * Otherwise the operator starts the member with its old disk.
+     * Restarts a member with an empty disk, provided that the ensemble can survive that, which requires all other
+     * members to know that the member has had data. Otherwise the member is restarted with its old disk.
      */
     private void replaceDisk(long member) {
         stop(member);

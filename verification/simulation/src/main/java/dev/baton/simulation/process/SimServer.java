@@ -279,7 +279,10 @@ public final class SimServer implements SocketOwner {
         context.print("m" + number, "ends");
     }
 
-    /** Returns whether this member would find its files on a copy of the other member's disk. */
+    /**
+     * Returns whether this member uses the same log directory as the other, and so could run on a copy of the other's
+     * disk.
+     */
     public boolean canUseDiskOf(SimServer other) {
         return storageOptions.logDir().equals(other.storageOptions.logDir());
     }
@@ -396,7 +399,10 @@ public final class SimServer implements SocketOwner {
         pausedInput.wake();
     }
 
-    /** Kills the process after this many outputs, possibly in the middle of a step. */
+    /**
+     * Kills the process after this many further outputs, such as messages and disk writes, possibly in the middle of an
+     * event loop turn.
+     */
     public void crashAfter(int actions) {
         actionsUntilCrash = actions;
     }

@@ -50,8 +50,8 @@ final class SimStorage implements Storage {
     private final ArrayDeque<Runnable> reports = new ArrayDeque<>();
 
     /**
-     * The operations held for the next batch. The real log thread can end a batch after any operation, so these wait
-     * until the disk has reported the current one.
+     * The operations held back for the next batch. The real log thread can end a batch after any operation, so the
+     * simulation holds later operations back until the current batch has been reported as durable.
      */
     private final List<StorageOp> nextBatch = new ArrayList<>();
 

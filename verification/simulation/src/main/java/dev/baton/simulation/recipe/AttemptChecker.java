@@ -13,9 +13,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the attempts and dead letters of a work queue against the committed history. Every attempt is counted, no item is
- * delivered more often than allowed, and no item becomes a dead letter too early or because of the items beside it.
- * When all faults are healed, every item that comes due is acknowledged or becomes a dead letter.
+ * Checks the attempts and dead letters of a work queue against the committed history. Every attempt is counted, no item
+ * is delivered more often than allowed, and no item becomes a dead letter too early or because of other items that were
+ * being processed at the same time. When all faults are healed, every item that comes due is acknowledged or becomes a
+ * dead letter.
  */
 final class AttemptChecker implements RecipeChecker {
     /** One claim of an item. */
@@ -194,8 +195,8 @@ final class AttemptChecker implements RecipeChecker {
         } else if (attempt > 1) {
             recipeWorkloads.reached(CoveragePoint.RECIPE_WORK_RETRIED);
         }
-        // The number of crashes that an item can cause is bounded. After a crash, its last attempt runs without other
-        // items, so that a further crash can be blamed on it.
+        // An item can cause only a bounded number of crashes. After a crash, the item's last attempt runs with no other
+        // items in progress, so that a further crash can be blamed on that item.
         ViolationError.unless(
                 crashes
                         <= maxAttempts

@@ -20,8 +20,8 @@ final class CountDownLatchWorkload extends RecipeProgram {
     private static final int COUNT = 5;
 
     /**
-     * The number of actions after which the others start a new round, since the participant that should set the count
-     * may have died.
+     * The number of operations after which a participant stops waiting for the latch's count to be set and starts a new
+     * round, since the participant that should set the count may have died.
      */
     private static final int ARMING_DEEDS_MAX = 20;
 

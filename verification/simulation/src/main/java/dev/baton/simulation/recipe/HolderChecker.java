@@ -140,9 +140,9 @@ final class HolderChecker implements RecipeChecker {
     }
 
     /**
-     * Checks that participants become holders in order. A participant may become the holder although its znode has
-     * since been deleted, but not if the deletion came before it reached the front of the queue. The exception is a
-     * znode that was deleted manually before the participant watched it.
+     * Checks that participants become holders in order. A participant may become the holder even if its znode has been
+     * deleted, but only if the deletion came after the znode reached the front of the queue. A znode that was deleted
+     * manually before the participant watched it is exempt.
      */
     private void checkTurn(String what, Hold hold) {
         noteVacated(what);

@@ -17,9 +17,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A program whose locks have one fixed name and, in some runs, {@link ShortLivedNames} too. A random contender would
- * almost never arrive in the milliseconds in which a parent is being removed. So when a client reads the parents that it
- * is about to remove, this class sends contenders to them, from that client and from others.
+ * A simulated client that uses a lock with a fixed name and, in some runs, locks with {@link ShortLivedNames}. A random
+ * contender would almost never arrive in the milliseconds during which a lock's parent znode is being removed. So
+ * whenever a client reads the parents that it is about to remove, this class makes that client and others contend for
+ * those locks.
  */
 abstract class KeyedProgram extends RecipeProgram {
     static final String FIXED_NAME = "a";
@@ -56,8 +57,8 @@ abstract class KeyedProgram extends RecipeProgram {
     }
 
     /**
-     * Removes a parent that was in use a moment ago, as a closing client or the server may. Its recent users still expect
-     * it, so they only notice when the create of their own znode fails.
+     * Removes the parent znode of a lock that was in use a moment ago, as a closing client or the server may do. Recent
+     * users of the lock still assume that the parent exists, so they notice only when creating their own znode fails.
      */
     private void removeParent() {
         List<String> free = names.free();
@@ -76,7 +77,8 @@ abstract class KeyedProgram extends RecipeProgram {
             return;
         }
         String path = root + "/" + free.get(free.size() - 1);
-        // The write changes the version, which is the only way to defeat a delete that is already in flight.
+        // The setData changes the znode's version, which is the only way to make a delete that is already in flight
+        // fail.
         var replacement = client().transaction().delete(path).create(path, null).setData(path, null);
         track(replacement.commitAsync(), done -> {
             recipeWorkloads.reached(CoveragePoint.RECIPE_KEY_REPLACED);
@@ -102,9 +104,9 @@ abstract class KeyedProgram extends RecipeProgram {
     }
 
     private void sendContenders() {
-        // Send no more contenders once the run is winding down. Each one leaves another parent to remove, which
-        // triggers the next, whatever the workload's pace. With short epochs, their writes would force elections so
-        // often that no abandoned session could ever expire.
+        // Send no more contenders once the run is winding down. Each contender leaves another parent to remove, and
+        // each removal triggers more contenders, however slow the workload is. With short epochs, their writes would
+        // force elections so often that no abandoned session could ever expire.
         if (recipeWorkloads.isCalming()) {
             return;
         }

@@ -64,7 +64,7 @@ public final class LocalCopyWorkload implements RestoreWorkload {
     private int lastNumber = NO_LIMIT;
     private boolean writing;
 
-    /** @param paceNanos the mean time between two actions of a program */
+    /** @param paceNanos the mean time that a simulated client waits between operations */
     public LocalCopyWorkload(SimContext context, long paceNanos) {
         this.context = context;
         this.paceNanos = paceNanos;

@@ -144,7 +144,8 @@ final class LockWorkload extends KeyedProgram {
         for (String name : names) {
             Hold hold = holdOf(handle, name, weight, names.size() > 1);
             if (recipeWorkloads.recipe != Recipe.COHORT_LOCK) {
-                // Not recorded for a cohort lock, whose waiting time includes waiting for other threads of its process.
+                // The start of the wait is not recorded for a cohort lock, whose waiting time includes waiting for
+                // other threads of the same process.
                 hold.since(since);
             }
             mine.add(hold);

@@ -2,7 +2,10 @@ package dev.baton.simulation.recipe;
 
 /** The state that all programs of one run share for a recipe, and the rules that must hold among them. */
 interface RecipeChecker {
-    /** Checks the rules that must hold at any time. The simulation calls this after each action of a program. */
+    /**
+     * Checks the invariants that must hold at all times. The simulation calls this whenever a simulated client has run
+     * any code.
+     */
     default void check() {
         // The programs themselves check everything.
     }

@@ -63,7 +63,7 @@ abstract class RecipeProgram implements Program {
     /** Starts one action. */
     abstract void deed();
 
-    /** Returns the number of outstanding calls at which the program stops starting new actions. */
+    /** Returns the number of outstanding calls at which this simulated client stops starting new operations. */
     int pendingMax() {
         return 2;
     }
@@ -187,7 +187,9 @@ abstract class RecipeProgram implements Program {
         SimulatedJdk.afterNanos(nanos, () -> recipeWorkloads.guarded(action));
     }
 
-    /** Runs an action after a random delay, which averages this many action intervals. */
+    /**
+     * Runs an action after a random delay, whose mean is this many times the mean pause between a client's operations.
+     */
     void soon(int deeds, Runnable action) {
         later(1 + random.exponential(recipeWorkloads.workload.paceNanos() * deeds), action);
     }
@@ -215,8 +217,8 @@ abstract class RecipeProgram implements Program {
     }
 
     /**
-     * Closes a recipe and then runs an action. Aborting the call to close does not stop the closing, so this method
-     * then waits for it again.
+     * Closes a recipe and then runs an action. Aborting the call to close does not stop the recipe from closing, so in
+     * that case this method calls close again to wait for it to finish.
      */
     void afterClosing(Supplier<CompletableFuture<Void>> close, Runnable action) {
         track(close.get(), done -> action.run(), error -> {

@@ -243,7 +243,8 @@ public final class RecipeWorkloads implements RecipeWorkload {
     // ---- for programs ----
 
     /**
-     * Returns whether the programs must stop leaving, resigning and deleting znodes, so that liveness can be checked.
+     * Returns whether the simulated clients must stop leaving, resigning and deleting znodes, so that liveness can be
+     * checked.
      */
     boolean isCalming() {
         return calming;

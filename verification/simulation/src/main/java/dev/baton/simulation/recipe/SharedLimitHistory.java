@@ -37,8 +37,9 @@ final class SharedLimitHistory {
     }
 
     /**
-     * Checks that a permit was granted within a limit that its process may have known. The permits ahead of it are
-     * counted now, which gives a lower bound, since some may have been released after the grant.
+     * Checks that a permit was granted within a limit that its process may have known. The permits ahead of it in the
+     * queue are counted at the time of this call, which gives a lower bound, since some may have been released after
+     * the grant.
      */
     void granted(String permit, long begunZxid) {
         Znode leases = recipeWorkloads.historyChecker.tree().find(ZnodePath.parent(permit));

@@ -124,9 +124,9 @@ final class SimpleQueueWorkload extends RecipeProgram {
     }
 
     /**
-     * Waits until an aborted take must have put its item back, and then tells the checker that the item may not be
-     * lost. That is after enough round trips on an undisturbed connection. If the connection was disturbed or a request
-     * may have timed out, losing the item is allowed.
+     * Waits until an aborted take must have put its item back, which takes a few round trips on an undisturbed
+     * connection, and then tells the checker that the item must not be lost. If the connection was disturbed or a
+     * request may have timed out, losing the item is allowed.
      */
     private void resolveAborted(long begunNanos, int roundTrips) {
         if (lastStateChangeNanos >= begunNanos

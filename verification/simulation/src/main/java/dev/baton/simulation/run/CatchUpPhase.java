@@ -223,7 +223,8 @@ final class CatchUpPhase {
             }
         });
         victim.start();
-        // The member may need a snapshot, and the earlier phases can leave a tree of any size.
+        // Scale the timeout with the size of the tree: the member may need a snapshot, and the earlier phases can leave
+        // a tree of any size.
         int ticks = SLOW_TICKS_MAX + Math.toIntExact(history.tree().dataSizeBytes() / bytesPerTick);
         await("the return of a member", "C2", ticks, () -> victim.isServing() || !abandoned.isEmpty());
         ViolationError.unless(abandoned.isEmpty(), "C2", "member %s reports %s", victim.address(), abandoned);

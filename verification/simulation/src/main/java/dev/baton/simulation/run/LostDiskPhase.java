@@ -151,8 +151,8 @@ final class LostDiskPhase implements SimCluster {
         someQuorum().forEach(this::start);
         await("I15", "a new ensemble", EMPTY_WAIT_NANOS, this::runningMembersServe);
         servers.forEach(this::start);
-        // A restore from old disk images can be detected only if the other members have recorded a later epoch for the
-        // restored ones than the images contain.
+        // A restore from old disk images can be detected only if the epoch that the other members have recorded for the
+        // restored members is later than the epoch in the images.
         boolean restores = loss == Loss.RESTORED_QUORUM;
         writeInNewEpochs(restores ? 0 : random.nextInt(2));
         List<DiskCopy> images = servers.stream().map(LostDiskPhase::imageOf).toList();
@@ -236,8 +236,8 @@ final class LostDiskPhase implements SimCluster {
                                 ? CoveragePoint.DISKS_LOST_WITHOUT_WRITES
                                 : CoveragePoint.DISKS_LOST_WITH_WRITES);
         boolean mayBeKnown = servers.stream().anyMatch(server -> !victims.contains(server) && !gone.contains(server));
-        // Start the members with replaced disks first, and those with intact disks while the former are still waiting
-        // for missing voters. That wait is much longer if all running members are empty.
+        // Start the members with replaced disks first. Start those with intact disks while the first group is still
+        // waiting for missing voters, which it does for much longer if all of its members are empty.
         first.stream().filter(victims::contains).forEach(this::start);
         long waitNanos = loss == Loss.WIPED_QUORUM
                 ? Math.min(initLimit * options.tickNanos(), EMPTY_WAIT_NANOS)
@@ -248,8 +248,9 @@ final class LostDiskPhase implements SimCluster {
     }
 
     /**
-     * Gives every member an empty disk. The last old member runs alongside some of the new ones, either until they have
-     * copied its data, which must then survive, or only until they know that they have lost theirs.
+     * Gives every member an empty disk. The last member with data runs alongside some of the emptied ones for a while:
+     * either until they have copied its data, which must then survive, or only until they know that they have lost
+     * their own data.
      */
     private void replaceDisksInTurn(long acknowledged) {
         context.reached(CoveragePoint.DISKS_LOST_IN_ROLLING_UPDATE);

@@ -209,8 +209,8 @@ final class RestorePhase implements SimCluster {
         history = backup.history();
         workload.follow(history);
         servers.forEach(SimServer::start);
-        // Force up to two more elections. Each raises the zxids, so a server may accept a client that has seen newer
-        // data than the backup contains, and resume its session.
+        // Force up to two more elections. Each one raises the zxids, so a server may then accept a client that has seen
+        // newer data than the backup contains, and resume that client's session.
         for (int elections = random.nextInt(3); elections > 0; elections--) {
             runTicks(1);
             restart();

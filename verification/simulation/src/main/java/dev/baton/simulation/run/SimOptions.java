@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * @param lockers number of programs that take a lock
  * @param recipes the recipes that further programs use
  * @param players number of programs for each of these recipes
- * @param paceNanos mean time between two actions of a program
+ * @param paceNanos mean time that a simulated client waits between operations
  * @param fastClocks whether clocks may run fast, so that leases cannot be relied on
  * @param changes how an operator changes the members during the run, or null if they stay the same
  */
@@ -219,8 +219,8 @@ public record SimOptions(
     }
 
     /**
-     * Returns settings with which each member exchanges the identity of the ensemble. Otherwise a leader without this
-     * feature could not pass the identity on to new members, and they could choose another one.
+     * Returns settings with which a member exchanges the ensemble identity. A leader without this feature could not
+     * pass the identity on to new members, which might then choose a different one.
      */
     private static ZabConfig withIdentity(ZabConfig zab) {
         return zab.withFeatures(zab.features() | PeerFeatures.ENSEMBLE_ID);
@@ -330,8 +330,8 @@ public record SimOptions(
     }
 
     /**
-     * Returns the factor by which programs must slow down so that sessions can expire. A new leader resets every
-     * session's timeout, since it cannot know when the previous leader last heard from each client. An abandoned
+     * Returns the factor by which the simulated clients must slow down so that sessions can expire. A new leader resets
+     * every session's timeout, since it cannot know when the previous leader last heard from each client. An abandoned
      * session, with its ephemeral znodes, therefore expires only in an epoch that outlasts the timeout. Here an epoch
      * may be as short as a hundred transactions, which many clients would use up every time before the timeout elapses.
      *

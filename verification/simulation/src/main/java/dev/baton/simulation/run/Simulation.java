@@ -79,8 +79,8 @@ public final class Simulation implements SimCluster {
             FaultKind.DISK_STALL);
 
     /**
-     * The time allowed for all clients that wait for the same thing to get their turn, as a multiple of the mean time
-     * between two actions.
+     * The time allowed for all clients that wait for the same resource to get their turn, as a multiple of the mean
+     * time that a client waits between operations.
      */
     private static final int TURNS_MAX = 100;
 
@@ -418,8 +418,9 @@ public final class Simulation implements SimCluster {
         if (holdsWithin(ticksForTurns(), progress)) {
             return;
         }
-        // calmDown() underestimates the load of a run with long outages. If the epochs were still too short for an
-        // abandoned session to expire, waiters were rightly stuck behind its znodes, so slow down further.
+        // calmDown() underestimates the load of a run with long outages, so the epochs may still have been too short
+        // for an abandoned session to expire. In that case the waiters were legitimately stuck behind that session's
+        // znodes, so slow the workload down further and try again.
         double rate = (double) (historyChecker.decidedCount() - decidedBefore) / (context.now() - startNanos);
         long slowness = options.slowness(rate);
         workload.slowDown(slowness);
@@ -430,7 +431,10 @@ public final class Simulation implements SimCluster {
         return LEADER_TICKS_MAX + (int) (TURNS_MAX * workload.paceNanos() / options.tickNanos());
     }
 
-    /** Stops the disturbances of the recipe programs, and slows the workload down so that epochs outlast sessions. */
+    /**
+     * Stops the simulated clients from disrupting the recipes, and slows the workload down so that epochs outlast
+     * sessions.
+     */
     private void calmDown() {
         workload.slowDown(options.slowness((double) historyChecker.decidedCount() / context.now()));
         workloads.forEach(RecipeWorkload::calmDown);

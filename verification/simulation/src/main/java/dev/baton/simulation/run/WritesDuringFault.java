@@ -64,9 +64,10 @@ final class WritesDuringFault {
         if (options.members() == 1 || !quorum.isQuorum(sid -> sid != victim)) {
             return;
         }
-        // Use the short disk stall only if it cannot coincide with an election, which would take longer than the
-        // allowed gap. An election can happen if an epoch runs out of zxids, or if a voter is following as a non-voter:
-        // its disk then counts toward no quorum, so a stall at the leader forces one.
+        // Use the short disk stall only if it cannot coincide with an election, which would exceed the allowed gap
+        // between writes. An election can happen if an epoch runs out of zxids. It can also happen if a voter is
+        // following as a non-voter: that voter's disk then counts toward no quorum, so a stall at the leader forces an
+        // election.
         boolean mayStallBriefly = options.hasLongEpochs() && allVote(quorum);
         Trouble trouble = mayStallBriefly && random.oneIn(3) ? SHORT_STALL : random.of(LONG);
         // The probe avoids the faulty member, unless the fault is a disk stall: a member with a stalled disk must still
@@ -96,7 +97,8 @@ final class WritesDuringFault {
                 reachable,
                 context.now() + options.tickNanos(),
                 LONG.get(0).gapTicksMax());
-        // The delayed follow-up of an earlier fault may have stopped another member. One more fault would be too many.
+        // Inject the fault only if all members still serve. The delayed follow-up of an earlier fault may have stopped
+        // another member, and a second fault would then be too many.
         if (members.stream().allMatch(SimServer::isServing)
                 && (!trouble.equals(SHORT_STALL) || allAnswer(committedBefore))) {
             strike(trouble, victim);
@@ -164,8 +166,8 @@ final class WritesDuringFault {
                 appliedAt = context.now();
             }
             // With few proposals in flight, the probe's write can queue for several ticks behind those of other
-            // clients. That is not an outage as long as every member, including the faulty one, keeps applying their
-            // writes.
+            // clients. That is not an outage as long as every member, including the faulty one, keeps applying the
+            // other clients' writes.
             boolean queued = options.limitsProposals() && context.now() - appliedAt <= options.tickNanos() / 2;
             int allowedTicks = queued ? LONG.get(0).gapTicksMax() : gapTicksMax;
             long gap = context.now() - Math.max(begun, probe[0].succeededAt());

@@ -35,7 +35,7 @@ public final class AbortedCall implements RequestListener {
     private static final Duration SHORT = Duration.ofMillis(200);
     private static final Duration LONG = Duration.ofMinutes(10);
 
-    /** Longer than the longest back-off of a recipe. */
+    /** How long to wait for a recipe to finish any retries. It exceeds the longest backoff of any recipe. */
     private static final Duration SETTLE = Duration.ofMillis(1_500);
 
     /**
@@ -354,7 +354,8 @@ public final class AbortedCall implements RequestListener {
     }
 
     private void assertNothingIsLeft(long sessionId) throws InterruptedException {
-        // The client deletes the parents of its locks once they are idle, and an ancestor can take a second pass.
+        // Wait for two cleanup passes. The client deletes the parent znodes of its locks once they are idle, and may
+        // need a second pass for their ancestors.
         pass(SETTLE.plus(NodeCleaner.IDLE.multipliedBy(2)));
         requests = 0;
         pass(SETTLE.multipliedBy(2));

@@ -81,7 +81,10 @@ public final class RecipeCalls {
 
     private RecipeCalls() {}
 
-    /** Returns the calls by name. A name lists the methods that it covers, without the suffix {@code Async}. */
+    /**
+     * Returns the calls, keyed by name. Each name lists the recipe methods that the call covers, without the suffix
+     * {@code Async}.
+     */
     public static Map<String, Setup> all() {
         RecipeCalls all = new RecipeCalls();
         all.locks();
@@ -264,7 +267,7 @@ public final class RecipeCalls {
             c.isVoid(() -> leadership.publish("address"), () -> leadership.publishAsync("address"));
         });
         Maker<LeaderLatch> follower = c -> {
-            // A leader that does not resign when it is asked to.
+            // Create a bare znode that acts as the current leader, so that nothing resigns when asked to.
             c.other.create(
                     c.path + "/latch-",
                     DATA,
@@ -725,8 +728,8 @@ public final class RecipeCalls {
                         assertThat(others.current().number())
                                 .as("the active version")
                                 .isEqualTo(1);
-                        // Skip this check after a close or a timeout. Without a connection, the call cannot remove the
-                        // staged version, as its error message says.
+                        // Skip this check if the call was aborted by a close or a timeout. Without a connection, the
+                        // call cannot remove the staged version, and its error message says so.
                         if (!c.abort.is("CLOSE") && !c.abort.is("TIMEOUT")) {
                             assertThat(others.staged()).isEmpty();
                         }

@@ -188,7 +188,10 @@ class CatchUpTest {
         assertThat(abandonedTransfers(learner)).isEmpty();
     }
 
-    /** Writes at about two thirds of the rate of a thin link until the condition holds. */
+    /**
+     * Keeps writing until the condition holds, at about two thirds of the rate that the bandwidth-limited link can
+     * carry.
+     */
     private void writeUntil(BooleanSupplier condition) {
         for (int ticks = 0; !condition.getAsBoolean(); ticks++) {
             assertThat(ticks).as("ticks of writes").isLessThan(300);

@@ -513,8 +513,8 @@ class EnsembleTest {
             ensemble.ok(client, ScriptedClient.create(path, 0));
             ensemble.servers().forEach(SimServer::crash);
             ensemble.servers().forEach(server -> server.disk().slow(2 * Ensemble.MILLI));
-            // Start the two members with the shortest logs first. The one that stays down has at least as much on its
-            // disk.
+            // Start the two members with the shortest logs first. This is the worst case, since the member that stays
+            // down has at least as much on its disk as either of them.
             List<SimServer> poorestFirst = new ArrayList<>(ensemble.servers());
             poorestFirst.sort(Comparator.comparingLong(server -> server.stored().durableZxid()));
             poorestFirst.subList(0, 2).forEach(SimServer::start);

@@ -132,7 +132,8 @@ class LostDisksTest {
 
     /**
      * A member that has copied another voter's data must still count as having lost data. The copy may reach the zxid
-     * that the others recorded for it, and yet lack a write that it acknowledged with its old disk.
+     * that the others have recorded for this member, and yet lack a write that the member acknowledged with its old
+     * disk.
      */
     @Test
     void aMemberWithACopyStillCountsAsHavingLostData() {
@@ -188,8 +189,8 @@ class LostDisksTest {
     }
 
     /**
-     * Three members with empty disks must elect a leader and warn about the lost data. The last member with data is
-     * replaced after it has contacted the first empty one, but before that one has copied its data.
+     * Three members with empty disks must elect a leader and warn about the lost data. The last member with data loses
+     * its disk after the first empty member has contacted it, but before that member has copied the data.
      */
     @Test
     void threeEmptyMembersElectALeaderAndWarn() {
@@ -240,8 +241,8 @@ class LostDisksTest {
     }
 
     /**
-     * Installs what {@code baton restore} or {@code baton init} writes. The last member gets the same, or an empty disk,
-     * or a copy of the directory of a member that has already served.
+     * Starts two members with the files that {@code baton restore} or {@code baton init} writes. The third member gets
+     * the same files, an empty disk, or a copy of the directory of a member that has already served.
      */
     @ParameterizedTest
     @CsvSource({"restore, written", "restore, empty", "restore, copied", "init, written", "init, empty", "init, copied"

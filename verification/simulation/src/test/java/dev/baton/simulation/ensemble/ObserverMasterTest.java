@@ -142,7 +142,10 @@ class ObserverMasterTest {
         assertThat(ensemble.resume(client, observer).closeReason).isEqualTo(CloseReason.RESUME_REFUSED);
     }
 
-    /** The leader cannot see these session moves, because all three members reach it through the same follower. */
+    /**
+     * The session moves among a follower and its two observers. The leader cannot see these moves, because all three
+     * members reach it through that follower.
+     */
     @Test
     void aFormerConnectionWritesNothingAfterItsSessionHasMoved() {
         start(2, 2, config -> config);
@@ -176,8 +179,9 @@ class ObserverMasterTest {
     }
 
     /**
-     * A delayed, abandoned attempt to resume the session makes the observer master its owner again. The leader would
-     * then accept the observer's old write, so the master must refuse it.
+     * A delayed, abandoned attempt to resume a session makes the observer master the session's owner again. The leader
+     * would then accept an old write that the client sent through the observer, so the observer master must refuse that
+     * write.
      */
     @Test
     void anAbandonedAttemptAtTheMasterDoesNotReviveAnOldWriteOfAnObserver() {
@@ -227,7 +231,8 @@ class ObserverMasterTest {
         ScriptedClient client = ensemble.open(observer);
         ensemble.awaitEqual();
         abandonAttempt(client, masterOf(observer));
-        // A follower keeps its record of a session for twice the timeout.
+        // Wait until the observer master has forgotten the session, which a follower does after twice the session
+        // timeout.
         ensemble.run(3 * Ensemble.TIMEOUT_MILLIS * MILLI);
         ensemble.ok(client, ScriptedClient.create("/again", 0));
     }

@@ -27,8 +27,8 @@ class OverloadTest {
     }
 
     /**
-     * Keeps the leader at its limit of proposals in flight for much longer than a session timeout. Returns the last
-     * write.
+     * Sends enough writes to keep the leader at its limit of proposals in flight for much longer than a session
+     * timeout. Returns the last write.
      */
     private static ScriptedClient.Call flood(Ensemble ensemble, SimServer member) {
         List<ScriptedClient> writers = List.of(ensemble.open(member), ensemble.open(member));

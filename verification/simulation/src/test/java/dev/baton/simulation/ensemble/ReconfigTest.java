@@ -300,8 +300,9 @@ class ReconfigTest {
     }
 
     /**
-     * Has the leader propose three voters: itself, a follower and the fourth member, neither of which receives the
-     * proposal. The follower then dies permanently and the other old voters restart, so they need the fourth member.
+     * Makes the leader propose a configuration with three voters: itself, one follower and the fourth member. Neither
+     * that follower nor the fourth member receives the proposal. The follower then dies permanently and the other two
+     * old voters restart, so they need the fourth member for a quorum.
      */
     private static void interruptChangeThatNeeds(Ensemble ensemble, SimServer fourth) {
         ensemble.awaitAllServing();
