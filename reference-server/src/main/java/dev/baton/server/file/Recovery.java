@@ -369,7 +369,7 @@ final class Recovery {
         files.forEach(file -> used.add(file.path()));
         try (LogFiles log = new LogFiles(opener, files, lastZxid);
                 LoadThread thread = new LoadThread()) {
-            // Only Baton writes the ensemble file, so its presence means that a Baton member wrote the log. One batch
+            // Only Baton writes the ensemble file, so if it exists, assume that a Baton member wrote the log. One batch
             // of records may then span many minutes.
             log.setWrittenByMember(ensemble.load() != null);
             List<TxnEntry> batch = new ArrayList<>();

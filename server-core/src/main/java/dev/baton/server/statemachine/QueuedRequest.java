@@ -80,8 +80,8 @@ final class QueuedRequest {
     long readBytesUpTo;
 
     /**
-     * For a request that the server answers without a transaction: the error code of the reply. It is 0 for a request
-     * that closes a local session, in which case the connection is closed after the reply.
+     * For a {@link Kind#REFUSED} request: the error code of the reply. It is 0 for a request that closes a session that
+     * was opened in read-only mode, in which case the connection is closed after the reply.
      */
     int err;
 

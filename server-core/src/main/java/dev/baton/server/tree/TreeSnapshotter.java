@@ -45,7 +45,10 @@ public final class TreeSnapshotter {
     /** Full slices of znodes that were encoded early because they were about to change, waiting to be emitted. */
     private final ArrayDeque<byte[]> ahead = new ArrayDeque<>();
 
-    /** The znodes most recently encoded ahead of a change, which do not fill a slice yet. */
+    /**
+     * The most recently buffered bytes, which are not in {@link #ahead} yet: at first the sessions and ACLs, and then
+     * znodes that were encoded ahead of a change.
+     */
     private final WireWriter latest = new WireWriter();
 
     private long oldStateBytes;

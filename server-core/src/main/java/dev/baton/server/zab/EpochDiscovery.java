@@ -87,9 +87,11 @@ final class EpochDiscovery {
     }
 
     /**
-     * Assigns a version to the initial, unversioned configuration from the members' files. Members can then distinguish
+     * Proposes a configuration along with the new epoch, if one is needed. With static membership, that is a pending
+     * member list, or else the list in this member's file unless it is already active. With reconfiguration, it is the
+     * initial, unversioned configuration from the members' files, which gets a version so that members can distinguish
      * it from the configuration of a joining member, which may list only part of the ensemble (ZOOKEEPER-1783). The
-     * learners adopt the versioned configuration when they synchronize with this leader.
+     * learners receive the proposed configuration when they synchronize with this leader.
      */
     private void adoptFirstConfiguration() {
         if (context.lists.areStatic()) {

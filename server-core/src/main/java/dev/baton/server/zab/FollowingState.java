@@ -144,8 +144,8 @@ final class FollowingState implements RoleState {
     private long appendableAt = Election.NEVER;
 
     /**
-     * Whether the synchronization buffer has overflowed, so that entries were appended to the log before NEWLEADER
-     * arrived.
+     * Whether the synchronization buffer has overflowed, so that entries were appended to the log early instead of
+     * staying in the buffer. This can happen both before and after NEWLEADER.
      */
     private boolean overflowed;
 

@@ -273,8 +273,9 @@ final class ZabContext {
         quorum = lists.withFile(
                 newActive, next, next == null ? present : new JointQuorum(present, QuorumVerifier.of(next)));
         if (quorum.isVoter(self()) && !newActive.isVoter(self())) {
-            // This member is a voter only in the pending configuration, so it cannot be elected. It must still relay
-            // votes, because members that require a quorum of that configuration may be waiting for its vote.
+            // This member is a voter only in the pending configuration or in its own file, so it cannot be elected. It
+            // must still relay votes, because members that require a quorum of that configuration may be waiting for
+            // its vote.
             election.relayVotes();
         }
         election.configure(newActive, quorum);

@@ -54,8 +54,8 @@ public final class MemberRelay implements ServerEvents {
     private static final int CALLS_MAX = 32;
 
     /**
-     * The limit on concurrent read-only commands, which is lower than the overall limit. Anyone can send most read-only
-     * commands, so they must not crowd out the commands that make changes.
+     * The lower limit for admitting a command that neither changes state nor exports all data. Anyone can send most
+     * such commands, so they must not crowd out the others.
      */
     private static final int READS_MAX = 16;
 

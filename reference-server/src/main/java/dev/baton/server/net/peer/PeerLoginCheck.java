@@ -131,8 +131,8 @@ final class PeerLoginCheck {
 
     /**
      * Returns why a Kerberos principal cannot belong to a member, or an empty string if it can. The principal must
-     * contain the host of a member. A principal without a host is accepted only if it is this member's own, since any
-     * user of the realm could otherwise log in.
+     * contain the host of a member. A principal without a host must be this member's own, if this member has one, since
+     * any user of the realm could otherwise log in.
      *
      * @param own this member's principal, or null if it does not authenticate to others
      */

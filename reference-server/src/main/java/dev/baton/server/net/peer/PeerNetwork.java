@@ -311,8 +311,8 @@ public final class PeerNetwork implements PeerConnections {
     }
 
     /**
-     * Reports that a quorum connection from the given local address has failed, so that election connections that use
-     * the same address are closed and reopened.
+     * Closes the election connections that use the given local address, so that they are reopened on a working network.
+     * Called after a quorum connection has had to move from that address to another one.
      */
     void networkFailed(InetAddress ownAddress) {
         election.closeConnectionsAt(ownAddress);

@@ -144,8 +144,8 @@ public final class Election {
     }
 
     /**
-     * Makes this member pass on the best vote that it has heard, even though it is not a voter. Another member may know
-     * a later configuration that makes this member a voter, and may be waiting for its vote. Members that know no such
+     * Makes this member pass on the best vote that it has heard, even if it is not a voter. Another member may know a
+     * later configuration that makes this member a voter, and may be waiting for its vote. Members that know no such
      * configuration ignore the vote.
      */
     public void relayVotes() {
@@ -185,9 +185,9 @@ public final class Election {
     }
 
     /**
-     * Makes a member that has just started wait for the voters that it has not heard from. Only those voters may know
-     * that this member and the rest of its quorum have lost data. The member still follows a leader that another member
-     * is already following, because that other member has done the waiting.
+     * Makes a member that has just started wait for the voters that it has not heard from. Those voters may be the only
+     * ones that know that this member and the rest of its quorum have lost data. The member still follows a leader that
+     * another member is already following, because that other member has done the waiting.
      *
      * @param withDataUntil the deadline if the candidate has data
      * @param withoutDataUntil the deadline if the candidate would start a new, empty ensemble
@@ -478,7 +478,7 @@ public final class Election {
         }
         onVoterHeard(from, leader != Vote.NOBODY);
         if (!quorum.isVoter(leader)) {
-            // The vote itself is unusable, but it shows that its sender has no better candidate, which can complete the
+            // The vote is unusable. But if it names no candidate, its sender has just abstained, which can complete the
             // election.
             reconsider(nowNanos);
             return;
@@ -683,8 +683,9 @@ public final class Election {
                 && !histories.includeAllVoters(supporters)) {
             return Hold.Cause.NEW_ENSEMBLE;
         }
-        // Don't elect an empty candidate if any voter has named a candidate with data. The check for lost data misses
-        // this case when the empty members never had any, for example when one server grows to three.
+        // Unless all voters agree, don't elect an empty candidate if any voter has named a candidate with data. The
+        // check for lost data misses this case when the empty members never had any, for example when one server grows
+        // to three.
         return isWithoutData(vote) && dataHeard && !histories.includeAllVoters(supporters)
                 ? Hold.Cause.DATA_ELSEWHERE
                 : null;

@@ -184,8 +184,8 @@ public final class ReportedHistories {
      * Records that this member is serving, and lowers the voters' high-water marks to the history that it got from its
      * leader.
      *
-     * <p>A higher mark may come from a history that the ensemble has abandoned, for example in a restore. No voter
-     * could ever reach it, so all would appear to have lost data and later elections would be blocked. If a higher mark
+     * <p>A higher mark may come from a history that the ensemble has abandoned, for example in a restore. Its voter
+     * could never reach it, and so would appear to have lost data, which could block later elections. If a higher mark
      * is valid, the leader will send it again.
      */
     public void onServing(long servingLeader, HistoryEnd history) {

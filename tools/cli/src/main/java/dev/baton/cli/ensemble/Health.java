@@ -148,7 +148,7 @@ public record Health(Verdict verdict, int exitCode) {
     /**
      * Returns the health of each listed member. If no server was matched to a member, a remaining server with an
      * unknown ID stands in for it, and is shown under its address. If there is no such server, the member's state is
-     * unknown.
+     * unknown, except that a voter counts as serving if the leader reports that all voters are in sync.
      */
     private static List<MemberHealth> membersOf(EnsembleState ensemble) {
         List<MemberHealth> members = new ArrayList<>();

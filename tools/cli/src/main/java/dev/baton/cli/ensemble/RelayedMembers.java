@@ -34,7 +34,7 @@ final class RelayedMembers {
     private final ServerQueries queries;
     private final UnaryOperator<String> machineOf;
 
-    /** The responses of one member, as relayed by another member's admin port. */
+    /** The responses of one member, as obtained through the gateway's admin port. */
     private record Relayed(String srvr, Map<String, @Nullable Object> metrics) {}
 
     /**
@@ -158,7 +158,7 @@ final class RelayedMembers {
 
     /**
      * Concurrently queries the members whose own admin port has not responded, by relaying through the gateway, which
-     * is another member's admin port.
+     * is the admin port of one reachable member.
      *
      * @param port the client port to show for a member whose entry has none
      * @param brief whether to skip members that are probably down

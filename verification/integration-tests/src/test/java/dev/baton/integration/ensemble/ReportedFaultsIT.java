@@ -46,7 +46,7 @@ class ReportedFaultsIT {
 
     private static final int DISK_MEGABYTES = 64;
 
-    /** The member into which the faults are injected. With equal data it never wins an election. */
+    /** The member into which most of the faults are injected. With equal data it never wins an election. */
     private static final int VICTIM = 1;
 
     private static final int OTHER = 2;

@@ -84,7 +84,10 @@ final class SimFile {
         writtenTo = 0;
     }
 
-    /** Returns whether this content, left by a power cut, contains only part of the unsynced writes. */
+    /**
+     * Returns whether any unsynced data has survived in this content, left by a power cut. The caller must already have
+     * ruled out that all of it has survived.
+     */
     boolean isTorn(byte[] left) {
         return !Arrays.equals(left, 0, left.length, durable, 0, left.length);
     }

@@ -96,8 +96,8 @@ final class BackgroundFaults {
     }
 
     /**
-     * Crashes a member if no request is in flight. It also breaks all client connections, so that no later request ends
-     * up with an unknown outcome.
+     * Crashes a member, but only while all members are serving and no request is in flight. It also breaks all client
+     * connections, so that no later request ends up with an unknown outcome.
      */
     private long crash() {
         SimServer server = random.of(servers);

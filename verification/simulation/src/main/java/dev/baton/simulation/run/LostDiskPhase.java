@@ -96,7 +96,7 @@ final class LostDiskPhase implements SimCluster {
     private final List<SimServer> servers = new ArrayList<>();
     private final long[] startedAt;
 
-    /** The members whose disks are lost and that stay down until the operator starts them. */
+    /** The members that stay down until the operator starts them, by which time they have lost their disks. */
     private final List<SimServer> gone = new ArrayList<>();
 
     private final List<SimServer> forced = new ArrayList<>();

@@ -478,7 +478,7 @@ public final class Simulation implements SimCluster {
                 && members().stream().allMatch(server -> server.view().digest().equals(wanted));
     }
 
-    /** Checks that pings alone keep a session alive, through any member (rule G8). */
+    /** Checks that pings alone keep a session alive, through any member (the converse of rule G8). */
     private void idle() {
         List<Long> sessions = clients.stream()
                 .filter(SimClient::isConnected)
