@@ -17,9 +17,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A program that repeatedly acquires a lock, uses the resource that it guards, and releases it. It runs the production
- * state machine, with a simulated driver in place of the threaded one. The simulated driver renews the lease, reports
- * promptly when the lease is in doubt, and gives the lock to the program only while the lease is valid.
+ * A client program that repeatedly acquires a lock, uses the resource that it guards, and releases it. It runs the
+ * production state machine, with a simulated driver in place of the threaded one. The simulated driver renews the
+ * lease, reports promptly when the lease is in doubt, and gives the lock to the program only while the lease is valid.
  */
 public final class LockProgram implements Program {
     /** The state of the program's hold on the lock. */

@@ -29,7 +29,7 @@ import dev.baton.wire.op.Sync;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A program that reads, writes and watches both registers shared with other clients and znodes of its own. */
+/** A client program that reads, writes and watches both registers shared with other clients and znodes of its own. */
 public final class ReadWriteProgram implements Program {
     private static final int ANY_VERSION = -1;
     private static final int BURST = 12;

@@ -1,6 +1,8 @@
 package dev.baton.simulation.client;
 
-/** The recipes that the programs of a run can use. Each has its program in {@code simulation.recipe}. */
+/**
+ * The recipes that the simulated clients of a run can use. Each has its client program in {@code simulation.recipe}.
+ */
 public enum Recipe {
     MUTEX,
     READ_WRITE_LOCK,

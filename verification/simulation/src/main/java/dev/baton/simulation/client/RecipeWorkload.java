@@ -2,12 +2,12 @@ package dev.baton.simulation.client;
 
 import dev.baton.simulation.context.SeededRandom;
 
-/** The programs of one run that use the same recipe, and the rules that must hold among them. */
+/** The client programs of one run that use the same recipe, and the rules that must hold among them. */
 public interface RecipeWorkload {
     /** Sets the number of participating processes. */
     void expect(int processes);
 
-    /** Starts the program of a process. */
+    /** Starts the client program of a simulated process. */
     Program join(SimClient client, SeededRandom random);
 
     /**

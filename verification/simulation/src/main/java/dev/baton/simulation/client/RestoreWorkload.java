@@ -4,7 +4,7 @@ import dev.baton.simulation.check.HistoryChecker;
 import dev.baton.simulation.context.SeededRandom;
 import java.util.List;
 
-/** Programs that keep running while the history of their ensemble is replaced. */
+/** Client programs that keep running while the history of their ensemble is replaced. */
 public interface RestoreWorkload {
     /** Returns the program for a process that starts. */
     Program join(SimClient client, SeededRandom random);

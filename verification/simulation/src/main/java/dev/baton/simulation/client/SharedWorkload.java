@@ -5,7 +5,7 @@ import dev.baton.simulation.check.HistoryChecker;
 import dev.baton.simulation.context.SimContext;
 import java.util.function.BooleanSupplier;
 
-/** The state that all programs of a run share. */
+/** The state that all client programs of a run share. */
 public final class SharedWorkload {
     final SimContext context;
     final HistoryChecker historyChecker;

@@ -34,7 +34,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A client process, made up of a production session machine, a transport on the simulated network, and a program. */
+/**
+ * A client process, made up of a production session machine, a transport on the simulated network, and a
+ * {@link Program} that issues the requests.
+ */
 public final class SimClient implements Host, Receiver {
     /** Receives each reply before the client acts on it. */
     interface AnswerListener {

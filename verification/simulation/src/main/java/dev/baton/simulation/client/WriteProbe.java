@@ -7,7 +7,7 @@ import dev.baton.data.CreateMode;
 import dev.baton.wire.op.Create2;
 import dev.baton.wire.op.SetData;
 
-/** A program that writes at a steady pace and records the time of the last successful write. */
+/** A client program that writes at a steady pace and records the time of the last successful write. */
 public final class WriteProbe implements Program {
     private static final String PATH = "/probe";
     private static final int ANY_VERSION = -1;

@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads the recipes, the client API and the programs that use them, redirecting calls as the package documentation
- * describes.
+ * Loads the recipes, the client API and the simulated client programs that use them, redirecting calls as the package
+ * documentation describes.
  */
 public final class InstrumentingClassLoader extends ClassLoader {
     private static final String HOME = "dev/baton/simulation/instrument/";
@@ -102,7 +102,7 @@ public final class InstrumentingClassLoader extends ClassLoader {
         return all;
     }
 
-    /** Creates the programs of one run that use a recipe. */
+    /** Creates the client programs of one run that use a recipe. */
     public static RecipeWorkload cast(SharedWorkload workload, Recipe recipe) {
         try {
             return (RecipeWorkload) PROGRAMS.loadClass(CAST)
@@ -113,7 +113,7 @@ public final class InstrumentingClassLoader extends ClassLoader {
         }
     }
 
-    /** Creates the programs that keep local copies of data while the ensemble is restored. */
+    /** Creates the client programs that keep local copies of data while the ensemble is restored. */
     public static RestoreWorkload restoreWorkload(SimContext context, long paceNanos) {
         try {
             return (RestoreWorkload) PROGRAMS.loadClass("dev.baton.simulation.recipe.LocalCopyWorkload")

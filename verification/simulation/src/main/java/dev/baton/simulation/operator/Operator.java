@@ -50,7 +50,7 @@ public final class Operator {
     /**
      * @param machines all machines, with or without a member
      * @param configs the settings of a member on each machine; the operator changes only their lists of members
-     * @param clients creates a client process with a program
+     * @param clients creates a client process that runs a workload
      */
     public Operator(
             SimContext context,

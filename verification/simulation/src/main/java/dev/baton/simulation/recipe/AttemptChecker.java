@@ -151,7 +151,7 @@ final class AttemptChecker implements RecipeChecker {
     }
 
     /**
-     * Records that a program has received an item.
+     * Records that a client program has received an item.
      *
      * @param held the tokens of the other items that the program is working on
      */
@@ -217,7 +217,7 @@ final class AttemptChecker implements RecipeChecker {
         claim(token).failConfirmed = true;
     }
 
-    /** Records that a program is about to purge a dead letter. */
+    /** Records that a client program is about to purge a dead letter. */
     void purging(long item) {
         purged.add(item);
     }

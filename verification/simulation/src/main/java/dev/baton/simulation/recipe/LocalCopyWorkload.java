@@ -36,8 +36,8 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Programs that write, delete and recreate a few znodes, and track them with caches and views. Once writes stop, each
- * copy must equal the committed data. A counter may return only values that a committed increment produced.
+ * Client programs that write, delete and recreate a few znodes, and track them with caches and views. Once writes stop,
+ * each copy must equal the committed data. A counter may return only values that a committed increment produced.
  */
 public final class LocalCopyWorkload implements RestoreWorkload {
     private static final String ROOT = ZnodeHistory.RECIPES + "copies";

@@ -2,7 +2,7 @@ package dev.baton.simulation.recipe;
 
 import dev.baton.simulation.context.ViolationError;
 
-/** Checks that the values that one program sees never decrease. */
+/** Checks that the values that one client program sees never decrease. */
 final class MonotonicChecker {
     private final RecipeProgram program;
     private long last;

@@ -1,6 +1,6 @@
 package dev.baton.simulation.recipe;
 
-/** The state that all programs of one run share for a recipe, and the rules that must hold among them. */
+/** The state that all client programs of one run share for a recipe, and the rules that must hold among them. */
 interface RecipeChecker {
     /**
      * Checks the invariants that must hold at all times. The simulation calls this whenever a simulated client has run

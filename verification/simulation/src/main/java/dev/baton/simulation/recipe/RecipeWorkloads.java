@@ -23,7 +23,10 @@ import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** All programs of a run that use the same recipe. {@code InstrumentingClassLoader} creates this class by its name. */
+/**
+ * All client programs of a run that use the same recipe. {@code InstrumentingClassLoader} creates this class by its
+ * name.
+ */
 public final class RecipeWorkloads implements RecipeWorkload {
     private static final int VANDALS_ONE_IN = 3;
 

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Adds items to a work queue and processes them, each item by one participant at a time. Some attempts fail, and some
- * items kill the process that receives them. After all faults are healed, the programs drain the queue: each item ends
- * up acknowledged or as a dead letter, unless it is delayed beyond the end of the run.
+ * items kill the process that receives them. After all faults are healed, the client programs drain the queue: each
+ * item ends up acknowledged or as a dead letter, unless it is delayed beyond the end of the run.
  */
 final class WorkQueueWorkload extends RecipeProgram {
     private static final String CLAIMS = "-claims";

@@ -43,10 +43,10 @@ import org.jspecify.annotations.Nullable;
  * @param networkDelayMax longest network delay without faults, in nanoseconds
  * @param diskLatencyMax longest latency of a healthy disk, in nanoseconds
  * @param sessionMillis session timeout that clients request
- * @param workers number of programs that read and write
- * @param lockers number of programs that take a lock
- * @param recipes the recipes that further programs use
- * @param players number of programs for each of these recipes
+ * @param workers number of client programs that read and write
+ * @param lockers number of client programs that take a lock
+ * @param recipes the recipes that further client programs use
+ * @param players number of client programs for each of these recipes
  * @param paceNanos mean time that a simulated client waits between operations
  * @param fastClocks whether clocks may run fast, so that leases cannot be relied on
  * @param changes how an operator changes the members during the run, or null if they stay the same
@@ -151,7 +151,7 @@ public record SimOptions(
         return node.withEnsemble(zab.withFeatures(PeerFeatures.SNAPSHOT_ON_DEMAND));
     }
 
-    /** Local sessions must be upgradable to global ones, because the programs create ephemeral znodes. */
+    /** Local sessions must be upgradable to global ones, because the workloads create ephemeral znodes. */
     private static ServerConfig withLocalSessions(ServerConfig node) {
         return node.withSessions(node.sessions().withLocal(SessionPolicy.Local.UPGRADED));
     }
