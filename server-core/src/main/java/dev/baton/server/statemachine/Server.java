@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * A complete server as a state machine without threads, clocks or I/O. It has one method for each event, and collects
  * the resulting work in {@link #out()}. This class is not thread-safe.
  *
- * <p>In each turn, the driver does the following:
+ * <p>The caller, known as the driver, does the following in each turn of the event loop:
  *
  * <ol>
  *   <li>It calls {@link #beginTurn}.
@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>It processes the outbox.
  * </ol>
  *
- * <p>The {@link ZabMachine} never calls the server. Instead, every event that reaches the core or a client finishes
- * with {@link #takeResults()}, which drains the core's results, so event handling is never reentrant.
+ * <p>The {@link ZabMachine} never calls the server. Instead, every event that involves ZAB or a client finishes with
+ * {@link #takeResults()}, which drains the ZAB results, so event handling is never reentrant.
  *
  * <p>The server rejects a bad message or request before changing any state. An exception from one of these methods
  * therefore indicates a bug, and the driver must not use the server afterwards.
@@ -67,7 +67,10 @@ public final class Server implements PeerListener {
     private boolean started;
     private boolean halted;
 
-    /** The configuration that the znode {@code /zookeeper/config} shows, or will show after its transaction. */
+    /**
+     * The configuration that the znode {@code /zookeeper/config} contains, or will contain once the reconfiguration
+     * transaction is applied.
+     */
     private EnsembleConfig publishedConfig;
 
     /** The token of the storage operation that built the current tree, or 0. */
@@ -509,8 +512,8 @@ public final class Server implements PeerListener {
     // ---- operators ----
 
     /**
-     * Records a sample for the {@link Trends}. The driver calls this method once {@link Trends#millisUntilSample} has
-     * elapsed.
+     * Records a sample for the {@link Trends}. The event loop calls this method once {@link Trends#millisUntilSample}
+     * has elapsed.
      *
      * @param syncMicros the 99th percentile of the recent disk syncs, or {@link PeerMessage.Sample#NONE}
      */
@@ -536,8 +539,9 @@ public final class Server implements PeerListener {
     }
 
     /**
-     * Returns the tree for a final snapshot at shutdown, once no more events are delivered. Returns null if the server
-     * was not serving, because the tree may then contain transactions that were never committed.
+     * Returns the tree for a final snapshot at shutdown. Call this only after the last event has been delivered.
+     * Returns null if the server was not serving, because the tree may then contain transactions that were never
+     * committed.
      */
     public @Nullable DataTree committedTree() {
         return context.isServing() && !halted && !awaitsTree() ? context.tree : null;
@@ -685,12 +689,12 @@ public final class Server implements PeerListener {
             context.digests.beginLeading();
         }
         if (context.config.features().protectRoot()) {
-            // This also proposes the root znode's protected ACL, unless the leader must first compare digests with its
-            // learners.
+            // Admitting writers first proposes the root znode's protected ACL, unless the leader must still compare
+            // digests with its learners.
             service.admitWriters();
         }
-        // Don't report here that a standalone server has started serving. It is ready before its ports are open, so the
-        // driver reports it once they are.
+        // Don't report here that a standalone server has started serving, because its ports are not open yet. The code
+        // that opens the ports reports it afterwards.
         boolean restored = builtTreeToken != 0;
         if (!zab.isStandalone() || restored) {
             reportService();

@@ -24,8 +24,8 @@ final class EpochDiscovery {
         this.context = context;
         this.learners = learners;
         ReportedHistories histories = context.election.histories();
-        // Also consider the epochs that the voters are known to have reached earlier: a voter that has lost its disk no
-        // longer reports the epoch that it once promised.
+        // Also consider the epochs that the voters are known to have reached in the past, because a voter that has lost
+        // its disk no longer reports the epoch that it once promised.
         agreement = new EpochAgreement(
                 context.quorum(),
                 context.self(),
@@ -87,9 +87,11 @@ final class EpochDiscovery {
     }
 
     /**
-     * Assigns a version to the initial, unversioned configuration from the members' files. Members can then distinguish
+     * Proposes a configuration along with the new epoch, if one is needed. With static membership, that is a pending
+     * member list, or else the list in this member's file unless it is already active. With reconfiguration, it is the
+     * initial, unversioned configuration from the members' files, which gets a version so that members can distinguish
      * it from the configuration of a joining member, which may list only part of the ensemble (ZOOKEEPER-1783). The
-     * learners adopt the versioned configuration when they synchronize with this leader.
+     * learners receive the proposed configuration when they synchronize with this leader.
      */
     private void adoptFirstConfiguration() {
         if (context.lists.areStatic()) {

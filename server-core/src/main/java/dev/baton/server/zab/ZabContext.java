@@ -59,7 +59,7 @@ final class ZabContext {
     /** Whether this member's data differs from that of a quorum. It stays true until a snapshot replaces the data. */
     boolean diverged;
 
-    /** Whether this member stays out of the ensemble until it restarts, because snapshots did not repair its data. */
+    /** Whether this member must stay out of the ensemble because repeated snapshots have failed to repair its data. */
     boolean staysOut;
 
     /** Whether the server has dropped its tree to make room for loading a snapshot. */
@@ -97,7 +97,8 @@ final class ZabContext {
     long logSyncCount;
 
     /**
-     * How many times this observer has chosen an observer master since it last served and since startup, respectively.
+     * The number of times that this observer has chosen an observer master. The first field counts the current run of
+     * attempts, and the second counts all attempts since startup.
      */
     private int masterAttempts;
 
@@ -272,8 +273,9 @@ final class ZabContext {
         quorum = lists.withFile(
                 newActive, next, next == null ? present : new JointQuorum(present, QuorumVerifier.of(next)));
         if (quorum.isVoter(self()) && !newActive.isVoter(self())) {
-            // This member votes only in the pending configuration, so it cannot be elected. It must still vote, because
-            // members that require a quorum of that configuration may be waiting for it.
+            // This member is a voter only in the pending configuration or in its own file, so it cannot be elected. It
+            // must still relay votes, because members that require a quorum of that configuration may be waiting for
+            // its vote.
             election.relayVotes();
         }
         election.configure(newActive, quorum);
@@ -405,7 +407,7 @@ final class ZabContext {
         reportTruncated(zxid);
         long token = storage.next(nowNanos);
         // The tree can contain uncommitted entries, for example after recovery has replayed the whole log. Applied
-        // transactions cannot be undone, so it has to be rebuilt.
+        // transactions cannot be undone, so the tree must be rebuilt if it contains any of the truncated entries.
         boolean rebuild = log.applied() > zxid;
         if (rebuild) {
             treeToken = token;
@@ -473,8 +475,9 @@ final class ZabContext {
     }
 
     /**
-     * Logs that the leader's history is replacing local entries. This is a warning if the leader may not have all of
-     * them. The logged count is a lower bound, because a snapshot does not show how many entries earlier epochs had.
+     * Logs that the leader's history is replacing entries in this member's log. The message is a warning if the
+     * leader's history may not contain all of those entries. The logged count is a lower bound, because a snapshot does
+     * not show how many entries earlier epochs had.
      */
     private void reportReplaced(long transactions, String by, long zxid) {
         if (transactions > 0) {
@@ -489,8 +492,9 @@ final class ZabContext {
     }
 
     /**
-     * Returns whether a history of the same ensemble up to {@code zxid} is certain to contain all of this member's
-     * entries. An epoch has only one leader, so all members have its entries in the same order.
+     * Returns whether a history of the same ensemble that ends at {@code zxid} is certain to contain all of this
+     * member's entries. That holds within an epoch, because an epoch has only one leader and all members log its
+     * entries in the same order.
      */
     private boolean isContainedIn(long zxid) {
         return guard.boundId().isConfirmed()

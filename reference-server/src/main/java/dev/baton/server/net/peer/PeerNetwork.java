@@ -175,8 +175,8 @@ public final class PeerNetwork implements PeerConnections {
     }
 
     /**
-     * Starts connecting to the other members and accepting their connections. The state machine gets no events until
-     * then; otherwise it could take its first step before this network is ready to receive the member list from it.
+     * Starts connecting to the other members and accepting their connections. The state machine gets no events before
+     * this call; otherwise it could report its member list before the network is ready to receive it.
      */
     public void start() {
         accept();
@@ -310,7 +310,10 @@ public final class PeerNetwork implements PeerConnections {
         return election.connectedAddress(peer);
     }
 
-    /** Makes the election port reconnect wherever it uses a local address that has failed for a quorum connection. */
+    /**
+     * Closes the election connections that use the given local address, so that they are reopened on a working network.
+     * Called after a quorum connection has had to move from that address to another one.
+     */
     void networkFailed(InetAddress ownAddress) {
         election.closeConnectionsAt(ownAddress);
     }

@@ -27,14 +27,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Completes a probe's view of the members that this machine cannot reach directly. Admin ports listen on loopback by
  * default, and through a tunnel or a load balancer not even the client ports are reachable under their listed
- * addresses. In both cases a single admin port, the gateway, relays the queries.
+ * addresses. In both cases, the queries are relayed through one reachable admin port, which is called the gateway.
  */
 final class RelayedMembers {
     private final List<Member> list;
     private final ServerQueries queries;
     private final UnaryOperator<String> machineOf;
 
-    /** The responses of one member, as relayed by another member's admin port. */
+    /** The responses of one member, as obtained through the gateway's admin port. */
     private record Relayed(String srvr, Map<String, @Nullable Object> metrics) {}
 
     /**
@@ -84,7 +84,7 @@ final class RelayedMembers {
     }
 
     /**
-     * Returns whether a server belongs to another ensemble. Lists that merely differ do not show that, because they
+     * Returns whether a server belongs to another ensemble. A different member list alone is not proof, because lists
      * also differ while the membership changes.
      *
      * @param itsList the members according to that server; empty if they are unknown
@@ -158,7 +158,7 @@ final class RelayedMembers {
 
     /**
      * Concurrently queries the members whose own admin port has not responded, by relaying through the gateway, which
-     * is another member's admin port.
+     * is the admin port of one reachable member.
      *
      * @param port the client port to show for a member whose entry has none
      * @param brief whether to skip members that are probably down
@@ -197,8 +197,8 @@ final class RelayedMembers {
                                 ? withAdmin(state, relayed.metrics(), admin)
                                 : relayedState(member, state, relayed, admin, port, reachesOthers));
             } else if (state != null && state.admin() != null && gateway.local() && !state.isApache()) {
-                // The member's own admin port may require credentials from this machine, whereas a local admin port
-                // that relays the command does not. Fall back to relaying if permission is denied.
+                // The member's own admin port may require credentials from this machine, whereas an admin port on this
+                // machine would relay the command without them. Fall back to relaying if permission is denied.
                 AdminClient own = state.admin();
                 states.remove(state);
                 states.add(withAdmin(

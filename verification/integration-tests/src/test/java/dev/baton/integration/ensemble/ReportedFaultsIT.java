@@ -46,7 +46,7 @@ class ReportedFaultsIT {
 
     private static final int DISK_MEGABYTES = 64;
 
-    /** The member into which the faults are injected. With equal data it never wins an election. */
+    /** The member into which most of the faults are injected. With equal data it never wins an election. */
     private static final int VICTIM = 1;
 
     private static final int OTHER = 2;
@@ -244,7 +244,8 @@ class ReportedFaultsIT {
         try (EnsembleUnderTest ensemble = EnsembleUnderTest.named(
                 List.of(BATON, BATON, BATON),
                 settings ->
-                        // The members start without the third one after initLimit.
+                        // Use a short initLimit, since the first two members wait that long before they start without
+                        // the third.
                         settings.withConfig("initLimit", "4"))) {
             ensemble.names().forget(VICTIM);
             ensemble.member(OTHER).spawn();

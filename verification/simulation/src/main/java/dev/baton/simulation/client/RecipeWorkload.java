@@ -2,15 +2,18 @@ package dev.baton.simulation.client;
 
 import dev.baton.simulation.context.SeededRandom;
 
-/** The programs of one run that use the same recipe, and the rules that must hold among them. */
+/** The client programs of one run that use the same recipe, and the rules that must hold among them. */
 public interface RecipeWorkload {
     /** Sets the number of participating processes. */
     void expect(int processes);
 
-    /** Starts the program of a process. */
+    /** Starts the client program of a simulated process. */
     Program join(SimClient client, SeededRandom random);
 
-    /** Checks the rules that must hold at any time. The simulation calls this after each action of a program. */
+    /**
+     * Checks the invariants that must hold at all times. The simulation calls this whenever a simulated client has run
+     * any code.
+     */
     void check();
 
     /** Stops the programs from causing disruptions, such as deleting znodes by hand or cancelling calls. */

@@ -34,7 +34,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A client process, made up of a production session machine, a transport on the simulated network, and a program. */
+/**
+ * A client process, made up of a production session machine, a transport on the simulated network, and a
+ * {@link Program} that issues the requests.
+ */
 public final class SimClient implements Host, Receiver {
     /** Receives each reply before the client acts on it. */
     interface AnswerListener {
@@ -84,7 +87,10 @@ public final class SimClient implements Host, Receiver {
     private long viewZxid;
     private long behindMasterUntilNanos;
 
-    /** Whether this connection exists only to close the session. Such a connection does not restore watches. */
+    /**
+     * Whether this client is closing its session. Replies on a connection that exists only for that purpose are exempt
+     * from the watch checks, since such a connection does not restore watches.
+     */
     private boolean closing;
 
     /**

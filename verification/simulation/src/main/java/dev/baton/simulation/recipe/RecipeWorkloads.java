@@ -23,7 +23,10 @@ import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** All programs of a run that use the same recipe. {@code InstrumentingClassLoader} creates this class by its name. */
+/**
+ * All client programs of a run that use the same recipe. {@code InstrumentingClassLoader} creates this class by its
+ * name.
+ */
 public final class RecipeWorkloads implements RecipeWorkload {
     private static final int VANDALS_ONE_IN = 3;
 
@@ -243,7 +246,8 @@ public final class RecipeWorkloads implements RecipeWorkload {
     // ---- for programs ----
 
     /**
-     * Returns whether the programs must stop leaving, resigning and deleting znodes, so that liveness can be checked.
+     * Returns whether the simulated clients must stop leaving, resigning and deleting znodes, so that liveness can be
+     * checked.
      */
     boolean isCalming() {
         return calming;

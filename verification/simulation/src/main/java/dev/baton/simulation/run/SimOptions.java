@@ -43,11 +43,11 @@ import org.jspecify.annotations.Nullable;
  * @param networkDelayMax longest network delay without faults, in nanoseconds
  * @param diskLatencyMax longest latency of a healthy disk, in nanoseconds
  * @param sessionMillis session timeout that clients request
- * @param workers number of programs that read and write
- * @param lockers number of programs that take a lock
- * @param recipes the recipes that further programs use
- * @param players number of programs for each of these recipes
- * @param paceNanos mean time between two actions of a program
+ * @param workers number of client programs that read and write
+ * @param lockers number of client programs that take a lock
+ * @param recipes the recipes that further client programs use
+ * @param players number of client programs for each of these recipes
+ * @param paceNanos mean time that a simulated client waits between operations
  * @param fastClocks whether clocks may run fast, so that leases cannot be relied on
  * @param changes how an operator changes the members during the run, or null if they stay the same
  */
@@ -151,7 +151,7 @@ public record SimOptions(
         return node.withEnsemble(zab.withFeatures(PeerFeatures.SNAPSHOT_ON_DEMAND));
     }
 
-    /** Local sessions must be upgradable to global ones, because the programs create ephemeral znodes. */
+    /** Local sessions must be upgradable to global ones, because the workloads create ephemeral znodes. */
     private static ServerConfig withLocalSessions(ServerConfig node) {
         return node.withSessions(node.sessions().withLocal(SessionPolicy.Local.UPGRADED));
     }
@@ -219,8 +219,8 @@ public record SimOptions(
     }
 
     /**
-     * Returns settings with which each member exchanges the identity of the ensemble. Otherwise a leader without this
-     * feature could not pass the identity on to new members, and they could choose another one.
+     * Returns settings with which a member exchanges the ensemble identity. A leader without this feature could not
+     * pass the identity on to new members, which might then choose a different one.
      */
     private static ZabConfig withIdentity(ZabConfig zab) {
         return zab.withFeatures(zab.features() | PeerFeatures.ENSEMBLE_ID);
@@ -330,8 +330,8 @@ public record SimOptions(
     }
 
     /**
-     * Returns the factor by which programs must slow down so that sessions can expire. A new leader resets every
-     * session's timeout, since it cannot know when the previous leader last heard from each client. An abandoned
+     * Returns the factor by which the simulated clients must slow down so that sessions can expire. A new leader resets
+     * every session's timeout, since it cannot know when the previous leader last heard from each client. An abandoned
      * session, with its ephemeral znodes, therefore expires only in an epoch that outlasts the timeout. Here an epoch
      * may be as short as a hundred transactions, which many clients would use up every time before the timeout elapses.
      *
