@@ -79,7 +79,7 @@ final class SnappyInput extends InputStream {
         inputAt = 0;
         int size = varint();
         if (size < 0 || size > BLOCK_BYTES_MAX) {
-            throw new IOException("invalid Snappy block of " + size + " bytes uncompressed");
+            throw new IOException("invalid uncompressed size of a Snappy block: " + size);
         }
         block = new byte[size];
         blockAt = 0;

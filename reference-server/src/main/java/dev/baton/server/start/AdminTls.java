@@ -34,7 +34,7 @@ final class AdminTls {
         if (!isOn(options)) {
             if (certificates) {
                 throw new InvalidOptionException("Option " + AdminOptions.NEED_CLIENT_AUTH
-                        + ": it has no effect without TLS. Set " + AdminOptions.FORCE_HTTPS + " to true as well.");
+                        + " has no effect without TLS. Set " + AdminOptions.FORCE_HTTPS + " to true as well.");
             }
             return null;
         }

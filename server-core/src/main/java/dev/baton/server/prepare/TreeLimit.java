@@ -39,7 +39,8 @@ final class TreeLimit {
         onLimit.accept(
                 context,
                 "refusing a write: the znodes have reached their limit of " + bytesMax
-                        + " bytes of heap. Delete znodes ('baton du /' finds them), or increase the heap of all members");
+                        + " bytes of heap. Delete znodes ('baton du /' shows the largest subtrees),"
+                        + " or increase the heap of all members");
         return true;
     }
 }

@@ -207,10 +207,10 @@ public final class Election {
 
     /** Returns the voters that have sent nothing since this member started. */
     public SortedSet<Long> unheardVoters() {
-        SortedSet<Long> withholdsVote = new TreeSet<>(quorum.voters());
-        withholdsVote.removeAll(heardAt.keySet());
-        withholdsVote.remove(self);
-        return withholdsVote;
+        SortedSet<Long> unheard = new TreeSet<>(quorum.voters());
+        unheard.removeAll(heardAt.keySet());
+        unheard.remove(self);
+        return unheard;
     }
 
     /**

@@ -50,8 +50,9 @@ public final class TransactionCheck {
         if (SUSPENDED.get() == null && isBeforeCommit()) {
             throw new IllegalStateException("the lock " + path
                     + " would be released before the current transaction commits, and its next holder would not see the"
-                    + " changes. Acquire the lock first, and begin the transaction while holding it. Alternatively, use a"
-                    + " LockRegistry lock, which is released only after the transaction completes");
+                    + " changes. Acquire the lock first, and begin the transaction while holding it."
+                    + " Alternatively, use a LockRegistry lock, which is released only after the transaction"
+                    + " completes");
         }
     }
 
