@@ -90,7 +90,10 @@ public final class DataDirectories {
             channel.write(buffer.clear().putLong(0, lastEpoch), 0);
         } catch (IOException | OverlappingFileLockException e) {
             LOG.warn(
-                    "servers in other processes may issue smaller fencing tokens file={} cause={}", file, e.toString());
+                    "cannot update the shared epoch file, so servers in other processes may issue smaller fencing"
+                            + " tokens file={} cause={}",
+                    file,
+                    e.toString());
         }
         return lastEpoch;
     }

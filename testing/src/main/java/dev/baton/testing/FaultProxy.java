@@ -159,7 +159,7 @@ public final class FaultProxy implements AutoCloseable {
      */
     public void loseReply(int write) {
         if (write < 1) {
-            throw new IllegalArgumentException("write is " + write + "; it must be at least 1");
+            throw new IllegalArgumentException("the write number must be at least 1, but is " + write);
         }
         note("loseReply " + write);
         faults.loseReply(write);

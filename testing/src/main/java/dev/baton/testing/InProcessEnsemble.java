@@ -192,7 +192,7 @@ public final class InProcessEnsemble implements AutoCloseable {
     public ServerOptions options(long id) {
         ServerOptions found = options.get(id);
         if (found == null) {
-            throw new IllegalArgumentException("there is no member " + id + " among " + options.keySet());
+            throw new IllegalArgumentException("there is no member " + id + "; expected one of " + options.keySet());
         }
         return found;
     }

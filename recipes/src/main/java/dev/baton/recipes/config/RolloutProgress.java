@@ -28,7 +28,7 @@ final class RolloutProgress {
         @Override
         public String toString() {
             if (audience == 0) {
-                return "no instance sees the version, and the plan does not have withEmptyAudienceAllowed(true)";
+                return "no instance sees the version, and the plan does not set withEmptyAudienceAllowed(true)";
             }
             return applied + " of " + audience + " instances have applied the version"
                     + (failed == 0 ? "" : ", " + failed + " failed")

@@ -38,7 +38,7 @@ final class LockFailures {
     /** Returns the exception for a participant that lost its znode before the caller received the handle. */
     static Throwable lostDuringAcquisition(BatonClient client, ContentionSpec spec, LostReason reason) {
         return new LockLostException(
-                Failures.context("lock", spec.parent(), client), "lost while it was being acquired: " + reason);
+                Failures.context("lock", spec.parent(), client), "the lock was lost during acquisition: " + reason);
     }
 
     /** Returns the exception, with the caller's stack trace, for a znode that the client cannot prove it holds. */

@@ -76,7 +76,7 @@ public interface LockHandle extends FencedLease, AutoCloseable {
      */
     default void onLost(Consumer<LostReason> action) {
         lost().thenAccept(action).exceptionally(error -> {
-            SafeLogger.of(LockHandle.class).warn("the action for a lost lock threw an exception lock={}", this, error);
+            SafeLogger.of(LockHandle.class).warn("an onLost callback threw an exception lock={}", this, error);
             return null;
         });
     }

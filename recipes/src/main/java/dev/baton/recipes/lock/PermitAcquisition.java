@@ -278,7 +278,7 @@ final class PermitAcquisition {
                 // If the client is closed, the attempt to rejoin the queue fails with the appropriate error.
                 case SESSION_LOST, NODE_DELETED, CLIENT_CLOSED -> joinQueue();
                 case NODE_REPLACED, UNVERIFIABLE, REVOKED, HELD_TOO_LONG, UNHEALTHY ->
-                    fail(new LockLostException(context(), "lost while it was being acquired: " + reason));
+                    fail(new LockLostException(context(), "the permit was lost during acquisition: " + reason));
             }
         }
 

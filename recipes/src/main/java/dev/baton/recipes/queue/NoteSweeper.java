@@ -41,7 +41,7 @@ final class NoteSweeper {
         }
         return running.handle((done, error) -> {
             if (error != null) {
-                failureLog.failed("cannot delete the attempts and delays of items that no longer exist", error);
+                failureLog.failed("cannot clean up the attempt and delay records of removed queue items", error);
             }
             return error == null;
         });

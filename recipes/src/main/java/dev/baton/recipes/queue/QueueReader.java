@@ -376,7 +376,7 @@ final class QueueReader {
 
     private void offerItems() {
         if (closed) {
-            failAll(new IllegalStateException("the queue object for " + path + " is closed; create a new one"));
+            failAll(new IllegalStateException("this queue instance for " + path + " is closed; create a new one"));
             return;
         }
         if (!hasTaker() || listing || releasing > 0) {

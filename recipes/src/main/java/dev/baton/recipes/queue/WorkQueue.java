@@ -158,7 +158,7 @@ public final class WorkQueue<T> implements AutoCloseable {
         Objects.requireNonNull(handler, "handler");
         Arguments.between("concurrency", concurrency, 1, CONCURRENCY_MAX);
         if (closed) {
-            throw new IllegalStateException("the queue object for " + path + " is closed; create a new one");
+            throw new IllegalStateException("this queue instance for " + path + " is closed; create a new one");
         }
         return WorkQueueConsumer.start(this, client, path, concurrency, handler);
     }

@@ -113,7 +113,7 @@ final class JobJson {
         // Require both fields, so that another program's znode is not mistaken for a job's state and overwritten. Some
         // programs also store a "cursor" in a znode named "state".
         if (cursor == null || history == null) {
-            throw new IOException("the job state lacks its cursor or its history");
+            throw new IOException("the job state is missing its cursor or history");
         }
         return new JobState(
                 cursor,

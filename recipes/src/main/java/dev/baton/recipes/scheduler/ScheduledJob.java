@@ -174,7 +174,7 @@ public final class ScheduledJob implements AutoCloseable {
         try {
             lastMillis = clock.millis();
         } catch (Throwable e) {
-            failures.failed("the clock of a job threw an exception; using its last time, so the job may run late", e);
+            failures.failed("a job's clock threw an exception; using its last reading, so the job may run late", e);
         }
         return lastMillis;
     }

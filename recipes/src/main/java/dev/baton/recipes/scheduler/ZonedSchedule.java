@@ -27,7 +27,8 @@ record ZonedSchedule(String job, Function<LocalDateTime, @Nullable LocalDateTime
         try {
             long next = nextAfter(Instant.ofEpochMilli(millis));
             if (next <= millis) {
-                throw new IllegalStateException("the next time is not after " + Instant.ofEpochMilli(millis));
+                throw new IllegalStateException(
+                        "the schedule's next run time must be after " + Instant.ofEpochMilli(millis));
             }
             return next;
         } catch (Throwable e) { // an error would stop the job's state machine, possibly while it holds the lock
@@ -68,7 +69,7 @@ record ZonedSchedule(String job, Function<LocalDateTime, @Nullable LocalDateTime
             offset = change.getOffsetAfter();
             change = rules.nextTransition(change.getInstant());
         }
-        throw new IllegalStateException("no next time between " + after + " and " + local);
+        throw new IllegalStateException("cannot find the next run time between " + after + " and " + local);
     }
 
     private boolean hasEveryHour(LocalDate day) {

@@ -22,11 +22,13 @@ public final class DiskFault {
     private static String remedy(IOException cause) {
         String text = cause.toString();
         if (isFull(cause)) {
-            return ". Free space on its disk, or inodes (df -i), and restart the server.";
+            return ". Free up disk space or inodes (check with df -h and df -i), then restart the server.";
         }
         if (text.contains("Read-only file system")) {
             return ". Check the kernel log for disk errors, and remount the file system read-write.";
         }
-        return cause instanceof AccessDeniedException ? ". Make the user that runs the server its owner." : "";
+        return cause instanceof AccessDeniedException
+                ? ". Make sure that it is owned by the user that runs the server."
+                : "";
     }
 }

@@ -415,7 +415,7 @@ public final class FileStorage implements Storage {
                 lock.close();
             }
         } catch (IOException e) {
-            throw new StorageException("Data in " + dir.root() + " cannot be closed: " + e, e);
+            throw new StorageException("Cannot close the data files in " + dir.root() + ": " + e, e);
         }
     }
 }

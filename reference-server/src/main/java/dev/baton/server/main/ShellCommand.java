@@ -130,6 +130,7 @@ public final class ShellCommand {
 
     private static String messageOf(ErrorCode code, String path) {
         return switch (code) {
+            // These messages match zkCli's exactly, including the odd spacing and grammar.
             case NO_NODE -> "Node does not exist: " + path;
             case NODE_EXISTS -> "Node already exists: " + path;
             case NOT_EMPTY -> "Node not empty: " + path;

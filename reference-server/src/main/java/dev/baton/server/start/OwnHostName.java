@@ -129,7 +129,7 @@ public final class OwnHostName {
             return "the name " + endpoint.host() + " cannot be resolved";
         }
         try (ServerSocket probe = new ServerSocket(ANY_PORT, 1, address)) {
-            return probe.isBound() ? null : "no port is free at " + address;
+            return probe.isBound() ? null : "cannot bind any port on " + address;
         } catch (BindException e) {
             return "the name " + endpoint.host() + " resolves to " + address.getHostAddress()
                     + ", which is not an address of this machine. If that is intended, set quorumListenOnAllIPs=true";

@@ -200,8 +200,8 @@ class FileStorageTest {
                 .singleElement()
                 .satisfies(e -> assertThat(e)
                         .hasMessage("The server cannot use " + dir.resolve("version-2")
-                                + ": java.io.IOException: No space left on device. Free space on its disk, or inodes (df"
-                                + " -i), and restart the server."));
+                                + ": java.io.IOException: No space left on device. Free up disk space or inodes (check"
+                                + " with df -h and df -i), then restart the server."));
         assertThat(recorder.persisted).endsWith(3L);
         assertThat(Disks.recover(dir).lastZxid()).isEqualTo(3);
     }

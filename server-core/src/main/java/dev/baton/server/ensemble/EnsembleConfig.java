@@ -113,7 +113,8 @@ public record EnsembleConfig(
             if (!isMemberKey(key)) {
                 throw new IllegalArgumentException(
                         "Option " + key
-                                + ": is not part of a configuration. Expected only server, group and weight entries, and version.");
+                                + ": not allowed in a membership configuration. Expected only server, group and"
+                                + " weight entries, and version.");
             }
             long number = number(key, key.substring(key.indexOf('.') + 1), "an integer after the dot");
             if (key.startsWith(GROUP)) {

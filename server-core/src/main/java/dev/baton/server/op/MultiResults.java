@@ -26,12 +26,12 @@ public final class MultiResults {
                 case CREATE2, CREATE_CONTAINER, CREATE_TTL -> {
                     success(out, OpCode.CREATE2.code());
                     out.writeString(Verify.notNull(sub.path(), "the result of a create must have a path"));
-                    Verify.notNull(sub.stat(), "the result of a change must have a stat")
+                    Verify.notNull(sub.stat(), "the result of a write must include a Stat")
                             .writeTo(out);
                 }
                 case SET_DATA -> {
                     success(out, OpCode.SET_DATA.code());
-                    Verify.notNull(sub.stat(), "the result of a change must have a stat")
+                    Verify.notNull(sub.stat(), "the result of a write must include a Stat")
                             .writeTo(out);
                 }
                 case DELETE, CHECK -> success(out, sub.type().code());

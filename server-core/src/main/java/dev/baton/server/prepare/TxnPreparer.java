@@ -343,8 +343,7 @@ public final class TxnPreparer {
                     WHO_AM_I,
                     CREATE_SESSION,
                     CLOSE_SESSION ->
-                throw new IllegalArgumentException(
-                        request.op() + " cannot be turned into a transaction by this method");
+                throw new IllegalArgumentException(request.op() + " is not a write that this method can prepare");
         };
     }
 

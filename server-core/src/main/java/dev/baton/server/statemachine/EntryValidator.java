@@ -76,7 +76,8 @@ final class EntryValidator {
             }
             return zxid == entry.zxid()
                     ? null
-                    : "transaction " + Zxid.format(entry.zxid()) + " claims to be " + Zxid.format(zxid);
+                    : "transaction " + Zxid.format(entry.zxid()) + " has a different zxid in its header: "
+                            + Zxid.format(zxid);
         } catch (RuntimeException e) {
             return "transaction " + Zxid.format(entry.zxid()) + " cannot be read: " + e.getMessage();
         }

@@ -77,7 +77,7 @@ final class HealthExchange {
 
     void received(long peer, PeerMessage.Health report) {
         if (report.states().size() > MEMBERS_MAX) {
-            zab.refuse(peer, "a health report on " + report.states().size() + " members");
+            zab.refuse(peer, "health report lists too many members: " + report.states().size());
         } else {
             received.put(peer, report);
         }

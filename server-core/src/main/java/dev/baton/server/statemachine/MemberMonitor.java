@@ -560,7 +560,7 @@ final class MemberMonitor {
             if (peer.connected && context.isDiskHung()) {
                 // The peer's silence proves nothing here. Other members send votes only in reply to this member's vote,
                 // and this member won't vote until its disk has caught up.
-                return Evidence.unknown("this member is not voting, so it hears nothing from it");
+                return Evidence.unknown("no messages are expected from it while this member is not voting");
             }
             return Evidence.missing(peer.connected ? NO_ANSWER : peer.failure);
         }

@@ -395,8 +395,9 @@ final class SessionManager {
             context.reportLimit(
                     0,
                     connection.channel,
-                    "refusing a new session: there are " + count + ", the most that the heap allows. Find the client"
-                            + " that opens sessions without closing them, or increase the heap");
+                    "refusing a new session: there are already " + count
+                            + ", the most that the heap allows. Find the client that opens sessions without"
+                            + " closing them, or increase the heap");
             context.connections.closeNow(connection, CloseReason.TOO_MANY_SESSIONS);
             return;
         }

@@ -186,7 +186,7 @@ final class SnapshotScheduler {
         long bytes = context.tree.oldStateBytes();
         Verify.that(
                 bytes <= policy.oldStateBytesMax(),
-                "the old state kept for a snapshot must stay within its limit",
+                "the memory retained for a snapshot must stay within its limit",
                 bytes,
                 policy.oldStateBytesMax());
     }

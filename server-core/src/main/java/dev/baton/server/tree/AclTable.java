@@ -60,7 +60,7 @@ public final class AclTable {
         }
         List<Acl> list = reference > 0 && reference < lists.size() ? lists.get(reference) : null;
         if (list == null) {
-            throw new IllegalArgumentException("no ACL has the reference " + reference);
+            throw new IllegalArgumentException("unknown ACL reference " + reference);
         }
         return list;
     }

@@ -69,7 +69,7 @@ public final class EncodedChildren {
 
         List<byte[]> finish() {
             putBatch();
-            Verify.that(unallocated == 0 && position == piece.length, "the child names must fill their measured size");
+            Verify.that(unallocated == 0 && position == piece.length, "child names must fill their buffer exactly");
             return pieces;
         }
 
@@ -116,7 +116,7 @@ public final class EncodedChildren {
         }
 
         private void nextPiece() {
-            Verify.that(unallocated > 0, "the child names must fit in their measured size");
+            Verify.that(unallocated > 0, "child names must not exceed their precomputed size");
             piece = new byte[(int) Math.min(PIECE_BYTES, unallocated)];
             position = 0;
             unallocated -= piece.length;

@@ -33,7 +33,7 @@ final class EphemeralIndex {
     void remove(Znode node, int pathLength) {
         Owned owned = bySession.get(node.owner);
         if (owned == null || !owned.nodes.remove(node)) {
-            throw new IllegalStateException(node + " is missing among its session's ephemerals");
+            throw new IllegalStateException(node + " is missing from its session's ephemeral znodes");
         }
         owned.pathBytes -= pathLength;
         count--;

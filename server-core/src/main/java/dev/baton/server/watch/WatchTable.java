@@ -292,7 +292,7 @@ final class WatchTable {
     private String pathAt(int entry) {
         String path = paths[entry];
         if (path == null) {
-            throw new IllegalStateException("watch entry " + entry + " is free");
+            throw new IllegalStateException("watch entry " + entry + " is not in use");
         }
         return path;
     }

@@ -403,8 +403,8 @@ final class FollowingState implements RoleState {
             case SERVING -> onServingMessage(message);
         };
         if (!allowed) {
-            context.trace("leader " + master + " sent " + message + " in stage " + stage + " with log end "
-                    + Zxid.format(context.log.last()));
+            context.trace("leader " + master + " sent unexpected " + message + " in stage " + stage
+                    + "; the local log ends at " + Zxid.format(context.log.last()));
             context.leave(TransitionReason.PROTOCOL_VIOLATION);
         }
         limitBuffer(nowNanos);
@@ -968,7 +968,8 @@ final class FollowingState implements RoleState {
                         || readingPaused
                         || buffer.committedBytes()
                                 <= 2 * context.config.window().syncBytesMax(),
-                () -> "buffering " + buffer.committedBytes() + " bytes and still reading: " + this);
+                () -> "reading from the leader should have been paused, but " + buffer.committedBytes()
+                        + " bytes of committed entries are buffered: " + this);
         InvariantViolationException.unless(
                 stage != Stage.SERVING
                         || context.currentEpoch() == epoch && context.log.applied() <= context.log.committed(),

@@ -83,7 +83,7 @@ final class LeaderMove {
             return "Member " + member + " is not in sync yet.";
         }
         if (learner.observer) {
-            return "Member " + member + " follows without a vote until the next election.";
+            return "Member " + member + " is a non-voting follower until the next election.";
         }
         if (status.silentNanos() >= SILENCE_NANOS_MAX) {
             return "Member " + member + " is not responding.";

@@ -540,7 +540,7 @@ final class LeadingState implements RoleState {
     /** Appends the next transaction to the log, and sends it to the learners. */
     void propose(long nowNanos, LogEntry entry) {
         if (entry.zxid() != context.nextZxid()) {
-            throw new InvariantViolationException("proposal " + entry + " out of order in epoch " + epoch());
+            throw new InvariantViolationException("proposal " + entry + " is out of order in epoch " + epoch());
         }
         context.append(entry);
         exhausted = Zxid.counter(entry.zxid()) >= context.config.counterMax();
@@ -570,7 +570,9 @@ final class LeadingState implements RoleState {
     void restore(long zxid) {
         InvariantViolationException.unless(
                 takesProposals() && zxid > context.log.last(),
-                () -> "a restored state at " + Zxid.format(zxid) + " is not the latest: " + context.log);
+                () -> "cannot restore a snapshot at " + Zxid.format(zxid)
+                        + ": the leader must be accepting proposals, and the zxid must be past the end of the log: "
+                        + context.log);
         phase = ZabPhase.SYNCHRONIZATION;
         context.localSyncs.clear();
         context.installSnapshot(zxid);

@@ -147,7 +147,7 @@ public sealed interface StorageOp {
 
         public Purge {
             if (snapshotsKept < SNAPSHOTS_KEPT_MIN) {
-                throw new IllegalArgumentException("keep at least " + SNAPSHOTS_KEPT_MIN + " snapshots");
+                throw new IllegalArgumentException("a purge must keep at least " + SNAPSHOTS_KEPT_MIN + " snapshots");
             }
         }
 

@@ -281,7 +281,7 @@ final class WaitReporter {
         if (!absent.isEmpty()) {
             text.append("Start " + name(absent) + ", or check the log and the network of a member that is already"
                     + " running. A member whose disk is lost can start with an empty one. Only if a machine is gone"
-                    + " for good, restart the running members with forceMembers=true. That gives up the writes that"
+                    + " for good, restart the running members with forceMembers=true. This discards the writes that"
                     + " only this machine had. ");
         }
         return text + RUNBOOK;

@@ -653,10 +653,11 @@ public final class ZabMachine {
         context.log.verify();
         InvariantViolationException.unless(
                 context.acceptedEpoch() >= context.currentEpoch(),
-                () -> "accepted epoch " + context.acceptedEpoch() + " behind current epoch " + context.currentEpoch());
+                () -> "accepted epoch " + context.acceptedEpoch() + " is older than current epoch "
+                        + context.currentEpoch());
         InvariantViolationException.unless(
                 context.currentEpoch() >= highestEpochSeen,
-                () -> "current epoch fell from " + highestEpochSeen + " to " + context.currentEpoch());
+                () -> "current epoch went backwards from " + highestEpochSeen + " to " + context.currentEpoch());
         highestEpochSeen = context.currentEpoch();
         role.verify();
     }

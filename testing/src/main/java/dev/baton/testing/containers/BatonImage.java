@@ -147,7 +147,7 @@ final class BatonImage {
         } catch (ClassNotFoundException optional) {
             return Optional.empty();
         } catch (URISyntaxException e) {
-            throw new IllegalStateException("cannot find the file that contains " + className, e);
+            throw new IllegalStateException("cannot locate the JAR or directory that contains " + className, e);
         }
     }
 

@@ -96,7 +96,7 @@ final class ProxyContainer extends GenericContainer<ProxyContainer> {
             return Path.of(
                     type.getProtectionDomain().getCodeSource().getLocation().toURI());
         } catch (URISyntaxException e) {
-            throw new IllegalStateException("cannot find the file that contains " + type, e);
+            throw new IllegalStateException("cannot locate the JAR or directory that contains " + type, e);
         }
     }
 

@@ -531,7 +531,7 @@ public final class ContentionDriver {
         }
 
         private HeldNode held() {
-            return Objects.requireNonNull(hold, "the participant is not admitted");
+            return Objects.requireNonNull(hold, "the participant is not a holder yet");
         }
 
         /**

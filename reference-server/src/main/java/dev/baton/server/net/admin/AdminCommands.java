@@ -61,6 +61,7 @@ public final class AdminCommands {
         if (command == null) {
             return null;
         }
+        // The refusal uses Apache ZooKeeper's exact wording, which tools match.
         if (!allowedWords.contains(ALL) && !allowedWords.contains(command.word())) {
             return CompletableFuture.completedFuture(
                     command.word() + " is not executed because it is not in the whitelist.\n");

@@ -21,7 +21,7 @@ record AdminContext(ServerView view, ServerInfo info, FileFacts files, AdminRequ
 
     private static final int LIST_BYTES_MAX = 8 << 20;
 
-    /** The response to most commands while a member has no leader. */
+    /** The response to most commands while a member has no leader, in Apache ZooKeeper's wording. */
     static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests";
 
     boolean isServing() {

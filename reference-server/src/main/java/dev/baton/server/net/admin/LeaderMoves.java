@@ -57,7 +57,7 @@ public final class LeaderMoves implements ServerEvents {
         }
         if (to < 0) {
             throw AdminException.unavailable(
-                    "No follower can take over the leadership now. Name a member to see why it cannot.");
+                    "No follower can take over the leadership now. Specify a target member to see the reason.");
         }
         String refusal = view.moveRefusal(to);
         if (refusal != null) {

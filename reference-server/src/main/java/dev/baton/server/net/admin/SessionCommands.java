@@ -61,6 +61,7 @@ final class SessionCommands {
 
     private static void sessions(List<ExpiryBucket> buckets, StringBuilder out) {
         int count = buckets.stream().mapToInt(b -> b.sessionIds().size()).sum();
+        // The headings of the dump match Apache ZooKeeper's output.
         out.append("SessionTracker dump:\nSession Sets (")
                 .append(buckets.size())
                 .append(")/(")

@@ -96,7 +96,7 @@ public final class StoredData {
         try {
             result.complete(work.call());
         } catch (IOException e) {
-            result.completeExceptionally(AdminException.failed("The files cannot be read: " + e));
+            result.completeExceptionally(AdminException.failed("Cannot read the data files: " + e));
         } catch (StorageException e) {
             result.completeExceptionally(AdminException.failed(String.valueOf(e.getMessage())));
         } catch (Exception e) {

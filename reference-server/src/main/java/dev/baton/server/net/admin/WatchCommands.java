@@ -17,6 +17,7 @@ final class WatchCommands {
     }
 
     static String summaryText(WatchSummary summary) {
+        // Matches the output of Apache ZooKeeper's wchs.
         return summary.connectionCount() + " connections watching " + summary.pathCount() + " paths\nTotal watches:"
                 + summary.watchCount() + "\n";
     }

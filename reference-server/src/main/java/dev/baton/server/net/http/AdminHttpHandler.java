@@ -81,6 +81,7 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
     private static final int GZIP_BYTES_MIN = 1 << 10;
     private static final int GZIP_BYTES_MAX = 1 << 20;
     private static final String X509 = "x509";
+    // Apache ZooKeeper's exact wording.
     private static final String NO_CREDENTIALS = "Auth info is missing for the command";
     private static final String METRICS = "/metrics";
     private static final String HEALTH = "/health/";
@@ -209,7 +210,7 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
             path = uri.path();
             uri.parameters().forEach((name, values) -> parameters.put(name, values.get(0)));
         } catch (IllegalArgumentException e) {
-            return done(failure(HttpResponseStatus.BAD_REQUEST, "", "The address is not valid: " + e.getMessage()));
+            return done(failure(HttpResponseStatus.BAD_REQUEST, "", "Invalid request URI: " + e.getMessage()));
         }
         return route(ctx, request, path, parameters);
     }

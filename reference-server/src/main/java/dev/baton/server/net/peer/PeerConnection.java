@@ -381,7 +381,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
                 return;
             }
             if (framed.unacknowledgedBytes() - waitingBytes() > UNACKNOWLEDGED_BYTES_MAX) {
-                refuse(PeerRefusalReason.STALLED, "the peer has stopped acknowledging");
+                refuse(PeerRefusalReason.STALLED, "the peer has stopped acknowledging data");
                 return;
             }
             if (isWritable()) {

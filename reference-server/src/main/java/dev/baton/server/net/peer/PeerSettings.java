@@ -37,7 +37,7 @@ public record PeerSettings(
     public PeerSettings {
         members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
         if (!members.containsKey(self)) {
-            throw new IllegalArgumentException("member " + self + " is not among " + members.keySet());
+            throw new IllegalArgumentException("member " + self + " is not in the member list " + members.keySet());
         }
     }
 

@@ -54,7 +54,7 @@ public final class KerberosAcceptor implements SaslMechanism {
         int at = name.lastIndexOf('@');
         if (slash < 0 || at < slash) {
             throw new IllegalArgumentException(where + " names the principal " + name
-                    + " without a host, but others ask for a ticket for " + accepted.kerberosName() + "/HOST");
+                    + " without a host, but peers request tickets for " + accepted.kerberosName() + "/HOST");
         }
         return new KerberosAcceptor(subject, name.substring(0, slash), name.substring(slash + 1, at), names);
     }

@@ -43,7 +43,7 @@ class Stock {
         transactions.executeWithoutResult(status -> {
             int available = quantityOf(item);
             if (available < quantity) {
-                throw new RefusedException("there is not enough " + item);
+                throw new RefusedException("not enough stock of " + item);
             }
             database.sql("update stock set quantity = ? where item = ?")
                     .params(available - quantity, item)

@@ -83,7 +83,7 @@ public final class StalePong {
                     Participant nextBaton = new BatonParticipant(far, "/lock/baton", SESSION)) {
                 curator.acquire();
                 baton.acquire();
-                out.println("Both hold a lock, with sessions of " + SESSION.toSeconds() + " s.");
+                out.println("Both hold a lock, with a session timeout of " + SESSION.toSeconds() + " s.");
                 ensemble.isolate(follower);
                 long cut = System.nanoTime();
                 out.println("Member " + follower + " is cut off from the others. It still answers pings.");

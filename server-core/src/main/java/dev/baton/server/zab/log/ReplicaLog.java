@@ -138,7 +138,7 @@ public final class ReplicaLog {
     public void commit(long zxid) {
         if (zxid > committed) {
             InvariantViolationException.unless(
-                    history.contains(zxid), () -> "commit of " + Zxid.format(zxid) + ", which is not in " + history);
+                    history.contains(zxid), () -> "cannot commit " + Zxid.format(zxid) + ": not in the log " + history);
             committed = zxid;
         }
     }
@@ -165,7 +165,9 @@ public final class ReplicaLog {
         LogEntry entry = window.firstAfter(applied);
         if (entry == null || entry.zxid() > limit) {
             throw new InvariantViolationException(
-                    "no entry after " + Zxid.format(applied) + " in the window above " + Zxid.format(windowFloor));
+                    "the next entry to apply after " + Zxid.format(applied)
+                            + " is missing from the in-memory log window, which starts after "
+                            + Zxid.format(windowFloor));
         }
         applied = entry.zxid();
         trim();
@@ -181,7 +183,8 @@ public final class ReplicaLog {
     public @Nullable LogEntry entryAfter(long zxid) {
         InvariantViolationException.unless(
                 zxid >= windowFloor,
-                () -> Zxid.format(zxid) + " has left the window above " + Zxid.format(windowFloor));
+                () -> Zxid.format(zxid) + " is older than the in-memory log window, which starts after "
+                        + Zxid.format(windowFloor));
         return window.firstAfter(zxid);
     }
 
@@ -192,7 +195,7 @@ public final class ReplicaLog {
     public void truncate(long zxid, long token) {
         InvariantViolationException.unless(
                 zxid >= committed,
-                () -> "a truncation at " + Zxid.format(zxid) + " would lose what is committed up to "
+                () -> "cannot truncate the log to " + Zxid.format(zxid) + ": entries are committed up to "
                         + Zxid.format(committed));
         history.truncate(zxid);
         window.truncate(zxid);
@@ -221,7 +224,7 @@ public final class ReplicaLog {
     public void reset(long zxid, long token) {
         InvariantViolationException.unless(
                 zxid >= committed,
-                () -> "a snapshot at " + Zxid.format(zxid) + " would lose what is committed up to "
+                () -> "cannot install a snapshot at " + Zxid.format(zxid) + ": entries are committed up to "
                         + Zxid.format(committed));
         history = ZxidRanges.startingAt(zxid);
         window.clear();

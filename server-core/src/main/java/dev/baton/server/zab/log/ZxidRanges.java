@@ -94,7 +94,8 @@ public final class ZxidRanges {
      */
     public long floorOf(long zxid) {
         InvariantViolationException.unless(
-                zxid >= floor, () -> Zxid.format(zxid) + " is below the floor " + Zxid.format(floor));
+                zxid >= floor,
+                () -> Zxid.format(zxid) + " is older than the known history, which starts at " + Zxid.format(floor));
         long found = floor;
         for (Range range : ranges) {
             if (range.first > zxid) {

@@ -105,7 +105,8 @@ public final class QuorumFrames {
         boolean skip(int count) {
             if (count > lengthMax - length()) {
                 throw new MalformedRecordException(
-                        "packet of more than " + lengthMax + " bytes: " + (long) count + " after " + length());
+                        "packet exceeds the limit of " + lengthMax + " bytes: " + (long) count
+                                + " more after " + length());
             }
             if (!has(count)) {
                 return false;

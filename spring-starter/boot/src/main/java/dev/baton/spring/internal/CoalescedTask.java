@@ -99,7 +99,7 @@ public final class CoalescedTask implements AutoCloseable {
         boolean interrupted = Thread.interrupted(); // an earlier interrupt must not cut the shutdown short
         try {
             if (!thread.awaitTermination(END_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn("a task is still running after {} s", END_SECONDS);
+                LOG.warn("a background task is still running after {} s", END_SECONDS);
             }
         } catch (InterruptedException e) {
             interrupted = true;

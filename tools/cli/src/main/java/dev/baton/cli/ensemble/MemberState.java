@@ -36,7 +36,7 @@ public record MemberState(
             + " not have. Stop it, and correct the server.N entries in its zoo.cfg.";
 
     /** Explains {@link EnsembleState#isForeign} to the operator. The text follows the server's address. */
-    public static final String FOREIGN = "belongs to another ensemble than the members listed here, so clients see"
+    public static final String FOREIGN = "belongs to another ensemble, not the one listed here, so clients see"
             + " different data. Check the connect string, and the server.N entries in each zoo.cfg.";
 
     /** Explains {@link #isCatchingUp} to the operator. The text follows the server's address. */

@@ -110,6 +110,7 @@ final class ShellLines {
     private int redo(String number) throws InterruptedException {
         int index = number.matches("\\d{1,9}") ? Integer.parseInt(number) : -1;
         if (index < 0 || index >= history.size() - 1) {
+            // Same wording as zkCli.
             baton.printNote("Command index out of range");
             return ExitCode.USAGE;
         }

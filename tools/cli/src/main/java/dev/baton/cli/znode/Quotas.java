@@ -19,7 +19,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The commands for quotas, which are znodes below {@code /zookeeper/quota}. */
+/**
+ * The commands for quotas, which are znodes below {@code /zookeeper/quota}. Messages that zkCli also prints keep its
+ * wording.
+ */
 public final class Quotas {
     private static final String ROOT = "/zookeeper/quota";
     private static final String LIMITS = "/zookeeper_limits";

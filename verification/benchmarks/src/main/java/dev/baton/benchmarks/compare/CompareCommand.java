@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
             "Workloads under load: getData-128 getData-1k getData-1k-depth1 setData-1k setData-1k-depth1 ephemeral",
             "mix-90-10 sessions watch-fanout ping. Others: empty-start idle million-znodes. Groups: load (all under",
             "load), all, ensemble (setData-1k setData-1k-depth1 mix-90-10 ephemeral, and the outages).",
-            "Only by name or with the group lists: list-10k list-100k list-10k-changing list-100k-changing.",
+            "Run only by name or as the group 'lists': list-10k list-100k list-10k-changing list-100k-changing.",
             "Outages, with --members 3 or more: leader-kill leader-deaf leader-mute.",
             "Exits with 0 if everything was measured, and with 1 if a server failed."
         })

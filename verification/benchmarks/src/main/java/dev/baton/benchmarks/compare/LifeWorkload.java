@@ -18,8 +18,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Workloads that start, fill and stop their own servers. */
 public enum LifeWorkload {
-    EMPTY_START(
-            "empty-start", "time from launching a server on an empty directory, as operators do, to its first reply") {
+    EMPTY_START("empty-start", "time from launching a server with an empty data directory to its first reply") {
         @Override
         Map<Metric, Double> run(ServerKind kind, ServerOptions options, Plan plan) throws Exception {
             try (ServerProcess server = ServerProcess.start(kind, options.asOperatorsStart())) {

@@ -83,7 +83,7 @@ public final class LoadRun {
             register(group, selector);
             while (!group.stream().allMatch(LoadConnection::isIdle)) {
                 if (selector.select(LoadRun::ready, ANSWER_WITHIN_MILLIS) == 0) {
-                    throw new LoadFailedException("the server stopped answering");
+                    throw new LoadFailedException("the server stopped responding");
                 }
             }
             double seconds = (System.nanoTime() - start) / 1e9;

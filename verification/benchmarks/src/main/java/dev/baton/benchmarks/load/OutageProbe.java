@@ -56,7 +56,7 @@ public final class OutageProbe implements AutoCloseable {
         from = System.nanoTime();
         while (firstAfterNanos.get() == 0) {
             if (System.nanoTime() - begin > GAP_NANOS_MAX) {
-                throw new LoadFailedException("no write was answered for " + Duration.ofNanos(GAP_NANOS_MAX));
+                throw new LoadFailedException("no write succeeded within " + Duration.ofNanos(GAP_NANOS_MAX));
             }
             LockSupport.parkNanos(PAUSE_NANOS);
         }

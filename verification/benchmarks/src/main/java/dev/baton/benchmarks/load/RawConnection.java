@@ -106,7 +106,7 @@ public final class RawConnection implements AutoCloseable {
     public void awaitEvent() throws IOException {
         ReplyHeader header = ReplyHeader.read(new WireReader(readFrame()));
         if (header.xid() != ReservedXids.NOTIFICATION) {
-            throw new LoadFailedException("reply " + header + " instead of a watch event");
+            throw new LoadFailedException("expected a watch event, but received the reply " + header);
         }
     }
 

@@ -105,7 +105,7 @@ public final class SessionChurn {
 
     private void readable(SelectionKey key, SocketChannel channel, Life life) throws IOException {
         if (channel.read(life.in) < 0) {
-            throw new LoadFailedException("the server closed a connection before it answered");
+            throw new LoadFailedException("the server closed a connection before it responded");
         }
         if (life.in.position() < FrameLimits.LENGTH_BYTES
                 || life.in.position() < FrameLimits.LENGTH_BYTES + life.in.getInt(0)) {

@@ -59,7 +59,7 @@ final class WindowRecorder {
             }
             return sum(counterss, seconds, cpu, own);
         } catch (TimeoutException e) {
-            throw new LoadFailedException("the server stopped answering", e);
+            throw new LoadFailedException("the server stopped responding", e);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof LoadFailedException failure
                     ? failure
@@ -75,7 +75,7 @@ final class WindowRecorder {
             for (Future<Void> thread : threads) {
                 if (thread.isDone() && System.nanoTime() - deadlineNanos < 0) {
                     thread.get();
-                    throw new LoadFailedException("the load ended early");
+                    throw new LoadFailedException("a load generator thread exited before the window ended");
                 }
             }
         }
@@ -89,7 +89,7 @@ final class WindowRecorder {
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(END_WITHIN_SECONDS);
         while (!counterss.stream().allMatch(ThreadCounters::hasCounted)) {
             if (System.nanoTime() - until >= 0) {
-                throw new LoadFailedException("the server stopped answering");
+                throw new LoadFailedException("the server stopped responding");
             }
             for (Future<Void> thread : threads) {
                 if (thread.isDone()) {

@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = "Compares the load on an ensemble from idle sessions with that from sessions that hold a lock.",
-        footer = "Each session needs a file descriptor here and one in a server.")
+        footer = "Each session needs one file descriptor in this process and one in a server.")
 public final class HoldersCommand implements Callable<Integer> {
     private static final int AT_A_TIME = 200;
 
@@ -59,7 +59,7 @@ public final class HoldersCommand implements Callable<Integer> {
     @Option(
             names = "--timeouts",
             defaultValue = "1",
-            description = "Length of a window in session timeouts (default: ${DEFAULT-VALUE}).")
+            description = "Window length, in session timeouts (default: ${DEFAULT-VALUE}).")
     int timeouts;
 
     @Option(names = "--home", description = "Directory for the servers' files (default: a temporary one).")

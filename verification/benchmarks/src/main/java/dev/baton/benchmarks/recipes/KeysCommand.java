@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
         name = "keys",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Locks new names at a constant rate, and reports the number of znodes and the client's heap.")
+        description = "Acquires new locks at a fixed rate, and reports the number of znodes and the client's heap.")
 public final class KeysCommand implements Callable<Integer> {
     private static final int IN_FLIGHT_MAX = 256;
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -43,7 +43,7 @@ public final class KeysCommand implements Callable<Integer> {
     @Option(names = "--servers", split = ",", defaultValue = "apache,baton", description = "Default: ${DEFAULT-VALUE}.")
     List<String> servers = List.of();
 
-    @Option(names = "--rate", defaultValue = "2000", description = "Names per second (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--rate", defaultValue = "2000", description = "Locks per second (default: ${DEFAULT-VALUE}).")
     int rate;
 
     @Option(
@@ -58,7 +58,7 @@ public final class KeysCommand implements Callable<Integer> {
     @Option(
             names = "--idle",
             defaultValue = "10",
-            description = "Seconds without locks before the last row (default: ${DEFAULT-VALUE}).")
+            description = "Idle seconds before the last row (default: ${DEFAULT-VALUE}).")
     int idle;
 
     @Option(names = "--home", description = "Directory for the servers' files (default: a temporary one).")

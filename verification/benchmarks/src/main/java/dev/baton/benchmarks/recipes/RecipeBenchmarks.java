@@ -378,7 +378,7 @@ final class RecipeBenchmarks {
     private static void failIfEnded(@Nullable Future<?> ended) throws Exception {
         if (ended != null) {
             ended.get();
-            throw new IllegalStateException("a call returned too early");
+            throw new IllegalStateException("a call returned although it should still be blocked");
         }
     }
 

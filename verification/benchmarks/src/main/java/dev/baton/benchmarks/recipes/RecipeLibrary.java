@@ -69,7 +69,7 @@ interface RecipeLibrary extends AutoCloseable {
             return new CuratorRecipeLibrary(curator);
         }
         client.close();
-        throw new IllegalArgumentException(kind.label() + "'s client has no recipes");
+        throw new IllegalArgumentException(kind.label() + "'s client does not provide recipes");
     }
 
     BenchClient.Lock lock(String path);

@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         showDefaultValues = true,
-        description = "Grows Baton's server through several sizes, and prints its costs at each size.",
+        description = "Measures the resource usage of Baton's server at increasing scale.",
         footer = "Exits with 1 if a server failed.")
 public final class ScaleCommand implements Callable<Integer> {
     private static final int FAILED = 1;
@@ -46,7 +46,7 @@ public final class ScaleCommand implements Callable<Integer> {
     @Option(names = "--parts", split = ",", description = "The dimensions to scale.")
     List<Part> parts = List.of(Part.values());
 
-    @Option(names = "--sessions", split = ",", description = "Numbers of idle sessions.")
+    @Option(names = "--sessions", split = ",", description = "Comma-separated idle session counts to measure.")
     List<Integer> sessions = List.of(1_000, 10_000, 20_000);
 
     @Option(
@@ -55,13 +55,13 @@ public final class ScaleCommand implements Callable<Integer> {
                     + " The default is a little below the limit of file descriptors (ulimit -Hn).")
     int connections = descriptorsMax() - RESERVED_DESCRIPTORS;
 
-    @Option(names = "--watches", split = ",", description = "Numbers of watches, in whole thousands.")
+    @Option(names = "--watches", split = ",", description = "Watch counts to measure, in multiples of 1000.")
     List<Integer> watches = List.of(1_000_000, 3_000_000, 10_000_000);
 
-    @Option(names = "--znodes", split = ",", description = "Numbers of znodes of 100 B, in whole thousands.")
+    @Option(names = "--znodes", split = ",", description = "Counts of 100-byte znodes, in multiples of 1000.")
     List<Integer> znodes = List.of(1_000_000, 3_000_000, 10_000_000);
 
-    @Option(names = "--observers", split = ",", description = "Numbers of observers, in addition to three voters.")
+    @Option(names = "--observers", split = ",", description = "Observer counts to measure, with three voters.")
     List<Integer> observers = List.of(0, 5, 10);
 
     @Option(names = "--seconds", description = "Length of each CPU time measurement, in seconds.")

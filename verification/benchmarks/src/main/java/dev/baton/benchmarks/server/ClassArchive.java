@@ -38,7 +38,7 @@ final class ClassArchive {
                     .exitValue();
             ProcessFiles.deleteTree(directory);
             if (code != 0 || !Files.exists(archive)) {
-                throw new LoadFailedException("Java failed to write Baton's class archive, exit code " + code);
+                throw new LoadFailedException("the JVM failed to write Baton's CDS archive, exit code " + code);
             }
             written = archive;
             BY_CLASS_PATH.put(classPath, archive);

@@ -134,7 +134,7 @@ public final class EnsembleProcesses implements Deployment {
         long start = System.nanoTime();
         while (members.stream().filter(member -> member.mode().equals("leader")).count() != 1) {
             if (System.nanoTime() - start > SERVES_WITHIN_NANOS) {
-                throw new LoadFailedException("ensemble of " + kind.label() + " without a leader" + logTail());
+                throw new LoadFailedException("the " + kind.label() + " ensemble has no leader" + logTail());
             }
             LockSupport.parkNanos(PAUSE_NANOS);
         }
@@ -152,7 +152,7 @@ public final class EnsembleProcesses implements Deployment {
                 return id;
             }
         }
-        throw new LoadFailedException("ensemble of " + kind.label() + " without a leader" + logTail());
+        throw new LoadFailedException("the " + kind.label() + " ensemble has no leader" + logTail());
     }
 
     public ServerProcess member(int id) {

@@ -171,7 +171,7 @@ public final class FaultInjector {
                 }
             }
             case CLIENT_CUT, CLIENT_CRASH, CLIENT_PAUSE, CLIENT_RESET, CLIENT_LATE, CLIENT_LONELY ->
-                throw new IllegalArgumentException("not a fault that applies to a member: " + fault);
+                throw new IllegalArgumentException("this fault does not apply to a single member: " + fault);
         }
     }
 

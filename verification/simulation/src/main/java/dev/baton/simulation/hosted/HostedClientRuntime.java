@@ -121,7 +121,7 @@ final class HostedClientRuntime implements HostEnvironment {
     public void toLoop(SimClient client, Runnable order) {
         Hop hop = hops.get(client);
         if (hop == null) {
-            throw new IllegalStateException("not connected by any process: " + client);
+            throw new IllegalStateException("no simulated process owns the client " + client);
         }
         hop.until = Math.max(hop.until, stage.context().now() + random.nanos(HOP_NANOS_MAX));
         stage.context().events().at(hop.until, order);
@@ -141,7 +141,7 @@ final class HostedClientRuntime implements HostEnvironment {
     private CallbackQueue laneOf(SimClient client) {
         CallbackQueue callbacks = callbackss.get(client);
         if (callbacks == null) {
-            throw new IllegalStateException("not connected by any process: " + client);
+            throw new IllegalStateException("no simulated process owns the client " + client);
         }
         return callbacks;
     }

@@ -120,7 +120,7 @@ public final class InstrumentingClassLoader extends ClassLoader {
                     .getConstructor(SimContext.class, long.class)
                     .newInstance(context, paceNanos);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("cannot create the programs for a restore", e);
+            throw new IllegalStateException("cannot create the client programs for the restore phase", e);
         }
     }
 

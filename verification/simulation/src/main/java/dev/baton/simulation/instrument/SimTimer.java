@@ -61,11 +61,11 @@ final class SimTimer implements ScheduledFuture<Object> {
 
     @Override
     public Object get() {
-        throw new UnsupportedOperationException("a thread cannot wait for a simulated timer");
+        throw new UnsupportedOperationException("blocking on a simulated timer is not supported");
     }
 
     @Override
     public Object get(long timeout, TimeUnit unit) {
-        throw new UnsupportedOperationException("a thread cannot wait for a simulated timer");
+        throw new UnsupportedOperationException("blocking on a simulated timer is not supported");
     }
 }

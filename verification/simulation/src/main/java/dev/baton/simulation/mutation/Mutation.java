@@ -77,7 +77,7 @@ public record Mutation(
         int at = source.indexOf(oldText);
         if (at < 0 || source.indexOf(oldText, at + 1) >= 0) {
             throw new IllegalArgumentException(
-                    name + ": the old text is " + (at < 0 ? "not" : "more than once") + " in " + file);
+                    name + ": the old text " + (at < 0 ? "is not" : "occurs more than once") + " in " + file);
         }
         return source.substring(0, at) + newText + source.substring(at + oldText.length());
     }

@@ -327,7 +327,7 @@ final class SimStorage implements Storage {
         public void persisted(long token) {
             Path file = disk.unsynced(this::counts);
             if (file != null) {
-                fail("S1", "reports token " + token + " before it has synced " + file);
+                fail("S1", "reported token " + token + " as durable before syncing " + file);
             }
             server.stored().onPersisted(token);
             reports.add(() -> completions.persisted(token));

@@ -210,7 +210,8 @@ public final class LocalCopyWorkload implements RestoreWorkload {
             if (!successors.contains(number) && violation == null) {
                 violation = new ViolationError(
                         "FRESH",
-                        process + " counted to " + number + ", but no committed increment produced that value");
+                        process + " read the counter value " + number
+                                + ", but no committed increment produced that value");
             }
         }
 

@@ -175,7 +175,7 @@ final class CatchUpPhase {
         }
         // The log can end with a proposal in flight, for example the deletion of an empty container.
         await(
-                "the commit of the log's last entry",
+                "the last log entry to be committed",
                 "I15",
                 Simulation.LEADER_TICKS_MAX,
                 () -> history.lastZxid() >= state.lastZxid());
@@ -203,8 +203,8 @@ final class CatchUpPhase {
         victim.crash();
         boolean large = random.oneIn(LARGE_ONE_IN);
         SimClient writer = write(victim, large ? largeWrites() : smallWrites());
-        await("the completion of the writes", "I15", Simulation.LEADER_TICKS_MAX * 4, writer::isClosed);
-        await("equal members", "I15", Simulation.LEADER_TICKS_MAX, this::runningMembersAreRight);
+        await("the writes to complete", "I15", Simulation.LEADER_TICKS_MAX * 4, writer::isClosed);
+        await("members to converge", "I15", Simulation.LEADER_TICKS_MAX, this::runningMembersAreRight);
 
         int bytesPerTick = large ? 2 * LARGE_BYTES / SLOW_TRANSFER_TICKS : SLOW_BYTES_PER_TICK_MIN;
         Network.Bandwidth thin =
@@ -226,10 +226,10 @@ final class CatchUpPhase {
         // Scale the timeout with the size of the tree: the member may need a snapshot, and the earlier phases can leave
         // a tree of any size.
         int ticks = SLOW_TICKS_MAX + Math.toIntExact(history.tree().dataSizeBytes() / bytesPerTick);
-        await("the return of a member", "C2", ticks, () -> victim.isServing() || !abandoned.isEmpty());
+        await("the member to rejoin", "C2", ticks, () -> victim.isServing() || !abandoned.isEmpty());
         ViolationError.unless(abandoned.isEmpty(), "C2", "member %s reports %s", victim.address(), abandoned);
         cluster.network().healAll();
-        await("equal members", "C2", Simulation.LEADER_TICKS_MAX, this::runningMembersAreRight);
+        await("members to converge", "C2", Simulation.LEADER_TICKS_MAX, this::runningMembersAreRight);
     }
 
     /** Returns writes that leave the tree small. In half of the runs, together they are much larger than the tree. */
@@ -306,10 +306,10 @@ final class CatchUpPhase {
         restarted.forEach(SimServer::start);
         if (alone) {
             SimClient writer = write(victim, smallWrites());
-            await("the completion of the writes", "I15", Simulation.LEADER_TICKS_MAX * 4, writer::isClosed);
+            await("the writes to complete", "I15", Simulation.LEADER_TICKS_MAX * 4, writer::isClosed);
         }
         if (decidable) {
-            await("the repair of a member", "C4", 2 * Simulation.LEADER_TICKS_MAX, this::runningMembersAreRight);
+            await("the member to be repaired", "C4", 2 * Simulation.LEADER_TICKS_MAX, this::runningMembersAreRight);
             members.forEach(member -> member.expectDivergence(false));
             // Expect a repair only if no client was writing. Otherwise the member may have received a snapshot simply
             // because it was behind.
@@ -320,7 +320,7 @@ final class CatchUpPhase {
                 ViolationError.unless(hasDivergedFiles(victim), "C4", "%s did not keep its old files", victim);
             }
         } else {
-            await("a leader that all members follow", "C5", Simulation.LEADER_TICKS_MAX, this::allServe);
+            await("all members to follow one leader", "C5", Simulation.LEADER_TICKS_MAX, this::allServe);
             runTicks(COMPARISON_TICKS);
             context.reached(CoveragePoint.DIVERGENCE_UNDECIDED);
             ViolationError.unless(
@@ -348,7 +348,7 @@ final class CatchUpPhase {
     private void purge(SimServer member) {
         for (int i = 0; i <= StorageOp.Purge.SNAPSHOTS_KEPT_MIN; i++) {
             SimClient writer = write(member, List.of(create(PATH, 0, CreateMode.EPHEMERAL)));
-            await("the completion of a write", "I15", Simulation.LEADER_TICKS_MAX, writer::isClosed);
+            await("a write to complete", "I15", Simulation.LEADER_TICKS_MAX, writer::isClosed);
             member.step(Server::takeSnapshot);
             runTicks(1);
         }

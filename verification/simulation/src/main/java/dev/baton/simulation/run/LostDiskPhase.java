@@ -269,13 +269,13 @@ final class LostDiskPhase implements SimCluster {
             required = imageOf(last).log();
             await(
                     "LOSS",
-                    "a copy of the last data",
+                    "a member to copy the latest data",
                     () -> early.stream().anyMatch(server -> server.stored().durableZxid() >= acknowledged));
         } else {
             history.stop();
             await(
                     "LOSS",
-                    "a report of the loss",
+                    "the data loss to be reported",
                     () -> problems.stream().anyMatch(text -> text.startsWith("this member has returned with less")));
         }
         stop(last);
@@ -343,7 +343,7 @@ final class LostDiskPhase implements SimCluster {
             ViolationError.unless(
                     context.now() < until,
                     "I15",
-                    "the members neither serve nor tell the operator what to do: %s",
+                    "the members are not serving, and logged no advice for the operator: %s",
                     servers);
             runFor(random.between(1, 2 * HEARD_TICKS) * options.tickNanos());
             if (!runningMembersServe()) {
@@ -440,7 +440,7 @@ final class LostDiskPhase implements SimCluster {
         for (SimServer victim : shuffled()) {
             if (isQuorum(those(server -> server != victim))) {
                 victim.crash();
-                await("I19", "a leader without member " + victim.address(), this::runningMembersServe);
+                await("I19", "a leader to be elected without member " + victim.address(), this::runningMembersServe);
                 write();
                 start(victim);
                 await("I15", "equal members", this::runningMembersAreEqual);
@@ -500,7 +500,7 @@ final class LostDiskPhase implements SimCluster {
 
     /** Writes through a new session, and returns when the ensemble is quiet again. */
     private void write() {
-        await("I15", "a leader that all members follow", this::runningMembersServe);
+        await("I15", "all members to follow one leader", this::runningMembersServe);
         List<Integer> addresses = numbers(those(SimServer::isUp));
         WriteProbe[] probe = new WriteProbe[1];
         SimClient client = new SimClient(

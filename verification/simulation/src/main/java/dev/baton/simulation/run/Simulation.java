@@ -381,7 +381,7 @@ public final class Simulation implements SimCluster {
             if (calm) {
                 calmDown();
             }
-            await("a leader that all members follow", calm ? LEADER_TICKS_MAX : 0, this::allServe);
+            await("agreement on a leader", calm ? LEADER_TICKS_MAX : 0, this::allServe);
         }
         await(
                 "a session for every client",
@@ -389,7 +389,7 @@ public final class Simulation implements SimCluster {
                 () -> clients.stream().allMatch(client -> client.isConnected() || client.isClosed()));
         new WritesDuringFault(options, this, members(), injector).run();
         injector.healAll();
-        await("a leader that all members follow after the fault", LEADER_TICKS_MAX, this::allServe);
+        await("agreement on a leader after the fault", LEADER_TICKS_MAX, this::allServe);
         runFor(CALM_TICKS);
         if (!calm) {
             calmDown();
@@ -424,7 +424,7 @@ public final class Simulation implements SimCluster {
         double rate = (double) (historyChecker.decidedCount() - decidedBefore) / (context.now() - startNanos);
         long slowness = options.slowness(rate);
         workload.slowDown(slowness);
-        await("the progress that recipes guarantee to waiters", slowness > 1 ? ticksForTurns() : 0, progress);
+        await("progress of the waiting recipe calls", slowness > 1 ? ticksForTurns() : 0, progress);
     }
 
     private int ticksForTurns() {
