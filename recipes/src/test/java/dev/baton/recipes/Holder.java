@@ -61,7 +61,7 @@ enum Holder {
      *
      * @param first whether it is the first of the two competitors
      * @param windDown how long a task needs to return after its interrupt
-     * @param closing receives what must be closed after the test
+     * @param closing registers a resource to be closed after the test
      */
     record Competitor(
             BatonClient client, String path, boolean first, Duration windDown, Consumer<AutoCloseable> closing) {}

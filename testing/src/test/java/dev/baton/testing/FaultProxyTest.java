@@ -143,10 +143,11 @@ class FaultProxyTest {
     }
 
     /**
-     * Sends four bytes into a black hole, and repeats that until none of them arrives after the fault is healed. On a
-     * busy machine, the proxy may read the bytes too late to discard them, but that does not happen on every attempt.
+     * Sends four bytes while the proxy is a black hole, and checks that no dropped byte is delivered after the fault is
+     * healed. Retries if one is, because on a busy machine the proxy occasionally reads the bytes too late to discard
+     * them.
      *
-     * @param passing how many of the bytes reach the server
+     * @param passing how many of the bytes reach the server despite the fault
      */
     private void awaitDiscarded(Runnable blackHole, int passing) {
         await().atMost(LIMIT).until(() -> {

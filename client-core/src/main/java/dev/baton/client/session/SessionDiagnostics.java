@@ -41,7 +41,7 @@ final class SessionDiagnostics {
     /**
      * Warns if an up-to-date server has a lower zxid than an earlier session has seen.
      *
-     * @param earlierZxid the zxid that the server has not reached; 0 if there is none
+     * @param earlierZxid the higher zxid that the earlier session has seen, or 0 if there is none
      */
     void reportIfRewound(long earlierZxid, long zxid, SessionOutbox out) {
         // Do not warn if the lower 32 bits of the earlier zxid are 0. A new leader reports such a zxid for the start of

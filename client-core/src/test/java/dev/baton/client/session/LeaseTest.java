@@ -246,8 +246,8 @@ class LeaseTest {
     /**
      * Simulates a server that answers within a few milliseconds.
      *
-     * @param holding whether a recipe asks for renewals
-     * @param writeMillis the time between two writes of the application; 0 for none
+     * @param holding whether to request lease renewals periodically, as a lock holder does
+     * @param writeMillis the time between the application's writes; 0 for none
      */
     private void run(int millis, boolean holding, int writeMillis) {
         int stepMillis = 10;

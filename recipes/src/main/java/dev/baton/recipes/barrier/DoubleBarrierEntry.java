@@ -265,7 +265,7 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     }
 
     /**
-     * What remains of the barrier after all members have left.
+     * The state of the barrier's znode after all members have left.
      *
      * @param onlyReady whether {@code ready} is the only child. If false, either {@code ready} does not exist or a
      *     member of the next round may need it

@@ -46,7 +46,7 @@ final class MassExpiryGuard {
     /**
      * Updates the guard with the currently registered instances.
      *
-     * @param departedIds the ids of instances that were closed
+     * @param departedIds the ids of instances that were closed deliberately, and so do not count as vanished
      */
     void update(Collection<ServiceInstance> now, Set<String> departedIds, long nowNanos) {
         Map<String, ServiceInstance> next = new TreeMap<>();

@@ -139,8 +139,8 @@ final class PermitAcquisition {
     /**
      * Creates the permit znodes.
      *
-     * @param place the handle that keeps this acquisition at the head of the queue, or null to give up instead of
-     *     waiting for permits
+     * @param place the handle that keeps this acquisition at the head of the queue while it waits for permits, or null
+     *     if it must give up instead of waiting
      */
     private void take(@Nullable LockHandle place) {
         take(place, false);

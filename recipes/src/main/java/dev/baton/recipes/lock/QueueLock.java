@@ -158,10 +158,10 @@ sealed class QueueLock implements FencedLock permits Mutex {
     }
 
     /**
-     * Returns a copy of a lock that captures the caller, for an acquisition that continues on another thread; see
-     * {@link LockOptions#forCaller()}.
+     * Returns a copy of a lock that records the calling thread and its trace id as the owner, for an acquisition that
+     * continues on another thread; see {@link LockOptions#forCaller()}.
      *
-     * @param keptByCaller false if the lock is passed on to other threads
+     * @param keptByCaller whether the calling thread keeps the lock, rather than passing it on to other threads
      */
     static FencedLock forCaller(FencedLock lock, boolean keptByCaller) {
         if (lock instanceof QueueLock one) {

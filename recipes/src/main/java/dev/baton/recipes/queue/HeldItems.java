@@ -201,7 +201,8 @@ final class HeldItems {
         }
 
         /**
-         * Appends the operations that record that the client's only other item, if there is one, no longer runs alone.
+         * Extends a claim transaction so that it also marks the item that this client already holds as no longer being
+         * processed alone. Returns the transaction unchanged if there is no such item to mark.
          */
         Transaction markNeighbor(Transaction claim) {
             return neighbor == null || neighbor.item == null

@@ -206,8 +206,8 @@ final class WaitingLine {
     }
 
     /**
-     * Appends the deletion of the ticket znode that was used for an item, if there is one, to the transaction that
-     * claims the item.
+     * Extends the transaction that claims an item so that it also deletes the ticket znode (the consumer's place in
+     * line) used for that item. Returns the transaction unchanged if no ticket was used.
      */
     Transaction redeem(String item, Transaction claim) {
         Ticket ticket = ticketOf(item);

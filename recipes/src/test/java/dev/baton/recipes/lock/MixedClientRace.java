@@ -350,12 +350,11 @@ final class MixedClientRace implements AutoCloseable {
     }
 
     /**
-     * Replaces a client with a new one. The old client is either closed, or vanishes without closing its session.
+     * Replaces a client with a new one. If {@code fate} is null, the old client vanishes: its connection breaks, and
+     * the servers keep its session and its znodes until the session times out. Otherwise the old client is closed
+     * normally.
      *
-     * <p>If {@code fate} is null, the old client vanishes: its connection breaks, and the servers keep its session and
-     * its znodes until the session timeout has passed.
-     *
-     * @param fate how the new client will vanish, or null if it stays
+     * @param fate the fault that will later make the new client vanish, or null for none
      */
     private void replace(Seat seat, @Nullable Fault fate) {
         FaultProxy link = link();

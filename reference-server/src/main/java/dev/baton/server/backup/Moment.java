@@ -15,7 +15,7 @@ final class Moment {
     private long again;
     private long latestMillis = Long.MIN_VALUE;
 
-    /** @param millis the time to find, in milliseconds since 1970 */
+    /** @param millis the point in time to look up, in milliseconds since the Unix epoch */
     Moment(long millis) {
         this.millis = millis;
     }

@@ -119,8 +119,8 @@ public final class ConfigFiles {
     /**
      * Writes the active configuration.
      *
-     * @param ownClientPort whether the configuration contains this server's client port, so that the main file need not
-     *     contain it
+     * @param ownClientPort whether the configuration contains this server's client port, in which case the main
+     *     configuration file need not specify it
      */
     public void activate(EnsembleConfig active, boolean ownClientPort) throws IOException {
         Path dynamic = path(Long.toHexString(active.version()));

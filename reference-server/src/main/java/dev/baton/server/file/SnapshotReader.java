@@ -88,7 +88,8 @@ final class SnapshotReader {
     }
 
     /**
-     * Reads the header and the body, and adds them to the checksum. Returns the bytes that the parser did not consume.
+     * Reads a snapshot's header and body, and adds them to the checksum. Returns the bytes that the parser did not
+     * consume.
      *
      * @param afterBatch called after every {@link LoadThread#BATCH_BYTES} bytes
      */

@@ -103,7 +103,9 @@ public final class OwnHostName {
         void nanos(long nanos);
     }
 
-    /** @param problem returns why the server has to wait, or null if it can continue */
+    /**
+     * @param problem returns why the server's host name does not resolve to a local address yet, or null once it does
+     */
     static void await(Supplier<@Nullable String> problem, LongSupplier clock, Pause pause)
             throws InterruptedIOException {
         long logNanos = clock.getAsLong();

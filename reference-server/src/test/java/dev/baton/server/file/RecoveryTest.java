@@ -42,7 +42,10 @@ class RecoveryTest {
         assertThat(written).hasSameSizeAs(apache);
     }
 
-    /** Returns the sorted bytes. Two snapshots of the same tree differ only in the order of sibling znodes. */
+    /**
+     * Returns a snapshot's first {@code length} bytes in sorted order, so that two snapshots of the same tree compare
+     * equal even if they list sibling znodes in a different order.
+     */
     private static byte[] sorted(byte[] snapshot, int length) {
         byte[] bytes = Arrays.copyOf(snapshot, length);
         Arrays.sort(bytes);

@@ -32,9 +32,10 @@ public final class ConfigZnode {
     }
 
     /**
-     * Makes this configuration the active one.
+     * Activates an ensemble configuration.
      *
-     * @param byTransaction whether a transaction that is about to be applied puts it into the tree
+     * @param byTransaction whether a transaction that is about to be applied will write it to the configuration znode;
+     *     otherwise this method updates the znode
      */
     void use(EnsembleConfig active, boolean byTransaction) {
         current = active;

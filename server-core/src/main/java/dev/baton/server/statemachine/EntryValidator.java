@@ -25,7 +25,7 @@ final class EntryValidator {
     private final WireReader reader = new WireReader(new byte[0]);
     private final boolean readsConfigurations;
 
-    /** @param readsConfigurations whether this member uses the ensemble configurations in transactions */
+    /** @param readsConfigurations whether this member acts on the ensemble configurations that transactions contain */
     EntryValidator(boolean readsConfigurations) {
         this.readsConfigurations = readsConfigurations;
     }

@@ -191,7 +191,8 @@ public final class Server implements PeerListener {
     }
 
     /**
-     * Writes one slice of a snapshot to disk, and one to a learner.
+     * Advances the running snapshots by one slice each: the one being written to disk, and the one being sent to a
+     * learner.
      *
      * @param diskAccepts whether the storage can accept more snapshot bytes now
      * @return whether more slices remain

@@ -475,8 +475,8 @@ final class FollowingState implements RoleState {
     }
 
     /**
-     * Leaves a leader that would overwrite transactions that only this member has. No error is reported if the peer is
-     * an observer master, since it may just be lagging behind the leader.
+     * Disconnects from a leader that would overwrite transactions that only this member has. No error is reported if
+     * the peer is an observer master, since it may just be lagging behind the leader.
      */
     private boolean leaveAndKeepData(String leaderDescription) {
         if (master == leader) {

@@ -564,8 +564,8 @@ final class ZabContext {
     }
 
     /**
-     * Leaves a leader in order to rejoin as a non-voter. This member has promised a later epoch, so it must not
-     * acknowledge anything to this leader, but it may still learn from it.
+     * Disconnects from a leader in order to rejoin as a non-voter. This member has promised a later epoch, so it must
+     * not acknowledge anything to this leader, but it may still learn from it.
      */
     void leaveToRejoinWithoutVote(long leader) {
         overtakenLeader = leader;
@@ -599,7 +599,10 @@ final class ZabContext {
         return followers.get(Math.floorMod(self() + masterTurns++, followers.size()));
     }
 
-    /** Leaves a leader that is silent although the connection is open. */
+    /**
+     * Disconnects from a leader that has stopped responding although its connection is still open. The next election
+     * does not wait for that leader.
+     */
     void leaveSilent(long leader) {
         silentLeader = OptionalLong.of(leader);
         leave(TransitionReason.LEADER_SILENT);

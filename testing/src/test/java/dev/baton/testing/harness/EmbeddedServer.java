@@ -27,7 +27,7 @@ final class EmbeddedServer implements RunningServer {
      *
      * @param config its configuration file
      * @param properties its system properties
-     * @param before the log of the earlier starts
+     * @param before the log output of this server's earlier runs
      */
     static EmbeddedServer start(Path config, Map<String, String> properties, String before) {
         Properties system = new Properties();

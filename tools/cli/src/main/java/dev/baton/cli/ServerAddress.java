@@ -28,7 +28,7 @@ public record ServerAddress(String host, int port) {
             if (connectString.indexOf('@') < 0) {
                 throw e;
             }
-            // Replace the client's error message, which would refer to the Java API.
+            // Replace the client library's error message, which would refer to its Java API.
             throw new IllegalArgumentException(
                     "The connect string must not contain '@': expected host:port,host:port. Pass credentials with --auth.",
                     e);

@@ -171,7 +171,8 @@ final class DockerNode implements AutoCloseable {
             if (api.send("POST", namespace + "/pods/" + name + "/binding", binding.formatted(name, uid))
                             .statusCode()
                     != 201) {
-                // A pod without a node is deleted immediately.
+                // The pod could not be bound to this node. There is nothing to clean up, since Kubernetes deletes an
+                // unbound pod immediately.
                 return;
             }
             address = subnet + (2 + addresses.getAndIncrement() % 250);

@@ -263,7 +263,7 @@ class KubernetesIT {
         awaitMembers(3);
         assertThat(run(inPod(2, "baton ls /"))).contains("load").doesNotContain("after-backup");
 
-        // The other test runs this section.
+        // Mark this runbook section as covered, since the other test in this class runs it.
         sectionsRun.add("Restore from a member's files");
         assertThat(sectionsRun).containsExactlyInAnyOrderElementsOf(sections.keySet());
     }
@@ -298,7 +298,8 @@ class KubernetesIT {
             if (command.startsWith("baton member")) {
                 assertThat(shell(line).failure()).contains("The Helm chart manages the membership", "--set members=N");
             } else if (command.contains("certificate_expiry")) {
-                // There is no certificate by default. The other test runs this command with TLS.
+                // Expect this command to fail, since there is no certificate by default. The other test in this class
+                // runs it with TLS.
                 assertThat(shell(line).failure()).contains("baton_certificate_expiry_seconds");
             } else if (!command.startsWith("baton restart")) {
                 // A command can fail while a leader move from the previous command is still in progress.

@@ -37,7 +37,7 @@ final class Machines implements AutoCloseable {
         this.lab = lab;
     }
 
-    /** Starts machines on which the archive is in /opt/baton. */
+    /** Starts the simulated machines, with the distribution archive unpacked in {@code /opt/baton} on each. */
     static Machines start(Path directory, Path archive, List<String> names) throws IOException {
         // Detach the script, so that neither a SIGKILL of the build's process group nor .ci/remove-leftovers kills it.
         // Only the script can unfreeze the simulated disks, which it does when this JVM exits.

@@ -283,7 +283,7 @@ class RunbookIT {
      */
     private static void dataDiffers(RunbookPage page) throws IOException {
         run("zk1", "baton create /value good && touch /run/stopping && systemctl stop baton");
-        // The next start must replay the log.
+        // Delete the snapshot written at shutdown, so that the next start replays the tampered log.
         run("zk1", "find /var/lib/baton/version-2 -name 'snapshot.*' -newer /run/stopping -delete");
         try (Stream<Path> logs = Files.list(machines.file("zk1", "/var/lib/baton/version-2"))) {
             for (Path log : logs.filter(file -> file.getFileName().toString().startsWith("log."))
@@ -302,7 +302,7 @@ class RunbookIT {
         awaitHealthy();
         assertThat(run("zk1", "baton get /value")).contains("good");
 
-        // The manual repair works on any member.
+        // Run the runbook's manual repair too, which works on any member, even one whose data is already correct.
         page.prints("zk1", "Exported");
         // Make member 3 the leader, because member 2 must not lead yet. Ignore the result: the command fails if member
         // 3 already leads.

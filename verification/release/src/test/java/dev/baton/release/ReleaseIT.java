@@ -231,7 +231,8 @@ class ReleaseIT {
         int examples = projects.createForMaven(project);
         assertThat(project.resolve("first-lock/pom.xml")).content().doesNotContain("SNAPSHOT");
         workspace.set("TESTCONTAINERS_RYUK_DISABLED", "true"); // avoids minutes of trying to pull an image
-        workspace.set("TESTCONTAINERS_PULL_TIMEOUT", "1"); // inside a container, another image is needed
+        // Fail image pulls quickly: when this test itself runs inside a container, Testcontainers needs another image.
+        workspace.set("TESTCONTAINERS_PULL_TIMEOUT", "1");
 
         var data = Files.createDirectory(folder.resolve("zookeeper")).toFile();
         ServerCnxnFactory apache = ServerCnxnFactory.createFactory(new InetSocketAddress("127.0.0.1", 0), 0);

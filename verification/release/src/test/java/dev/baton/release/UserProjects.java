@@ -21,7 +21,10 @@ final class UserProjects {
     private final Path testsPage;
     private final String version;
 
-    /** Takes the pages from a checkout. The projects use the given version instead of the one on the pages. */
+    /**
+     * Creates projects from the documentation in a checkout. They use the given Baton version instead of the one in the
+     * documentation.
+     */
     UserProjects(Path source, String version) {
         this.source = source;
         this.version = version;
@@ -108,7 +111,10 @@ final class UserProjects {
         return dependencies.substring(0, dependencies.lastIndexOf("</dependencies>"));
     }
 
-    /** Returns the tutorial's build file with other dependencies and the page's test plugin, without container tests. */
+    /**
+     * Returns the tutorial's POM with the given dependencies and the testing guide's build section, excluding the
+     * container tests.
+     */
     private String buildFile(String dependencies) throws IOException {
         String file = block(Files.readString(source.resolve("docs/tutorials/first-lock.md")), "xml", "<project");
         String excludes = "<configuration><excludes><exclude>*InContainersTest</exclude></excludes></configuration>";

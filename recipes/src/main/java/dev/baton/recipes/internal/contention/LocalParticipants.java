@@ -31,7 +31,7 @@ final class LocalParticipants {
         /**
          * Reports that the local participant no longer holds its znode.
          *
-         * @param ticket as passed to {@link #follow}
+         * @param ticket the value that was passed to {@link #follow}
          * @param deleted whether the server has deleted the node; if not, it may still exist
          */
         void localNodeEnded(int ticket, boolean deleted);

@@ -97,9 +97,9 @@ public final class ParticipantInspector {
     }
 
     /**
-     * Requests revocation from a Baton client, preserving the znode's data.
+     * Asks a Baton client to give up its znode, by appending a revocation marker to the znode's data.
      *
-     * @param record the data, without any earlier request and without spaces in its values
+     * @param record the znode's data, with no earlier revocation marker and no spaces in its values
      */
     public static CompletableFuture<Stat> requestRevocationAsync(BatonClient client, String path, byte[] record) {
         String asked = new String(record, StandardCharsets.UTF_8) + REVOCATION_SUFFIX;

@@ -42,8 +42,8 @@ public final class Waits {
     /**
      * Applies a timeout to a wait for other participants. See {@link #replyTimeout}.
      *
-     * @param stopWaiting runs when the timeout expires, if there is still time left for replies; it must end the call
-     *     as soon as the call is known to be blocked
+     * @param stopWaiting runs when the timeout expires, if there is still time left for replies; it must complete the
+     *     call as soon as a reply shows that the call would have to keep waiting
      * @param giveUp completes the future once the time allowed for replies has also elapsed
      */
     public static void onWaitTimeout(

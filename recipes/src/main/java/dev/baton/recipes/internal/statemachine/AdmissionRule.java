@@ -64,7 +64,7 @@ public interface AdmissionRule {
      * Admits a limited number of concurrent holders, in creation order.
      *
      * <p>Any holder's departure can admit a participant, so participants watch the list of children instead of their
-     * predecessor. As long as only one waits at a time, there is no herd effect.
+     * predecessor. This causes no herd effect as long as only one participant is waiting at a time.
      *
      * @param limit read for each decision; call {@link ContentionMachine#ruleChanged} when it changes
      */

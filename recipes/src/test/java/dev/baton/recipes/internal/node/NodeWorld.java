@@ -50,9 +50,9 @@ final class NodeWorld {
     }
 
     /**
-     * A request for the node or one of its children.
+     * A simulated request for the znode or one of its children.
      *
-     * @param other the child that is created with a time to live, or null
+     * @param other the TTL child to create, or null
      * @param done receives the path and the state of the znode
      */
     record Request(

@@ -172,7 +172,7 @@ final class ContentionWorld {
      * intervene. Participants without faults are interchangeable until their znodes exist, so those are created in a
      * fixed order.
      *
-     * @param spared participants from this index on have no faults
+     * @param spared the index of the first participant that is exempt from faults, as are all later ones
      */
     List<Action> progress(int spared) {
         for (int i = spared; i < sides.length; i++) {

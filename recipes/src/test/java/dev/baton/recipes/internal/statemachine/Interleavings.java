@@ -34,14 +34,14 @@ final class Interleavings {
     }
 
     /**
-     * Explores a world.
+     * Explores all interleavings of the participants' moves.
      *
-     * @param rules the rules of the participants
-     * @param spared participants from this index on have no faults
-     * @param patient whether the participants wait
-     * @param faults how many faults one history can have
-     * @param allowed the possible faults
-     * @return the number of states
+     * @param rules the participants' admission rules
+     * @param spared the index of the first participant that is exempt from faults, as are all later ones
+     * @param patient whether the participants wait instead of giving up
+     * @param faults the maximum number of faults in one history
+     * @param allowed the faults that may occur
+     * @return the number of distinct states visited
      */
     static int explore(ContentionWorld.Rules rules, int spared, boolean patient, int faults, Set<Move> allowed) {
         Interleavings all = new Interleavings(spared, allowed);

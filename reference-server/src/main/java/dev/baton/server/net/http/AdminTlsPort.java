@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Admits an operator's connection after its TLS handshake.
+ * Decides whether an operator's connection to the admin port is admitted after its TLS handshake.
  *
  * @param lines rate-limits the log lines about refused connections
  */

@@ -16,10 +16,10 @@ public interface TlsPort {
     long handshakeMillis();
 
     /**
-     * Admits the connection. Its bytes are delivered after this call, so the port must add its channel handler now if
-     * it has not done so already.
+     * Admits the connection. Received bytes are delivered as soon as this method returns, so it must add the port's
+     * handler to the pipeline unless that has already been done.
      *
-     * @param before the context of the handler that is to precede the port's handler
+     * @param before the context of the handler after which to add the port's handler
      * @param session the TLS session with the authenticated identity, or null without TLS
      */
     void admit(ChannelHandlerContext before, @Nullable SSLSession session);

@@ -251,8 +251,8 @@ public final class Election {
     /**
      * Returns whether this member may promise an epoch to the leader that it has chosen.
      *
-     * @param leaderExchangesMarks whether that leader tracks which voters have lost data. If not, it counts every
-     *     promise, even one from such a voter
+     * @param leaderExchangesMarks whether that leader tracks which voters have lost data. A leader that does not would
+     *     count the promise of such a voter like any other
      */
     public boolean mayPromise(boolean leaderExchangesMarks) {
         return isIntact() || !histories.isDiverged() && (leaderExchangesMarks || unanimous || histories.isForced());
@@ -263,10 +263,10 @@ public final class Election {
     }
 
     /**
-     * Begins a new round.
+     * Begins a new election round.
      *
-     * @param lastZxid last zxid of this member's history
-     * @param currentEpoch its epoch
+     * @param lastZxid the last zxid in this member's history
+     * @param currentEpoch the epoch of that history
      */
     public void start(long nowNanos, long lastZxid, long currentEpoch) {
         withholdsVote = false;

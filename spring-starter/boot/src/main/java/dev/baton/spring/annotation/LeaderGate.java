@@ -274,7 +274,8 @@ final class LeaderGate {
     }
 
     /**
-     * Admits a method call, or returns null if it may not run now. Call {@link Visit#exit} after the method.
+     * Admits a call to a leader-only method, or returns null if the method may not run now. Call {@link Visit#exit}
+     * when the method has finished.
      *
      * @param caller the annotated method that makes the call, if any. During shutdown, only a method that is already
      *     running can make further calls

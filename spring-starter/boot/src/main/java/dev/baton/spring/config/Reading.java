@@ -32,9 +32,9 @@ sealed interface Reading {
     record Unavailable(String problem) implements Reading {}
 
     /**
-     * Returns this result, or {@code Missing} if the source used to have values and now has only znodes that never had
-     * data. Such znodes normally count as empty properties, but here they are more likely placeholders in a rebuilt
-     * ensemble.
+     * Returns {@code Missing} if the source previously had values but none of its current znodes has ever had data;
+     * otherwise returns this result. Znodes without data normally become empty properties, but in that case they are
+     * more likely placeholders in a rebuilt ensemble.
      */
     default Reading after(Map<String, String> previous) {
         boolean hadValues = previous.values().stream().anyMatch(value -> !value.isEmpty());

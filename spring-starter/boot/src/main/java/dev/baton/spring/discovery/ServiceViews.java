@@ -46,7 +46,7 @@ final class ServiceViews implements AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * A view and its usage.
+     * A cached service view, with the usage data that decides whether it can be evicted.
      *
      * @param readers the number of calls waiting for the view, which would get an empty list if it were closed
      * @param askedNanos the time of the last call that found no instance

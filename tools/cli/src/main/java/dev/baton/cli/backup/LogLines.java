@@ -80,7 +80,7 @@ final class LogLines {
     private final boolean findsBursts;
     private final Predicate<Change> isWanted;
 
-    /** The runs of changes that are still open, least recently changed first. */
+    /** The series of similar changes that may still grow, least recently extended first. */
     private final Map<Key, Run> runs = new LinkedHashMap<>();
 
     private final NavigableMap<Long, Line> lines = new TreeMap<>();

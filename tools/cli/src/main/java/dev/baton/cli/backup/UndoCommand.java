@@ -165,8 +165,8 @@ public final class UndoCommand implements Callable<Integer> {
     }
 
     /**
-     * Rejects a path that does not exist now if it did not exist in the earlier state either, or if its parent is
-     * missing too.
+     * Fails if a path that is currently missing cannot be restored, because it did not exist in the earlier state
+     * either, or because its parent is also missing.
      */
     private void requireRestorable(BatonClient client, SortedMap<String, ZnodeState> past, Moment moment) {
         if (past.isEmpty()) {

@@ -144,7 +144,7 @@ final class ZnodeAnswers {
     }
 
     /**
-     * Returns the queues of ephemeral sequential znodes.
+     * Returns the participants of each lock: the ephemeral sequential znodes, grouped by parent.
      *
      * @param ephemerals the paths of all ephemeral znodes
      */

@@ -489,7 +489,8 @@ public final class EnsembleProbe {
         servers.forEach((server, answer) -> asked.add(
                 new MemberMatch.Server(stateOf(server, answer), machineOf(server.host()), guesses.contains(server))));
         RelayedMembers relayed = relayedMembers();
-        // Prefer listed addresses: behind a load balancer, the responses can come from different members.
+        // Sort the servers at listed addresses first. An unlisted address may be a load balancer, whose responses can
+        // come from different members.
         asked.sort(
                 Comparator.comparing(server -> relayed.isUnlisted(server.state().address())));
         List<MemberState> states = relayed.identify(

@@ -72,7 +72,9 @@ public record EnsembleState(
         return member != null && member.voter();
     }
 
-    /** Returns whether the server is unidentified, and so could be any voter. */
+    /**
+     * Returns whether a server matches no listed member and is not an observer, so that it could be any of the voters.
+     */
     private static boolean isUnnamed(MemberState state) {
         return state.member() == null && !"observer".equals(state.role());
     }

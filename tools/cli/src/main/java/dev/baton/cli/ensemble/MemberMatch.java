@@ -16,7 +16,7 @@ final class MemberMatch {
     /**
      * A server that the probe has queried.
      *
-     * @param state the server's state, which names a member only if the server's ID or address is certain
+     * @param state the server's state, which is linked to a member only if the server's ID or address is certain
      * @param machine identifies the server's machine, regardless of the host name used
      * @param guessed whether the probe only guessed this address
      */

@@ -122,9 +122,10 @@ final class RelayedMembers {
     }
 
     /**
-     * Identifies the servers at unlisted addresses, which would otherwise be reported as removed members.
+     * Determines which members the servers at unlisted addresses are, so that they are not reported as removed members.
      *
-     * @param session returns the result of a session at an address
+     * @param session opens a session at an address, and returns the ensemble configuration read through it together
+     *     with the low byte of that server's ID
      */
     List<MemberState> identify(List<MemberState> found, Function<ServerAddress, Config> session) {
         List<MemberState> states = new ArrayList<>(found);

@@ -34,7 +34,9 @@ public record AdminClient(
         int timeoutMillis,
         @Nullable Long member,
         @Nullable AdminClient fallback) {
-    /** Creates a client for whichever server is at a URL. */
+    /**
+     * Creates a client whose commands run on the server that receives them, without being relayed to a specific member.
+     */
     public AdminClient(String url, @Nullable AuthInfo auth, @Nullable SSLContext tls, int timeoutMillis) {
         this(url, auth, tls, timeoutMillis, null, null);
     }

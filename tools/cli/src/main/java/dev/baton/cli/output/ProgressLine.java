@@ -24,8 +24,8 @@ public final class ProgressLine implements ProgressListener {
     private int columns = -1;
 
     /**
-     * The handles for the thread that draws a step: counting down {@code stop} stops it, after which it completes
-     * {@code erased}.
+     * Controls the thread that draws the progress line. Counting down {@code stop} stops the thread, which completes
+     * {@code erased} once it has erased the line.
      */
     private record Drawing(CountDownLatch stop, CompletableFuture<Void> erased) {}
 

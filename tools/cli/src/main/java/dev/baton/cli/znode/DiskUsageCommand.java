@@ -54,7 +54,7 @@ public final class DiskUsageCommand extends ZnodeCommand {
     void run(BatonClient client) throws InterruptedException, IOException {
         Subtree.requireZnode(client, path);
         List<Usage> rows = new ArrayList<>();
-        // The rows that include the current znode, by depth.
+        // The rows of the subtrees that contain the current znode, indexed by depth.
         List<Usage> above = new ArrayList<>();
         Subtree subtree = new Subtree(client, path, false);
         subtree.show(baton.progress(), "Counting");

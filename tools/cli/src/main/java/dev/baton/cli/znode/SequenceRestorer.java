@@ -247,8 +247,8 @@ public final class SequenceRestorer {
 
     /** Advances a parent's sequence counter to a value, and returns how far it is still behind afterwards. */
     private int advance(BatonClient client, String parent, int value) {
-        // Start by creating and deleting a single marker child. A Baton leader then sets the counter directly to the
-        // value, whereas other servers advance the counter by only one per child.
+        // Start with a single step, which creates and deletes a temporary child. On Baton, that sets the counter
+        // directly to the target value, whereas other servers advance it by only one per child.
         int steps = Math.min(1, distance(client, parent, value));
         while (steps > 0) {
             List<OpRequest> requests = new ArrayList<>();

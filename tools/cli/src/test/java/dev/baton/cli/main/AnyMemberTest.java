@@ -56,11 +56,14 @@ class AnyMemberTest {
 
     /** The network location from which the operator runs commands. */
     enum Place {
-        /** Reaches all client ports, and one admin port. */
+        /** On a member's machine, from which all client ports and one admin port are reachable. */
         MEMBER,
-        /** Reaches both ports of one member. The member list does not reveal the other client ports. */
+        /**
+         * Behind a port forward to one member's client and admin ports. The member list does not reveal the other
+         * client ports.
+         */
         PORT_FORWARD,
-        /** Reaches a different member with every connection. */
+        /** Behind a load balancer, which sends each connection to a different member. */
         LOAD_BALANCER
     }
 

@@ -174,7 +174,7 @@ class RunningServerTest {
     @Test
     void queuesCountsDeadLettersThatShareAnId() throws InterruptedException {
         addDeadLetter("/recreated");
-        client.delete("/recreated"); // restarts the sequence numbers
+        client.delete("/recreated"); // resets the sequence counter, so the next dead letter gets the same ID
         addDeadLetter("/recreated");
 
         assertThat(run(0, "queues --purge --yes /recreated")).contains("Deleted 2");
@@ -392,7 +392,7 @@ class RunningServerTest {
         assertThat(client.getData("/new/e/binary").data()).isEqualTo(binary);
         assertThat(client.getData("/new/e/empty").data()).isEmpty();
         assertThat(client.getData("/new/e/many").data()).isNull();
-        // Sequence counters can end up higher than they were.
+        // Ignore the sequence counters in the comparison, since an import can leave them higher than in the export.
         String counter = ",\"sequence\":\\d+";
         assertThat(run(0, "export /new/e" + auth).replace("\"/new/e", "\"/e").replaceAll(counter, ""))
                 .isEqualTo(export.replaceAll(counter, ""));

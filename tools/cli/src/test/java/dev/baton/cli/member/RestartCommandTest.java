@@ -68,7 +68,8 @@ class RestartCommandTest {
                             "BATON_ADMIN",
                             "http://127.0.0.1:" + (adminAnswers ? server.adminPort() : 1)),
                     Path.of("/nonexistent"));
-            // Without the admin HTTP API the command should succeed, so it gets a generous timeout.
+            // Allow a generous timeout in the case without the admin HTTP API, where the command is expected to
+            // succeed.
             return restart(settings, adminAnswers ? "2" : "120", command);
         }
     }

@@ -18,7 +18,7 @@ final class InFlightLimiter {
         this.wakeAt = size - Math.max(1, size / 4);
     }
 
-    /** Waits until another call may start. Only the calling thread may use this method. */
+    /** Waits until another call may start. Must be called on the thread that created this limiter. */
     void enter() {
         if (inFlight.get() == size) {
             while (inFlight.get() > wakeAt) {
@@ -36,7 +36,7 @@ final class InFlightLimiter {
         }
     }
 
-    /** Waits until all calls have returned. Only the calling thread may use this method. */
+    /** Waits until all calls have returned. Must be called on the thread that created this limiter. */
     void drain() {
         while (inFlight.get() > 0) {
             LockSupport.park(this);

@@ -53,7 +53,7 @@ public final class WindowOptions {
         void run(ServerProcess server) throws Exception;
     }
 
-    /** Skips the warm-up, for measurements that do not depend on the server's speed. */
+    /** Skips the server warm-up, for measurements that do not depend on the server's speed. */
     public void skipLoad() {
         load = 0;
     }

@@ -114,7 +114,10 @@ public enum LoadWorkload {
         return label;
     }
 
-    /** Returns whether the workload lists many children. They stay in the tree, and would affect other workloads. */
+    /**
+     * Returns whether the workload lists a znode with many children. Those children stay in the tree, and would affect
+     * other workloads.
+     */
     boolean lists() {
         return label.startsWith("list-");
     }

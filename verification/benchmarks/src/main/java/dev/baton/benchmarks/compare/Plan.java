@@ -6,17 +6,17 @@ import java.time.Duration;
 /**
  * The sizes and durations of a comparison.
  *
- * @param connections number of connections of a saturated workload
- * @param depth requests in flight per connection
- * @param threads number of generator threads
- * @param watchers number of watchers in the fan-out workload
- * @param znodes number of znodes in the workload that fills the tree
- * @param settle time under load before each window
- * @param measure length of each window
- * @param rounds number of windows for each server and workload
- * @param warmUp time under load for each server before the first window, divided among the workloads
- * @param members number of servers of each kind: one server, or an ensemble
- * @param outages number of outages for each ensemble and fault
+ * @param connections the number of connections in a saturating workload
+ * @param depth the number of requests in flight per connection
+ * @param threads the number of load generator threads
+ * @param watchers the number of watchers in the fan-out workload
+ * @param znodes the number of znodes in the workload that fills the tree
+ * @param settle the time under load before each measurement window
+ * @param measure the length of each measurement window
+ * @param rounds the number of measurement windows for each server and workload
+ * @param warmUp each server's time under load before its first measurement, divided among the workloads
+ * @param members the number of servers of each kind: 1 for a standalone server, otherwise the ensemble size
+ * @param outages the number of outages for each ensemble and fault
  */
 public record Plan(
         int connections,

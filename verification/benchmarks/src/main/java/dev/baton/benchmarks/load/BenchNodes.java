@@ -23,7 +23,7 @@ public final class BenchNodes {
         return group(znode) + "/member-" + (100_000_000_000L + znode);
     }
 
-    /** Creates the root and a znode for each connection. They must not exist yet. */
+    /** Creates the benchmark's root znode and one child for each connection. None of them may exist yet. */
     public static void create(int port, int connections) throws IOException {
         try (var connection = RawConnection.open(port, ANSWER_WITHIN_MILLIS)) {
             connection.call(Frames.create(Scripts.ROOT, null, 0));

@@ -30,8 +30,9 @@ public final class ListScript implements Script {
     private long sent;
 
     /**
-     * @param children the number of children, in whole thousands
-     * @param changing whether the script creates or deletes a child before each listing, which only one connection may do
+     * @param children the number of children, a multiple of 1,000
+     * @param changing whether the script creates or deletes a child before each listing, which only one connection may
+     *     do
      */
     public ListScript(int children, boolean changing) {
         this.children = children;
@@ -48,7 +49,7 @@ public final class ListScript implements Script {
 
     @Override
     public void prepare(RawConnection connection) throws IOException {
-        // Another member of the ensemble may have received the creates.
+        // Sync first, because another connection may have created the children through a different member.
         connection.call(Frames.request(0, new Sync.Request(Scripts.ROOT)));
         GetChildren.Request root = new GetChildren.Request(Scripts.ROOT, false);
         var existing = (GetChildren.Response) root.op().decodeResponse(connection.call(Frames.request(0, root)));

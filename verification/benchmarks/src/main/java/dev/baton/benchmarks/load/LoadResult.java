@@ -3,15 +3,15 @@ package dev.baton.benchmarks.load;
 import org.HdrHistogram.Histogram;
 
 /**
- * The results of one run.
+ * The results of one load run.
  *
- * @param operations number of operations that were completed in the window
- * @param operationsOfRun number of all completed operations, also those before and after the window
- * @param seconds length of the window
- * @param reads latencies of all requests except writes, in nanoseconds
- * @param writes latencies of writes, in nanoseconds
- * @param serverCpuNanos CPU time of the server in the window
- * @param generatorCpuNanos CPU time of the whole generator process in the window
+ * @param operations the number of operations completed in the measurement window
+ * @param operationsOfRun the total number of completed operations, including those before and after the window
+ * @param seconds the length of the window
+ * @param reads the latencies of all requests except writes, in nanoseconds
+ * @param writes the latencies of writes, in nanoseconds
+ * @param serverCpuNanos the server's CPU time during the window
+ * @param generatorCpuNanos the CPU time of the whole load generator process during the window
  */
 public record LoadResult(
         long operations,

@@ -23,7 +23,7 @@ public final class LoadRun {
      * Opens the connections, lets each script prepare, and loads the server for a warm-up period and then for the
      * measurement window. Then closes the sessions.
      *
-     * @param scripts returns the script for the number of a connection
+     * @param scripts returns the script for a connection, given its index
      * @throws LoadFailedException if the server sends a wrong reply or none
      */
     public static LoadResult measure(int port, LoadSpec spec, IntFunction<Script> scripts, ProcessProbe probe)
@@ -66,7 +66,7 @@ public final class LoadRun {
         }
     }
 
-    /** Sends until all scripts are exhausted, and measures the whole run. Uses one generator thread. */
+    /** Sends requests until all scripts are exhausted, and measures the whole run. Uses one generator thread. */
     public static LoadResult fill(int port, int lanes, int depth, IntFunction<Script> scripts, ProcessProbe probe)
             throws Exception {
         var connections = new ArrayList<RawConnection>();

@@ -27,7 +27,10 @@ public final class OutageProbe implements AutoCloseable {
     private volatile long from = Long.MAX_VALUE;
     private volatile boolean closed;
 
-    /** @param ports ports of the members, which must serve and have {@link Scripts#ROOT} */
+    /**
+     * @param ports the members' client ports. The members must be serving, and the znode {@link Scripts#ROOT} must
+     *     exist
+     */
     public OutageProbe(List<Integer> ports) {
         byte[] write = Frames.setData(Scripts.ROOT, Scripts.data(100));
         for (int port : ports) {

@@ -21,7 +21,10 @@ public interface Script {
     /** Makes requests on the connection before the load starts. */
     default void prepare(RawConnection connection) throws IOException {}
 
-    /** Returns whether replies count as this connection's operations. If not, events do; see {@link #onEvent}. */
+    /**
+     * Returns whether each reply counts as one operation in the results. If not, the script counts watch events
+     * instead; see {@link #onEvent}.
+     */
     default boolean countsReplies() {
         return true;
     }
@@ -38,8 +41,7 @@ public interface Script {
     default void onReply(ByteBuffer in, int start, int end) {}
 
     /**
-     * Receives a watch event. Afterwards, the generator asks the first connection again whether it has something to
-     * send.
+     * Handles a watch event. The load generator then polls the first connection's script again for a request to send.
      */
     default void onEvent(ThreadCounters counters, long nowNanos) {
         throw new LoadFailedException("received a watch event although no watch was set");

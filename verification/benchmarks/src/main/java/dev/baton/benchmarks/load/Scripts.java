@@ -98,8 +98,8 @@ public final class Scripts {
     }
 
     /**
-     * Returns a script that creates its share of {@code count} znodes, each with {@code bytes} of data. {@code paths}
-     * returns the path for a number. All {@code connections} together create each znode once.
+     * Returns a script that creates this connection's share of {@code count} znodes, each with {@code bytes} of data.
+     * {@code paths} maps a znode's index to its path. Together, the connections create each znode exactly once.
      */
     public static Script creates(int connection, int connections, int count, int bytes, IntFunction<String> paths) {
         byte[] data = data(bytes);

@@ -36,7 +36,7 @@ public final class SessionChurn {
     }
 
     /**
-     * Runs the workload on one thread. It ignores the depth of the spec.
+     * Runs the workload on one thread. The spec's pipeline depth is ignored.
      *
      * @throws LoadFailedException if the server refuses a session or does not reply
      */

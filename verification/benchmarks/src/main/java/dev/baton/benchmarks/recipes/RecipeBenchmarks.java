@@ -41,7 +41,7 @@ final class RecipeBenchmarks {
         return locks(kind, port, seconds, contenders, library -> List.of(library.lock(path)));
     }
 
-    /** Measures one thread that uses each name once. */
+    /** Measures one thread that acquires a lock with a new name each time. */
     static LockRun keyedLocks(ClientKind kind, int port, String path, double seconds) throws Exception {
         return locks(kind, port, seconds, 1, library -> List.of(new KeyedLock(library, path)));
     }

@@ -54,7 +54,7 @@ interface RecipeLibrary extends AutoCloseable {
         void leave() throws Exception;
     }
 
-    /** Makes one call. */
+    /** A call to the recipe library that a benchmark can repeat. */
     interface Call {
         void run() throws Exception;
     }

@@ -38,7 +38,7 @@ record WorkQueueRun(long items, long nanos, long transactions) {
                 workOff(queue, handled, BACKLOG);
                 backlogs++;
             } while (System.nanoTime() - start < seconds * 1e9);
-            // Subtract one transaction for putting each backlog.
+            // Exclude the transactions that added the items, one per backlog.
             return new WorkQueueRun(
                     (long) backlogs * BACKLOG, System.nanoTime() - start, client.lastZxid() - zxid - backlogs);
         } finally {

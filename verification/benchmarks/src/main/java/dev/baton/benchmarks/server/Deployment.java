@@ -7,7 +7,10 @@ import java.util.concurrent.TimeUnit;
 public interface Deployment extends ProcessProbe, AutoCloseable {
     ServerKind kind();
 
-    /** Returns the port for a connection. The members share the connections, and the leader gets the first one. */
+    /**
+     * Returns the client port for the connection with the given index. Connections are spread across the members,
+     * starting with the leader.
+     */
     int port(int lane);
 
     /** Returns the bytes that the processes have written to the disk so far. */

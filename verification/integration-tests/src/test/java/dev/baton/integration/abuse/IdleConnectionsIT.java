@@ -62,7 +62,8 @@ class IdleConnectionsIT {
                             .substring(logBefore)
                             .lines()
                             .filter(line -> line.contains(" WARN "))
-                            // On a busy machine, the silent connections time out, and the disk is slow.
+                            // Ignore the warnings that a busy machine causes: handshake timeouts of the idle
+                            // connections, and slow disk writes.
                             .filter(line -> !line.matches(".*(HANDSHAKE_TIMEOUT|slow write|slow sync).*")))
                     .as("warnings")
                     .singleElement()

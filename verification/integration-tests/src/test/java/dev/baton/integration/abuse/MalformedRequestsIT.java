@@ -155,8 +155,8 @@ class MalformedRequestsIT extends AbuseSuite {
     }
 
     /**
-     * Sends bodies one by one. The server must reply to each or close the connection; then the sender opens a new
-     * session.
+     * Sends request bodies one at a time. The server must either reply to each or close the connection, in which case
+     * this class opens a new session.
      */
     private final class Sender implements AutoCloseable {
         private RawConnection connection = RawConnection.session(server);

@@ -79,7 +79,10 @@ final class SampleRequests {
                 new CloseSession.Request());
     }
 
-    /** Returns the requests that the server executes in order. The others concern the connection itself. */
+    /**
+     * Returns the sample requests for ordinary operations, excluding those that concern the connection itself: auth,
+     * SASL, ping and closeSession.
+     */
     static List<OpRequest> ordinary() {
         return all().stream()
                 .filter(request -> request.op() != OpCode.AUTH

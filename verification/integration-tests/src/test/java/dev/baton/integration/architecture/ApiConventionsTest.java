@@ -46,7 +46,7 @@ class ApiConventionsTest {
     private static final Set<String> WAITING =
             Set.of("acquire", "take", "await", "enter", "leave", "awaitConnected", "awaitReady");
 
-    /** Further methods that wait for other participants. */
+    /** Matches the names of additional methods that wait for other participants. */
     private static final Pattern WAITING_VARIANTS =
             Pattern.compile("await\\w+|withLock|tryAcquire|poll|next|run|drain");
 
@@ -107,7 +107,10 @@ class ApiConventionsTest {
         assertThat(wrong).isEmpty();
     }
 
-    /** Compares parameters. The user's function returns a future in the asynchronous method, so its type can differ. */
+    /**
+     * Returns whether a blocking method and its asynchronous counterpart have the same parameter types. Function
+     * parameters may differ, because the asynchronous variant's function returns a future.
+     */
     private static boolean haveSameParameters(Method blocking, Method asynchronous) {
         Class<?>[] types = blocking.getParameterTypes();
         Class<?>[] others = asynchronous.getParameterTypes();
@@ -133,7 +136,8 @@ class ApiConventionsTest {
     }
 
     /**
-     * The test kit is exempt: it waits for its own servers, not for other clients, and fails the test on an interrupt.
+     * A method that waits with a timeout must throw InterruptedException. The test kit is exempt: it waits only for its
+     * own servers, and fails the test on an interrupt.
      */
     @ParameterizedTest
     @MethodSource("clientPackages")
@@ -155,7 +159,10 @@ class ApiConventionsTest {
         return Arrays.asList(method.getExceptionTypes()).contains(InterruptedException.class);
     }
 
-    /** The methods of a {@link Lock} are exempt, since the JDK prescribes their signatures. */
+    /**
+     * A method that waits for other participants must take a timeout. The methods of a {@link Lock} are exempt, since
+     * the JDK prescribes their signatures.
+     */
     @ParameterizedTest
     @MethodSource("packages")
     void methodsThatWaitForOthersTakeADuration(String name) {
@@ -168,8 +175,8 @@ class ApiConventionsTest {
     }
 
     /**
-     * A request is bounded by its client's timeout; see {@code BatonClient.withTimeout}. A graceful shutdown is not a
-     * request: it waits for user code.
+     * Plain requests take no timeout parameter, since their client's timeout applies; see
+     * {@code BatonClient.withTimeout}. A graceful shutdown is exempt, because it waits for user code.
      */
     @ParameterizedTest
     @MethodSource("clientPackages")
@@ -182,12 +189,12 @@ class ApiConventionsTest {
                         .filter(method -> !method.getName().equals("closeAsync"))
                         .filter(method -> !waitsWithTimeout(method))
                         .map(method -> method.getDeclaringClass().getSimpleName() + "." + method.getName()))
-                .isSubsetOf("WorkQueue.putAsync"); // its Duration is the item's delay, not a timeout
+                .isSubsetOf("WorkQueue.putAsync"); // takes the item's delay, not a timeout
     }
 
     /**
-     * Exempt are the cyclic barrier, which returns the phase number like the JDK's, and
-     * {@code ConfigStore.awaitApplied}, which returns the acknowledgements.
+     * A method that waits for a condition must return a boolean. The exceptions are the cyclic barrier, which returns
+     * the phase number, and {@code ConfigStore.awaitApplied}, which returns the acknowledgements.
      */
     @ParameterizedTest
     @MethodSource("clientPackages")

@@ -125,7 +125,10 @@ class ArchitectureTest {
                 .containsOnly("FileOpener", "DirLock", "FileStorage", "ConfigFiles", "ConfigText", "SessionSecret");
     }
 
-    /** All other code must pass the parsed value around instead of its text. */
+    /**
+     * The ensemble configuration is parsed only where its text enters the program. All other code must pass the parsed
+     * value around.
+     */
     @Test
     void theConfigurationIsParsedOnlyWhereTextEnters() {
         assertThat(PRODUCT.get(EnsembleConfig.class)

@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Checks that no public or protected signature of a public class mentions a type of one kind, not even as a type
- * argument.
+ * Checks that no public or protected signature of a public class mentions a type that should be hidden, not even as a
+ * type argument.
  */
 final class ExposesNone extends ArchCondition<JavaClass> {
     private final DescribedPredicate<JavaClass> hidden;

@@ -100,7 +100,10 @@ record PackageMap(String root) {
                 .toList());
     }
 
-    /** Returns the packages that may use Netty: both ends of a socket, their event loop, and the faults for tests. */
+    /**
+     * Returns the packages that may use Netty: the client's and the server's networking code, the server's event loop,
+     * and fault injection for tests.
+     */
     String[] netty() {
         return all(List.of("client.transport..", "server.net..", "server.driver..", "server.internal", "testing"));
     }

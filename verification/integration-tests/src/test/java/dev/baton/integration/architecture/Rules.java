@@ -40,17 +40,17 @@ final class Rules {
             "LeaseWatchdog",
             "Listeners",
             "LeaderEvents",
-            // These run user code on separate threads, and interrupt it.
+            // These classes run user code on separate threads, and may interrupt it.
             "LockContext",
             "LeaderTaskRunner",
             "WorkQueueConsumer",
-            // These can complete a call directly on the caller's thread.
+            // These classes can complete a call directly on the caller's thread.
             "CohortLock",
             "LoadBalancer",
             "IdAllocator",
             "ServiceRegistration",
             "RegistrationHealthMonitor",
-            // This one writes a file.
+            // This class writes to a file.
             "LastKnownFile");
 
     private static final Set<String> CLOCKS_AND_CHANCE = Set.of(

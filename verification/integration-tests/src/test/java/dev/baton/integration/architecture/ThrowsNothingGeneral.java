@@ -9,8 +9,9 @@ import java.util.Arrays;
 import java.util.Set;
 
 /**
- * Checks that the throws clause of a method names neither Exception nor Throwable. It can have a type variable, since
- * the caller's function determines that type. Bytecode has only the bound of the variable.
+ * Checks that a method does not declare Exception or Throwable. Declaring a type variable is allowed, since the
+ * caller's function determines the actual type. The check uses reflection for that case, because the erased signature
+ * shows only the variable's bound.
  */
 final class ThrowsNothingGeneral extends ArchCondition<JavaMethod> {
     private static final Set<String> GENERAL = Set.of("java.lang.Exception", "java.lang.Throwable");

@@ -17,7 +17,7 @@ import java.util.Set;
  * ordered table.
  */
 final class WalksNoHashTable extends ArchCondition<JavaClass> {
-    /** The unordered collection types, each mapped to the interface that can hide it. */
+    /** Maps each unordered collection class to the interface through which code may iterate over it. */
     private static final Map<String, String> UNORDERED = Map.of(
             "java.util.HashMap", "java.util.Map",
             "java.util.IdentityHashMap", "java.util.Map",

@@ -391,7 +391,9 @@ class TlsPortIT {
         assertThat(subjectShownBy(server)).isEqualTo("CN=server");
     }
 
-    /** The member list has only the plaintext ports, which reject the CLI. */
+    /**
+     * The CLI must find the members at their TLS ports, although the member list contains only their plaintext ports.
+     */
     @Test
     void theCommandLineFindsTheMembersAtTheirPortsForTls() throws InterruptedException {
         Path trust = KeyStores.trusting(dir.resolve("trust.p12"), first);
@@ -419,7 +421,7 @@ class TlsPortIT {
             assertThat(terminal.run("doctor")).contains("is serving as leader").doesNotContain("is not serving");
             assertThat(terminal.exitCode()).isZero();
 
-            // The port in a new member's entry is the plaintext one, too.
+            // A new member's entry also contains only its plaintext port, so the CLI must assume the known TLS port.
             assertThat(terminal.run("member", "add", "--dry-run", "server.9=zk9.invalid:1:2;3"))
                     .contains("is not serving at zk9.invalid:"
                             + ensemble.member(1).secureClientPort());

@@ -149,7 +149,7 @@ final class VirtualThreadsProgram {
         try (LockHandle held = mutex.acquire(LIMIT)) {
             waitsFor("a task under a lock", () -> held.run(lock -> end.await(1, TimeUnit.HOURS)), end::countDown);
         }
-        // Both virtual threads have the same carrier, and only one of them owns the lock.
+        // Lock ownership must be per virtual thread, even though both threads run on the same carrier thread.
         JavaLock owned = mutex.asJavaLock();
         CountDownLatch unlock = new CountDownLatch(1);
         CountDownLatch locked = new CountDownLatch(1);
@@ -203,7 +203,7 @@ final class VirtualThreadsProgram {
         Running task = waiting("task", () -> held.run(lock -> new CountDownLatch(1).await(1, TimeUnit.HOURS)));
         client.delete(held.path());
         assertThatThrownBy(task::join).hasCauseInstanceOf(LockLostException.class);
-        mutex.acquire(LIMIT).release(); // the interrupted thread has left no znode
+        mutex.acquire(LIMIT).release(); // proves that the interrupted waiter left no znode behind
     }
 
     private void manyThreads() throws Exception {

@@ -216,7 +216,10 @@ class ConsoleIT {
         return (Long) browser.run("return document.querySelectorAll(arguments[0]).length", selector);
     }
 
-    /** The server disables caching, so each load fetches all files. The first load also warms up the server. */
+    /**
+     * The console's first page must be small and load quickly. Caching is disabled, so each load fetches all files. The
+     * first load also warms up the server.
+     */
     @Test
     @Order(1)
     void theFirstViewIsSmallAndFast() {
@@ -278,7 +281,9 @@ class ConsoleIT {
         return String.valueOf(browser.run("return document.querySelector('[role=tree]').innerText"));
     }
 
-    /** Waits for what a screen reader would announce. */
+    /**
+     * Waits until the description of the active row, as a screen reader would announce it, starts with the given text.
+     */
     private static void awaitActiveRow(String start) {
         await().atMost(Duration.ofSeconds(60))
                 .pollDelay(Duration.ZERO)
@@ -339,7 +344,10 @@ class ConsoleIT {
                 .isEqualTo(name);
     }
 
-    /** Requests never complete, as with a hung server. The console's ten-second timer is shortened. */
+    /**
+     * Simulates a hung server by making the page's requests never complete, and shortens the console's ten-second
+     * timeout.
+     */
     @Test
     @Order(1)
     void theHeaderDoesNotKeepAVerdictWhileTheServerHangs() {
@@ -391,7 +399,10 @@ class ConsoleIT {
         browser.awaitText("Health unknown: the server is not responding.");
     }
 
-    /** The first response breaks the page while it loads, and the second one while it renders. */
+    /**
+     * A page that fails on a malformed response must report the error and keep refreshing. The first test case fails
+     * during loading, and the second during rendering.
+     */
     @ParameterizedTest
     @Order(1)
     @CsvSource(
@@ -528,8 +539,8 @@ class ConsoleIT {
     }
 
     /**
-     * Each state change consists of a time in seconds, a member, its state and its leader. The expected result is the
-     * outage that member 1's console shows around second 100.
+     * Checks the write outage that member 1's console derives from a list of state changes, around second 100. Each
+     * change consists of a time in seconds, a member, its state and, optionally, its leader.
      */
     @ParameterizedTest
     @Order(1)

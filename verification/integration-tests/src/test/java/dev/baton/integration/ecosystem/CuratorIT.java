@@ -181,7 +181,8 @@ class CuratorIT {
                 .build());
 
         assertThat(lasting.queryForNames()).containsExactly("svc");
-        // When Curator learns that it is connected, it deletes each registration and creates it again.
+        // Wait for both registrations, because Curator deletes and recreates each one when it notices that it is
+        // connected.
         await("both to be there").atMost(LIMIT).until(() -> ids(lasting).equals(Set.of("dying", "lasting")));
 
         proxy.cut();

@@ -293,7 +293,8 @@ class HealthUnderFaultsIT {
                 .containsEntry("baton_condition{condition=\"disk-low\"}", diskLow ? "1.0" : "0.0")
                 .containsEntry("baton_condition{condition=\"disk-slow\"}", "0.0");
         if (metrics.containsKey("synced_followers")) {
-            // The leader reports a silent follower first, and drops it later.
+            // Wait for the count of synced followers too, since the leader reports a silent follower some time before
+            // it drops it.
             assertThat(metrics).containsEntry("synced_followers", truth.absent() == NOBODY ? "2.0" : "1.0");
         }
         Map<?, ?> headline = (Map<?, ?>) ((List<?>) admin(id).get("health").get("findings")).get(0);
@@ -328,7 +329,7 @@ class HealthUnderFaultsIT {
                 new StringBuilder("rule_files: [" + RULES + "]\ntests:\n- interval: 1m\n  input_series:\n");
         scraped.forEach((id, metrics) -> metrics.forEach((series, value) -> {
             String name = series.replaceFirst("\\{.*", "");
-            // The heap and the file descriptors belong to the JVM of this test.
+            // Skip the heap and file descriptor metrics, which describe this test's JVM rather than a single member.
             if (rules.contains(name) && !name.startsWith("jvm_") && !name.contains("file_descriptor")) {
                 String labels = series.equals(name) ? "}" : "," + series.substring(name.length() + 1);
                 String plain = value.equals("NaN") ? value : new BigDecimal(value).toPlainString();

@@ -111,14 +111,15 @@ class LeaderMovesIT {
             assertRefused(move(leader, "?to=4"), "Member 4 is not a voter");
             assertRefused(move(leader, "?to=9"), "Member 9 is not a voter");
             assertRefused(move(follower, "?to=3"), "Member 3 runs Apache ZooKeeper");
-            // Member 3 does not know the packet that relays a command, so the leader must not send it.
+            // Member 3 runs Apache ZooKeeper, which does not understand relayed commands, so the leader must not
+            // forward this one.
             URI relayed = URI.create("http://127.0.0.1:" + adminPorts.get(follower - 1) + "/commands/monitor?member=3");
             assertRefused(
                     http.send(HttpRequest.newBuilder(relayed).build(), HttpResponse.BodyHandlers.ofString()),
                     "runs Apache ZooKeeper, which accepts no relayed commands");
             assertThat(ensemble.leader()).hasValue(leader);
 
-            // The observer forwards the command.
+            // Send the command to the observer, which must forward it to the leader.
             assertThat(move(4, "").body()).contains("\"leader\" : " + follower);
             ensemble.awaitServing();
             assertThat(ensemble.leader()).hasValue(follower);

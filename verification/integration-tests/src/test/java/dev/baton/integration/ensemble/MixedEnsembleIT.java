@@ -44,7 +44,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 class MixedEnsembleIT {
     private static final String FULL = "baton.full";
 
-    /** The migration has six steps: three to the other server product and three back. */
+    /**
+     * How often the leader is killed after each of the migration's six steps: three to the other server product and
+     * three back.
+     */
     private static final int LEADER_KILLS_PER_STEP = 4;
 
     static Stream<Arguments> ensembles() {
@@ -195,7 +198,10 @@ class MixedEnsembleIT {
                         .isTrue());
     }
 
-    /** The first member has lost its data and the others have restarted from snapshots, so only a snapshot can help. */
+    /**
+     * Makes the first member catch up by SNAP. It has lost its data and the others have restarted, so the leader must
+     * send a snapshot.
+     */
     static void joinBySnap(EnsembleUnderTest ensemble) {
         ensemble.kill(1);
         ensemble.wipe(1);
@@ -211,7 +217,10 @@ class MixedEnsembleIT {
         EnsembleChecks.equalTrees(ensemble);
     }
 
-    /** The first member leads, logs a proposal that no other member receives, and stops. */
+    /**
+     * Makes the first member catch up by TRUNC. As the leader, it logs a proposal that no other member receives, and is
+     * then stopped.
+     */
     static void joinByTrunc(EnsembleUnderTest ensemble) throws IOException {
         makeFirstLead(ensemble);
         ClientUnderTest client = ClientKind.BATON.connect(ensemble.member(1).connectString());

@@ -35,7 +35,7 @@ class MixedListChangeIT {
     private static final List<Integer> FIVE = List.of(1, 2, 3, 4, 5);
     private static final List<Integer> REPLACED = List.of(1, 2, 4);
 
-    /** Returns the first three members and the two that join them. */
+    /** Returns the server products of each test ensemble: three initial members, followed by the two that join them. */
     static Stream<List<Part>> ensembles() {
         return Stream.of(
                 List.of(BATON, APACHE, BATON, APACHE, BATON),

@@ -66,7 +66,8 @@ class ObserverMasterIT {
             String observer = ensemble.member(OBSERVER).connectString();
             try (ClientUnderTest client = ClientKind.APACHE.connect(observer)) {
                 client.create("/mine", new byte[0], CreateMode.EPHEMERAL);
-                // The observer synchronises again, and the client resumes its session through the follower.
+                // Restart the observer. It must resynchronize, and the client must be able to resume its session
+                // through the observer master.
                 ensemble.kill(OBSERVER);
                 try (Ledger ledger = Ledger.open(ensemble.member(LEADER).connectString(), 1)) {
                     ledger.awaitProgress(50);

@@ -104,7 +104,8 @@ class ReportedFaultsIT {
             @Override
             Runnable strike(EnsembleUnderTest ensemble, LoopDisk disk) {
                 assertThat(ensemble.member(OTHER).runOutOfDescriptors()).isTrue();
-                // The server can close a few files meanwhile, so one connection may still find a descriptor.
+                // Open several connections, because the server may close a few files meanwhile and so still have a
+                // descriptor for one of them.
                 List<Socket> refused = new ArrayList<>();
                 try {
                     for (int i = 0; i < CONNECTIONS; i++) {

@@ -15,7 +15,7 @@ public enum Pairing {
     BATON_CLIENT_APACHE_SERVER(ClientKind.BATON, ServerProduct.APACHE),
     APACHE_CLIENT_BATON_SERVER(ClientKind.APACHE, ServerProduct.BATON),
     BATON_CLIENT_BATON_SERVER(ClientKind.BATON, ServerProduct.BATON),
-    /** The clients use a follower, which forwards writes to its leader. */
+    /** The clients connect to a follower of an ensemble, which forwards their writes to the leader. */
     APACHE_CLIENT_BATON_ENSEMBLE(ClientKind.APACHE, ServerProduct.BATON, true),
     /** The clients connect to a follower of an ensemble. */
     BATON_CLIENT_BATON_ENSEMBLE(ClientKind.BATON, ServerProduct.BATON, true),

@@ -32,7 +32,10 @@ public final class WireRecorder {
     /** The number of recorded frames that this object has already decoded. */
     private int seen;
 
-    /** An operation and the error code of its reply. The results inside a multi count separately, too. */
+    /**
+     * An operation and the error code of its reply. Each operation inside a multi is also recorded as an exchange of
+     * its own.
+     */
     public record Exchange(OpCode op, ErrorCode error) {}
 
     /** Returns a proxy to a server, whose traffic this recorder reads. */

@@ -207,7 +207,7 @@ class InterchangeIT {
         }
     }
 
-    /** Writes to a directory until the newest snapshot has all transactions. */
+    /** Runs a workload on a data directory until its newest snapshot contains all transactions. */
     private TreeImage writeUntilASnapshotHasAll(ServerProduct kind, Path dataDir, String compression) {
         ServerUnderTest writing = start(kind, dataDir, compression);
         new MixedWorkload(writing, 99).run(OPERATIONS).close();

@@ -9,8 +9,8 @@ import dev.baton.wire.op.OpCode;
  *
  * @param op the operation that the test must see on the wire
  * @param result the error code of the reply
- * @param name the special condition in a word or two
- * @param prepare creates the condition
+ * @param name a short label for the precondition, or an empty string
+ * @param prepare sets up the precondition
  * @param act runs the operation once
  */
 record ClientCase(OpCode op, ErrorCode result, String name, Step prepare, Step act) {

@@ -41,7 +41,7 @@ final class ClientCases {
     private static final byte[] DATA = ClientUnderTest.bytes("data");
     private static final List<Acl> BAD_ACL = List.of(new Acl(Perms.ALL, new AclId("no-such-scheme", "x")));
 
-    /** An ACL for another identity. Even the creator has no access, since it has no digest identity. */
+    /** An ACL that grants access only to an unused digest identity, so that even the znode's creator is locked out. */
     private static final List<Acl> CLOSED = List.of(new Acl(Perms.ALL, new AclId("digest", "nobody:x")));
 
     private static final ClientCase.Step NOTHING = (client, stranger, root) -> {};

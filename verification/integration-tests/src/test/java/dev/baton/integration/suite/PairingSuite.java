@@ -38,7 +38,10 @@ abstract class PairingSuite {
     @Parameter
     Pairing pairing;
 
-    /** Returns the pairings of the suite. A suite that needs others hides this method. */
+    /**
+     * Returns the client and server pairings that the suite runs with. A subclass that needs different ones declares
+     * its own static method of this name.
+     */
     static Stream<Pairing> pairings() {
         boolean full = Boolean.getBoolean("baton.full");
         return Pairing.all().filter(pairing -> full || !pairing.isEnsemble());
@@ -62,7 +65,7 @@ abstract class PairingSuite {
         proxies.forEach(FaultProxy::close);
     }
 
-    /** Returns a proxy to the server. It closes after the test. */
+    /** Returns a proxy to the server, which is closed after the test. */
     final FaultProxy proxy() {
         return proxy(new WireRecorder());
     }
@@ -78,7 +81,7 @@ abstract class PairingSuite {
         return pairing.server();
     }
 
-    /** Returns one more connected client of the same kind. It closes after the test. */
+    /** Returns an additional connected client of the same kind, which is closed after the test. */
     final ClientUnderTest another() {
         return another(server().connectString());
     }

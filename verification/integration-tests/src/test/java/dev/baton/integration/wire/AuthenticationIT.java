@@ -69,8 +69,8 @@ class AuthenticationIT {
     }
 
     /**
-     * Sends a request with a reserved xid, returns the reply's error code, and checks whether the server closes the
-     * connection.
+     * Sends a request with a reserved xid and returns the reply's error code. If {@code ends} is true, also waits for
+     * the server to close the connection.
      */
     private static ErrorCode answer(RawConnection connection, int xid, OpRequest request, boolean ends) {
         connection.send(xid, request.op().code(), RawConnection.bytesOf(request));

@@ -38,7 +38,10 @@ class FourLetterWordsIT extends ServerSuite {
         assertThat(server().fourLetterWord(word)).contains(labels.split("\\|"));
     }
 
-    /** {@code nc -N} and Apache ZooKeeper's own class half-close the connection before they read. */
+    /**
+     * The server must answer a client that half-closes the connection before reading, as {@code nc -N} and Apache
+     * ZooKeeper's {@code FourLetterWordMain} do.
+     */
     @ParameterizedTest
     @ValueSource(
             strings = {

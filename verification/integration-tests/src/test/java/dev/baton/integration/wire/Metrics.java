@@ -11,7 +11,10 @@ import java.util.regex.Pattern;
 
 /** Reads the reply to {@code mntr}, and knows which metrics of Apache ZooKeeper have no meaning in Baton. */
 final class Metrics {
-    /** Matches the per-value prefixes of summary metrics. Some plain metrics start with the same prefixes. */
+    /**
+     * Matches the key of a summary metric, which has a prefix such as {@code zk_avg_} or {@code zk_p99_}. Some plain
+     * metrics match too.
+     */
     private static final Pattern SUMMARY = Pattern.compile("zk_(avg|min|max|cnt|sum|p50|p95|p99|p999)_(.+)");
 
     private static final Set<String> PLAIN_NAMES =

@@ -47,12 +47,12 @@ abstract class ServerSuite {
         return SharedServers.of(kind);
     }
 
-    /** Returns a connection with a new session. It closes after the test. */
+    /** Returns a connection with a new session, which is closed after the test. */
     final RawConnection session() {
         return closedAfterTest(RawConnection.session(server()));
     }
 
-    /** Returns a connection without a handshake. It closes after the test. */
+    /** Returns a connection that has not sent a handshake. It is closed after the test. */
     final RawConnection open() {
         return closedAfterTest(RawConnection.open(server().port()));
     }

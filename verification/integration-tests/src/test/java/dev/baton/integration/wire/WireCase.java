@@ -8,10 +8,10 @@ import java.util.function.Function;
 /**
  * One request and the error code of its reply.
  *
- * @param name the special condition in a word or two
- * @param before returns the requests that create the condition, for the path of the test
- * @param request returns the request to test, for the path of the test
- * @param result the error code in the header of the reply
+ * @param name a short label for the precondition
+ * @param before returns the requests that set up the precondition, given the test's path
+ * @param request returns the request under test, given the test's path
+ * @param result the expected error code in the reply header
  */
 record WireCase(
         String name, Function<String, List<OpRequest>> before, Function<String, OpRequest> request, ErrorCode result) {

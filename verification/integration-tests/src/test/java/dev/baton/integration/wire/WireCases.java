@@ -49,7 +49,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** Lists the replies to each operation, also to requests that no client library sends. */
+/** Lists the expected replies to each operation, including replies to requests that no client library sends. */
 final class WireCases {
     private static final byte[] DATA = {1, 2, 3};
     private static final List<Acl> CLOSED = List.of(new Acl(Perms.ALL, new AclId("digest", "nobody:x")));

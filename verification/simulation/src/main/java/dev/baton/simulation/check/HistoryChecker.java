@@ -35,7 +35,7 @@ import java.util.function.LongFunction;
  * <p>Each write must belong to a session of the tree. {@link #allowLocalSessions} adds sessions that the tree never had.
  */
 public final class HistoryChecker {
-    /** Is notified of closed and expired sessions, in history order. */
+    /** Receives closed and expired sessions, in history order. */
     public interface SessionListener {
         /** @param expired whether the session expired, as opposed to being closed by its client */
         void closed(long sessionId, boolean expired, long zxid);
@@ -105,10 +105,10 @@ public final class HistoryChecker {
     }
 
     /**
-     * Continues the history as the restore tool must: at a new zxid, with the same persistent znodes and without any
-     * session.
+     * Advances the expected history across a restore: it continues at a new zxid, with the same persistent znodes and
+     * no sessions.
      *
-     * @return the log that the restored disks have
+     * @return the log that the restored disks contain
      */
     public ChainedLog restoreAt(long zxid) {
         restores.add(new Restored(decided.between(0, lastZxid()), zxid));
@@ -218,7 +218,7 @@ public final class HistoryChecker {
         links.putIfAbsent(ChainedLog.next(chainBefore, entry), new Link(entry, zxidBefore, chainBefore));
     }
 
-    /** Records that a member has lost everything except its disk. */
+    /** Records that a member has crashed and lost its in-memory state. */
     public void onCrash(int member) {
         committedOf.remove(member);
     }

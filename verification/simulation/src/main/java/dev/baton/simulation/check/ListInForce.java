@@ -51,7 +51,8 @@ final class ListInForce {
     void onEstablished(int leader, long epoch, StorageChecker disk) {
         EnsembleRecord stored = disk.ensemble();
         EnsembleConfig last = stored.pending() == null ? stored.active() : stored.pending();
-        // A leader that missed the commit of a reconfiguration has it in its log, but still stores the previous list.
+        // Ignore a stored member list that is older than the last committed reconfiguration. A leader that missed that
+        // commit has the new list only in its log.
         QuorumVerifier next = last == null || last.version() < lastReconfigZxid ? quorum : QuorumVerifier.of(last);
         if (!next.equals(quorum)) {
             change(leader, next, disk.ordered().lastZxid(), disk.ordered().lastChain());

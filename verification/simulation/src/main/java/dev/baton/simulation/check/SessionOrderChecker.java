@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * effect, then every later read of the same session must see it.
  */
 public final class SessionOrderChecker {
-    /** The position of a request among those of its client, and the session that the client had when it made it. */
+    /** Identifies a request by its position among its client's requests, and by the client's session at the time. */
     public record Request(long index, long sessionId) {}
 
     private record Read(Request request, long zxid) {}

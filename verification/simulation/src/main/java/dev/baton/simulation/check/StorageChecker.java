@@ -59,7 +59,7 @@ public final class StorageChecker {
         return ordered;
     }
 
-    /** Returns the accepted epoch that was submitted last, durable or not. */
+    /** Returns the accepted epoch that was most recently submitted to the storage, whether or not it is durable yet. */
     public long orderedAcceptedEpoch() {
         return orderedAccepted;
     }

@@ -137,7 +137,7 @@ public final class LockProgram implements Program {
         }
     }
 
-    /** Observes the state machine's reports and requests, and records coverage. */
+    /** Extends the request sender to handle the lock state machine's reports and to record coverage. */
     private final class Commands extends SimContentionRequestSender {
         Commands() {
             super(client, PARENT, LockProgram.this::tell);

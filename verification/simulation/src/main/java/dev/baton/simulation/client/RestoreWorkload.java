@@ -9,7 +9,7 @@ public interface RestoreWorkload {
     /** Returns the program for a process that starts. */
     Program join(SimClient client, SeededRandom random);
 
-    /** Sets the history that the ensemble continues from now on. */
+    /** Sets the checker that holds the ensemble's committed history from now on. */
     void follow(HistoryChecker history);
 
     /** Starts or stops the writes of all programs. */

@@ -468,7 +468,8 @@ public final class SimClient implements Host, Receiver {
             }
             case STATE_CHANGED -> onState(((SessionOutput.StateChanged) output).change());
             case PROBE, SASL_STEP, TRACE -> {
-                // The simulation has no read-only members and no authentication.
+                // Nothing to do for probes, SASL steps and traces. The simulation has no read-only members and no
+                // authentication.
             }
         }
     }
@@ -486,7 +487,7 @@ public final class SimClient implements Host, Receiver {
             case EXPIRED_LOCALLY -> context.reached(CoveragePoint.SESSION_LOST_LOCALLY);
             case PROTOCOL_VIOLATION -> throw new ViolationError("G2", "client " + address + ": " + change);
             default -> {
-                // These events need no action.
+                // Other state changes have no coverage point.
             }
         }
         Program now = program;

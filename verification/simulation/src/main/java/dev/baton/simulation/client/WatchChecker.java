@@ -157,7 +157,10 @@ final class WatchChecker {
         }
     }
 
-    /** Checks a reply. It shows everything up to {@code zxid}, so all events up to there must have arrived. */
+    /**
+     * Checks that no watch event is missing when a reply arrives. The reply reflects all changes up to {@code zxid}, so
+     * the events for those changes must already have been delivered.
+     */
     private void onAnswer(long zxid) {
         for (OneShot watch : oneShots) {
             settle(watch, zxid);

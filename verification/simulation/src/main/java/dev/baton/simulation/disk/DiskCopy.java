@@ -6,7 +6,7 @@ import java.util.Map;
 
 /** A copy of the files of a disk, with the log and the epochs that they contain. */
 public record DiskCopy(Map<Path, byte[]> files, ChainedLog log, long acceptedEpoch, long currentEpoch) {
-    /** Returns the content of a new disk. */
+    /** Returns an empty disk. */
     public static DiskCopy empty() {
         return new DiskCopy(Map.of(), new ChainedLog(), 0, 0);
     }

@@ -43,7 +43,10 @@ final class SimFile {
         return writtenTo > 0;
     }
 
-    /** Fills the buffer from a position on. Returns the number of bytes, or -1 at the end of the file. */
+    /**
+     * Reads into the buffer, starting at the given file position. Returns the number of bytes read, or -1 at the end of
+     * the file.
+     */
     int read(ByteBuffer target, int position) {
         if (position >= size) {
             return -1;
@@ -85,8 +88,8 @@ final class SimFile {
     }
 
     /**
-     * Returns whether any unsynced data has survived in this content, left by a power cut. The caller must already have
-     * ruled out that all of it has survived.
+     * Returns whether the given content, which a power cut has left, includes any unsynced data. The caller must
+     * already have ruled out that all unsynced data has survived.
      */
     boolean isTorn(byte[] left) {
         return !Arrays.equals(left, 0, left.length, durable, 0, left.length);

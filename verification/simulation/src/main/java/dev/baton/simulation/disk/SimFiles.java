@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimFiles implements FileOpener {
     private static final long LATENCY_MIN = 50_000;
 
-    /** Creates, renames or deletes a file. */
+    /** A change to a directory: the creation, renaming or deletion of a file. */
     private record NameChange(@Nullable Path from, @Nullable Path to, SimFile file) {
         boolean isIn(Path dir) {
             return from != null && dir.equals(from.getParent()) || to != null && dir.equals(to.getParent());
@@ -214,7 +214,7 @@ public final class SimFiles implements FileOpener {
         observer.run();
     }
 
-    /** Returns how many of these bytes the disk accepts. */
+    /** Applies any injected fault to a write, and returns how many of its bytes the disk accepts. */
     int beforeWrite(int bytes) throws IOException {
         beforeChange();
         if (healthy || !full && !writeFails) {

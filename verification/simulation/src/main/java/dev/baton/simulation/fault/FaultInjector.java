@@ -47,7 +47,7 @@ public final class FaultInjector {
         this.compoundFaults = new CompoundFaults(context, network, servers, restartNanos / RESTART_TICKS);
     }
 
-    /** Skips the faults of the schedule for which this condition does not hold when they begin. */
+    /** Sets a condition that each scheduled fault must meet when it is due. Other faults are skipped. */
     public void allowOnly(Predicate<Fault> condition) {
         allowed = condition;
     }

@@ -52,13 +52,13 @@ public enum FaultKind {
     SYNC_ERROR(3),
     /** An operator takes snapshots and deletes the older files. */
     PURGE(4),
-    /** The wall clock jumps forward or back. The amount is the jump in seconds. */
+    /** The wall clock jumps forward or back. The fault's amount is the jump in seconds. */
     WALL_JUMP(2),
-    /** The monotonic clock runs slow. The amount is the drift in parts per thousand. */
+    /** The monotonic clock runs slow. The fault's amount is the drift in parts per thousand. */
     CLOCK_SLOW(2),
-    /** The monotonic clock runs fast. The amount is the drift in parts per thousand. */
+    /** The monotonic clock runs fast. The fault's amount is the drift in parts per thousand. */
     CLOCK_FAST(2),
-    /** A client and a member cannot reach each other. If the amount is not 0, only one direction is cut. */
+    /** A client and a member cannot reach each other. If the fault's amount is not 0, only one direction is cut. */
     CLIENT_CUT(5),
     CLIENT_CRASH(3),
     CLIENT_PAUSE(4),

@@ -57,7 +57,9 @@ final class HostedClientRuntime implements HostEnvironment {
         }
     }
 
-    /** Holds the time of the last action scheduled on a client's event loop, so that no later action overtakes it. */
+    /**
+     * Records when the last action on a client's event loop is scheduled to run, so that no later action overtakes it.
+     */
     private static final class Hop {
         long until;
     }

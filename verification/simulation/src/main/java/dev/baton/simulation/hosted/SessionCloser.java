@@ -96,7 +96,7 @@ final class SessionCloser implements Host, Receiver {
 
     @Override
     public void onClosed(Connection closed) {
-        // The timer starts the next attempt.
+        // Nothing to do, since a timer starts the next attempt.
     }
 
     @Override

@@ -67,10 +67,11 @@ public final class InstrumentingClassLoader extends ClassLoader {
     }
 
     /**
-     * The additional replacements for a test that runs unchanged in a simulated ensemble, with its threads.
+     * The additional replacements needed to run an unmodified, multithreaded test in a simulated ensemble. The three
+     * maps are passed to {@link CallRewriter}.
      *
-     * @param tree package of the test, with all subpackages
-     * @param calls as in {@link CallRewriter}, like the other parameters
+     * @param tree the test's package, including all its subpackages
+     * @param calls maps each method to the class that has its static replacement
      */
     public record TestSetup(
             String tree, Map<String, String> calls, Map<String, String> made, Map<String, String> renamed) {}

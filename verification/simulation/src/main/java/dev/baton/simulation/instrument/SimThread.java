@@ -5,10 +5,10 @@ import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A thread of a simulated process. Its work takes no virtual time, except in {@link #pass}.
+ * A thread of a simulated process. Its task takes no virtual time, except in {@link #pass}.
  *
- * <p>A real thread carries the work, so that it can block in the middle of production code. That thread and the thread
- * of the simulation take turns and never run at the same time, so a run stays deterministic.
+ * <p>The task runs on a real thread, so that it can block in the middle of production code. That thread and the
+ * simulation thread take turns and never run at the same time, so a run stays deterministic.
  */
 public final class SimThread {
     /** Stands for the simulation thread itself. Code on that thread never waits, so this object ignores interrupts. */
@@ -26,7 +26,7 @@ public final class SimThread {
     private boolean runIsOver;
     private @Nullable Throwable failure;
 
-    /** Ends the current wait; null if the thread is not waiting. */
+    /** The action that wakes this thread, or null if it is not waiting. */
     private @Nullable Runnable wakeUp;
 
     public SimThread(Runnable work, String name) {
@@ -72,7 +72,7 @@ public final class SimThread {
         Runnable once = new Runnable() {
             @Override
             public void run() {
-                if (wakeUp == this) { // the timer and an interrupt can both arrive
+                if (wakeUp == this) { // wake only once, even if both the timer and an interrupt fire
                     wakeUp = null;
                     takeTurn();
                 }
@@ -98,7 +98,7 @@ public final class SimThread {
 
     /** Does nothing. */
     public void setDaemon(boolean daemon) {
-        // A simulated thread keeps no process alive.
+        // Nothing to do, since a simulated thread never keeps a process alive.
     }
 
     /** Schedules the thread's task to start after a short delay. */

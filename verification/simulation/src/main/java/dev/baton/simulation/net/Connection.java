@@ -45,7 +45,7 @@ public final class Connection {
         return toListener.to;
     }
 
-    /** Returns the other end. */
+    /** Returns the host at the other end of the connection. */
     public Host other(Host side) {
         return side == dialler() ? listener() : dialler();
     }

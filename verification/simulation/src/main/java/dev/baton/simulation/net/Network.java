@@ -231,7 +231,10 @@ public final class Network {
         return random;
     }
 
-    /** Returns the additional delay of a packet that is lost, perhaps several times. Only votes are lost. */
+    /**
+     * Returns the delay that retransmissions add to a packet, which may be lost several times. Only election packets
+     * are ever lost.
+     */
     long retransmissions(int port) {
         long delay = 0;
         while (port == ELECTION_PORT && lossOfVotes > 0 && random.nextDouble() < lossOfVotes) {

@@ -87,7 +87,10 @@ public record MemberPlan(Way way, List<SortedSet<Long>> lists) {
         return EnsembleConfig.of(voters.stream().map(MemberPlan::entry).toList());
     }
 
-    /** Returns a configuration in which the first machines vote and the next ones observe, without client ports. */
+    /**
+     * Returns a configuration with the given number of voters, followed by the given number of observers. It has no
+     * client ports.
+     */
     public static EnsembleConfig ensembleConfig(int voters, int observers) {
         List<EnsembleMember> members = new ArrayList<>();
         for (long machine = 1; machine <= voters + observers; machine++) {

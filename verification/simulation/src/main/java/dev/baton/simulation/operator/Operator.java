@@ -48,9 +48,9 @@ public final class Operator {
     private boolean done;
 
     /**
-     * @param machines all machines, with or without a member
-     * @param configs the settings of a member on each machine; the operator changes only their lists of members
-     * @param clients creates a client process that runs a workload
+     * @param machines all machines, whether or not they currently run a member
+     * @param configs the server settings for each machine, of which the operator changes only the member list
+     * @param clients creates a client process that runs the given program
      */
     public Operator(
             SimContext context,
@@ -154,7 +154,10 @@ public final class Operator {
                 .toList();
     }
 
-    /** Restarts a member with the new list, or stops it. Then the operator may wait until all members serve. */
+    /**
+     * Restarts a member with the new member list, or stops it if it is being removed. Half of the time, the operator
+     * then waits until all members are serving.
+     */
     private void editFile(long member, SortedSet<Long> from, SortedSet<Long> to) {
         stop(member);
         if (to.contains(member)) {

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class ServerProcess {
     private static final int FRAME_BYTES_MAX = 0xFFFFF;
 
-    /** Just enough for the largest transaction that a leader may propose. */
+    /** The maximum packet size, which is just enough for the largest transaction that a leader may propose. */
     private static final int PACKET_BYTES_MAX = 2 * FRAME_BYTES_MAX + 64;
 
     private static final int HANDSHAKE_MILLIS = 10_000;

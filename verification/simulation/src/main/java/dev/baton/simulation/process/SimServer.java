@@ -223,7 +223,7 @@ public final class SimServer implements SocketOwner {
         configFile.write(config);
     }
 
-    /** Returns whether the process may run. */
+    /** Returns whether the member is in service, meaning that it has a configuration file and may be started. */
     public boolean isInService() {
         return configFile.exists();
     }
@@ -375,7 +375,7 @@ public final class SimServer implements SocketOwner {
         return running().storage.restoredFiles(tree, new NewHistory(epoch, ensembleId));
     }
 
-    /** Returns the epoch that the restore tool chooses after a zxid, without help from the clock. */
+    /** Returns the lowest epoch that the restore tool can choose after the given zxid, ignoring the wall clock. */
     public static long epochAfterRestore(long lastZxid) {
         return NewHistory.lowestEpochAfter(lastZxid);
     }
@@ -408,8 +408,8 @@ public final class SimServer implements SocketOwner {
     }
 
     /**
-     * Sets a listener, which receives the epochs when the state machine requests to write them. A crash removes the
-     * listener.
+     * Sets a listener that is called whenever the state machine asks the storage to persist its epochs. A crash removes
+     * the listener.
      */
     public void onEpochs(Consumer<StorageOp.SetEpochs> listener) {
         epochs = listener;
@@ -710,7 +710,7 @@ public final class SimServer implements SocketOwner {
         }
     }
 
-    /** Checks that this member does not blame another one, unless one is hostile. */
+    /** Checks that this member does not accuse another of a protocol violation, unless the run has a hostile member. */
     void checkReason(TransitionReason reason, long peer) {
         ViolationError.unless(
                 reason != TransitionReason.PROTOCOL_VIOLATION || cluster.hasHostileMember(),

@@ -251,7 +251,7 @@ final class SimStorage implements Storage {
         try {
             otherStorageOn(disk).recover();
         } catch (StorageException e) {
-            // Safe to ignore: if the files are at fault, the next start fails too.
+            // Safe to ignore: if the files caused this failure, the next start fails too.
             server.reached(CoveragePoint.DISK_RECOVERY_INTERRUPTED);
         }
     }
@@ -397,12 +397,12 @@ final class SimStorage implements Storage {
 
         @Override
         public void slowSync(String directory, long millis, long count) {
-            // Never reported, since no virtual time passes within a task.
+            // Never called, since a simulated sync takes no virtual time.
         }
 
         @Override
         public void diskSpace(String directory, int freePercent, boolean low, long fullInSeconds) {
-            // The simulated disk does not model its size.
+            // Nothing to do, since the simulated disk does not model free space.
         }
     }
 }

@@ -62,7 +62,7 @@ final class DiscoveryWorkload extends RecipeProgram implements MembershipChecker
                         all.queryForInstancesAsync(SERVICE),
                         found -> recipeWorkloads.reached(CoveragePoint.RECIPE_QUERIED));
             default -> {
-                // There is no registration to change now.
+                // Nothing to do in this step.
             }
         }
     }

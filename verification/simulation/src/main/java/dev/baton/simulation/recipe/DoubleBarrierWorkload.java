@@ -22,7 +22,7 @@ import java.util.TreeSet;
 final class DoubleBarrierWorkload extends RecipeProgram {
     private static final String READY = "ready";
 
-    /** The number of entries in the barrier at each zxid. */
+    /** Records how many participants are in the barrier at each zxid. */
     static final class Rounds implements RecipeChecker {
         private final RecipeWorkloads recipeWorkloads;
         private final Map<Integer, TreeMap<Long, Integer>> seats = new TreeMap<>();
@@ -108,7 +108,10 @@ final class DoubleBarrierWorkload extends RecipeProgram {
             }
         }
 
-        /** Returns the maximum number of simultaneous entries since a zxid. */
+        /**
+         * Returns the largest number of participants that were in a round's barrier at the same time, since the given
+         * zxid.
+         */
         private int most(int which, long from) {
             TreeMap<Long, Integer> counts = seats.getOrDefault(which, new TreeMap<>());
             Map.Entry<Long, Integer> at = counts.floorEntry(from);

@@ -49,7 +49,7 @@ final class JobChecker implements RecipeChecker {
         }
     }
 
-    /** What had been committed when a call began. */
+    /** The job's committed state at the moment when an operator's call began. */
     record Call(int manualStarts, int pauses, boolean paused) {}
 
     /** A task that is still running. The session id is 0 if its lock was already gone when it started. */

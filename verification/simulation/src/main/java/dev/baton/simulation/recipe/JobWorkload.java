@@ -37,7 +37,7 @@ final class JobWorkload extends RecipeProgram {
                         schedule.spec().withInitialDelay(Duration.ofSeconds(random.oneIn(5) ? 3 : 0)),
                         run -> work(this, run));
 
-        /** The time from which the shutdown may interrupt a run. */
+        /** The time after which a graceful shutdown may interrupt a running task. */
         long deadlineNanos = Long.MAX_VALUE;
 
         boolean closed;

@@ -172,7 +172,7 @@ public final class LocalCopyWorkload implements RestoreWorkload {
 
         @Override
         public void onState(ConnectionStateChange change) {
-            // The client reports the change to its own listeners.
+            // Nothing to do, since the client notifies its own listeners of connection state changes.
         }
 
         private void act(BatonClient client, DistributedCounter counter) {

@@ -41,7 +41,7 @@ final class LockWorkload extends KeyedProgram {
     private record Locks(
             String name, Mutex first, Mutex second, DistributedReadWriteLock readWrite, CohortLock cohort) {}
 
-    /** The fencing token of the cohort's last znode. */
+    /** The fencing token that the cohort lock had at its last acquisition. */
     private long cohortToken;
 
     LockWorkload(RecipeWorkloads recipeWorkloads, SimClient process, SeededRandom random, HolderChecker holderChecker) {
@@ -175,7 +175,10 @@ final class LockWorkload extends KeyedProgram {
         cohortToken = handle.fencingToken();
     }
 
-    /** Returns the hold for one lock. A handle does not expose the path of each part of a multi-lock. */
+    /**
+     * Returns the hold for one lock. A part of a multi-lock is identified by its fencing token, because the handle does
+     * not expose that part's znode.
+     */
     private Hold holdOf(LockHandle handle, String name, int weight, boolean part) {
         String lock = root + "/" + name;
         long token = handle.fencingToken(lock);

@@ -13,7 +13,7 @@ record MembershipChecker(RecipeWorkloads recipeWorkloads) implements RecipeCheck
 
     private static final String NAMED = "/a";
 
-    /** A participant that is a member and watches the others. */
+    /** A participant that registers itself as a member and watches the other members. */
     interface Viewer {
         /**
          * Returns the path of the participant's znode, relative to the recipe's root, or null if it should currently

@@ -7,7 +7,7 @@ interface RecipeChecker {
      * any code.
      */
     default void check() {
-        // The programs themselves check everything.
+        // Does nothing by default, since the client programs make their own checks.
     }
 
     /**

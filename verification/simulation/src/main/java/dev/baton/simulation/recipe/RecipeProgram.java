@@ -57,7 +57,7 @@ abstract class RecipeProgram implements Program {
 
     /** Prepares the program, after the client was created. */
     void ready() {
-        // Most programs create their recipe objects when they need them.
+        // Does nothing by default, since most programs create their recipe objects on demand.
     }
 
     /** Starts one action. */
@@ -70,7 +70,7 @@ abstract class RecipeProgram implements Program {
 
     /** Releases whatever is still held when the workload stops. */
     void stop() {
-        // By default, the calls complete on their own.
+        // Does nothing by default, since outstanding calls complete on their own.
     }
 
     @Override
@@ -87,7 +87,7 @@ abstract class RecipeProgram implements Program {
 
     @Override
     public void onState(ConnectionStateChange change) {
-        // The client reports the change to its own listeners.
+        // Nothing to do, since the client notifies its own listeners of connection state changes.
     }
 
     @Override
@@ -228,7 +228,7 @@ abstract class RecipeProgram implements Program {
         });
     }
 
-    /** Repeats an action until no call is outstanding. */
+    /** Runs an action periodically for as long as this program has outstanding calls. */
     void untilSettled(Runnable action) {
         if (pending > 0 && !client.state().isFinal()) {
             action.run();

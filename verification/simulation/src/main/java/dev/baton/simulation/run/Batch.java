@@ -31,7 +31,7 @@ public final class Batch {
             return simulatedNanos / NANOS_PER_HOUR;
         }
 
-        /** Returns the ratio of simulated time to real time, with all workers and both runs of each seed. */
+        /** Returns the simulated time of all seeds, each counted once, divided by the elapsed real time. */
         public double speed() {
             return (double) simulatedNanos / wallNanos;
         }
@@ -82,8 +82,8 @@ public final class Batch {
     private long epochs;
 
     /**
-     * @param twiceMax how many of the first seeds run twice and must give the same result
-     * @param untilFailure whether to stop starting seeds after a failure
+     * @param twiceMax how many seeds, counting from the first, are run twice to check that they are deterministic
+     * @param untilFailure whether to stop at the first failure
      * @param goesOn returns whether to start another seed
      */
     public Batch(

@@ -141,7 +141,10 @@ final class CatchUpPhase {
         return quorum.isQuorum(sid -> sid != victim.address());
     }
 
-    /** Removes a log file or its end from a copy of the disk, and the snapshots that would cover the gap. */
+    /**
+     * Checks recovery from a copy of the disk in which a log file is missing or truncated, and the snapshots that would
+     * cover the gap are deleted.
+     */
     private void recoverLogWithGap(SimServer member) {
         Map<Path, byte[]> files = member.disk().contents();
         files.keySet().removeIf(file -> !file.endsWith(Path.of("version-2").resolve(file.getFileName())));
@@ -209,7 +212,8 @@ final class CatchUpPhase {
         int bytesPerTick = large ? 2 * LARGE_BYTES / SLOW_TRANSFER_TICKS : SLOW_BYTES_PER_TICK_MIN;
         Network.Bandwidth thin =
                 new Network.Bandwidth(bytesPerTick / SEGMENTS_PER_TICK, options.tickNanos() / SEGMENTS_PER_TICK);
-        // Check again, because the crash causes an election if another voter was following as a non-voter.
+        // Check again that both ends support progress reports. The crash may have caused an election, if another voter
+        // was following as a non-voter.
         if (reportsProgress(victim)) {
             members.forEach(member -> cluster.network().limitBandwidth(member, victim, thin));
         }
@@ -288,7 +292,8 @@ final class CatchUpPhase {
      */
     private void diverge(SimServer victim) {
         context.reached(CoveragePoint.FAULT_DIVERGED_DATA);
-        // Every disk must have the last transaction. A member that needed a snapshot could get the wrong tree.
+        // Wait until every disk has the last transaction. Otherwise a lagging member might need a snapshot, and could
+        // receive the corrupt tree.
         runTicks(2);
         boolean decidable = othersAreQuorum(victim);
         boolean alone = decidable && !victim.isLeader() && !hasObserverMasters() && random.oneIn(2);
@@ -344,7 +349,7 @@ final class CatchUpPhase {
         return Objects.requireNonNull(options.nodes().get(0).ensemble()).observerMasterPort() != 0;
     }
 
-    /** Makes all files from before the repair old enough to be purged, and purges. */
+    /** Takes enough new snapshots that all files from before the repair become obsolete, and then purges them. */
     private void purge(SimServer member) {
         for (int i = 0; i <= StorageOp.Purge.SNAPSHOTS_KEPT_MIN; i++) {
             SimClient writer = write(member, List.of(create(PATH, 0, CreateMode.EPHEMERAL)));

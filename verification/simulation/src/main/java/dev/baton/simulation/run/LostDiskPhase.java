@@ -147,7 +147,7 @@ final class LostDiskPhase implements SimCluster {
     }
 
     void run() {
-        // The ensemble begins with a quorum, or with all members.
+        // Start the new ensemble with a random quorum, which may include all members.
         someQuorum().forEach(this::start);
         await("I15", "a new ensemble", EMPTY_WAIT_NANOS, this::runningMembersServe);
         servers.forEach(this::start);
@@ -167,7 +167,7 @@ final class LostDiskPhase implements SimCluster {
                     server.address());
         }
         if (random.oneIn(2)) {
-            // Some members miss the last write.
+            // Crash the members outside a random quorum, so that they miss the last write.
             List<SimServer> staying = someQuorum();
             those(server -> !staying.contains(server)).forEach(SimServer::crash);
             write();
@@ -335,7 +335,10 @@ final class LostDiskPhase implements SimCluster {
 
     // ---- the operator ----
 
-    /** Follows the advice of the members until all serve. A member that is down is not started without a reason. */
+    /**
+     * Acts as an operator who follows the advice in the members' status until all of them are serving. The operator
+     * does not start a stopped member without a reason.
+     */
     private void operate() {
         long until = context.now() + EMPTY_WAIT_NANOS + 3 * Simulation.LEADER_TICKS_MAX * options.tickNanos();
         boolean written = false;

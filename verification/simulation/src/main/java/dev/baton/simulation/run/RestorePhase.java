@@ -163,7 +163,8 @@ final class RestorePhase implements SimCluster {
 
     /** Returns the disks that the tool writes for a tree, and checks that fencing tokens will grow. */
     private Backup writtenByTool(DataTree tree, HistoryChecker saved) {
-        // A backup knows nothing of later transactions. Without a backup, the operator supplies the highest token.
+        // With a backup, the tool knows only the backup's last zxid. Without one, the operator supplies the highest
+        // fencing token.
         long known = saved.lastZxid() == 0 ? history.lastZxid() : saved.lastZxid();
         long epoch = SimServer.epochAfterRestore(known);
         long zxid = Zxid.start(epoch);
@@ -232,7 +233,7 @@ final class RestorePhase implements SimCluster {
         }
     }
 
-    /** Checks that all copies converge on the committed data after the writes have stopped. */
+    /** Checks that all client-side caches and views converge on the committed data after the writes have stopped. */
     private void converge() {
         workload.setWriting(false);
         int ticks = 0;

@@ -69,7 +69,10 @@ public record SimOptions(
     /** The network address of the first client. */
     public static final int CLIENT_BASE = 100;
 
-    /** An ensemble survives a replaced disk only if all members exchange the ensemble id and history reports. */
+    /**
+     * The minimum set of peer features. An ensemble survives a replaced disk only if all members exchange the ensemble
+     * id and history reports.
+     */
     private static final int FEWEST_FEATURES =
             PeerFeatures.SNAPSHOT_ON_DEMAND | PeerFeatures.ENSEMBLE_ID | PeerFeatures.HISTORY_REPORTS;
 

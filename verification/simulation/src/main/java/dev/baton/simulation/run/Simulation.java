@@ -330,8 +330,8 @@ public final class Simulation implements SimCluster {
         SeededRandom random = context.chance("start");
         if (operator != null) {
             operator.begin();
-            // The operator replaces disks between two changes. During a change, it could remove the only member that
-            // still has the data.
+            // Skip the disk replacement fault, since the operator replaces disks itself between membership changes.
+            // During a change, the fault could wipe the only member that still has the data.
             injector.allowOnly(
                     fault -> fault.kind() != FaultKind.DISK_REPLACED && (!operator.isFragile() || isHarmless(fault)));
         } else if (!options.survivesReplacedDisk()) {

@@ -94,7 +94,7 @@ public final class SimSockets {
                 }
             });
         } catch (ViolationError e) {
-            // If this propagated, Netty would treat it as a failed connection attempt.
+            // Report the violation directly. If it propagated, Netty would treat it as a failed connection attempt.
             loop.onInternalError(e);
         }
     }

@@ -198,7 +198,7 @@ public final class AbortedCall implements RequestListener {
         return own(closeable);
     }
 
-    /** Declares that the call itself registers the recipe. */
+    /** Declares that the call under test creates the recipe object itself. */
     AbortedCall createsRecipe() {
         recipe = () -> {};
         return this;

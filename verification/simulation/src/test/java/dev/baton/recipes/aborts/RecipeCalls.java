@@ -104,7 +104,10 @@ public final class RecipeCalls {
         calls.put(name, setup);
     }
 
-    /** Adds a call for a recipe that {@code maker} prepares. */
+    /**
+     * Registers a named test case, in which {@code maker} creates the recipe object and {@code call} declares the
+     * method call to abort on it.
+     */
     private <R> void add(String name, Maker<R> maker, BiConsumer<AbortedCall, R> call) {
         add(name, c -> call.accept(c, maker.make(c)));
     }
@@ -500,7 +503,10 @@ public final class RecipeCalls {
         add("SimpleQueue.poll", c -> simpleQueue(c, true), (c, q) -> c.is(q::poll, q::pollAsync));
     }
 
-    /** Returns a queue whose two items must come out once each and in order, from the call or afterwards. */
+    /**
+     * Returns a queue, and registers a check that its two items are each delivered once and in order, either by the
+     * aborted call or afterwards.
+     */
     private static SimpleQueue<String> simpleQueue(AbortedCall c, boolean filled) throws InterruptedException {
         var others = c.own(SimpleQueue.on(c.other, c.path, TEXT));
         if (filled) {
@@ -645,7 +651,9 @@ public final class RecipeCalls {
                 (c, i) -> c.isVoid(() -> i.postpone("b", later), () -> i.postponeAsync("b", later)));
     }
 
-    /** Returns a queue whose item must be available to another client afterwards. */
+    /**
+     * Returns a work queue, and registers a check that another client can still claim its item after the aborted call.
+     */
     private static WorkQueue<String> workQueue(AbortedCall c, boolean filled) throws InterruptedException {
         var others = c.own(WorkQueue.on(c.other, c.path, TEXT));
         if (filled) {
@@ -858,7 +866,7 @@ public final class RecipeCalls {
             var unused = node.addListener(new PersistentNodeListener() {
                 @Override
                 public void onPresent(String path, long fencingToken) {
-                    // The test checks only why the znode becomes absent.
+                    // Nothing to do, since the test checks only why the znode becomes absent.
                 }
 
                 @Override
@@ -901,7 +909,7 @@ public final class RecipeCalls {
                     c.client, c.path, List.of("p"), PartitionAssignerOptions.of("a"), new PartitionListener() {
                         @Override
                         public void onAssigned(Partition partition) {
-                            // The task has nothing to do.
+                            // Nothing to do, since the test does no work on its partition.
                         }
 
                         @Override

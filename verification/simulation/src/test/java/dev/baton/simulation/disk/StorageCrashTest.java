@@ -64,7 +64,7 @@ class StorageCrashTest {
         }
     }
 
-    /** @param begin where a durable batch ends and the interrupted one begins */
+    /** @param begin the file offset at which the durable batch ends and the interrupted one begins */
     static void recoverEachSubsetOfSectors(int begin, int... dataBytes) {
         Member member = new Member(1, FileStorageOptions.in(Path.of("/data")).withPreallocBytes(4 << 10));
         Path log = Path.of("/data/version-2/log.100000001");
@@ -155,7 +155,7 @@ class StorageCrashTest {
             try {
                 newStorage().recover();
             } catch (StorageException e) {
-                // The next start fails too if the files are the cause.
+                // Safe to ignore: if the files caused this failure, the next start fails too.
                 return;
             }
         }

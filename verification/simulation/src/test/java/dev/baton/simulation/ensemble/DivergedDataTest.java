@@ -156,7 +156,7 @@ class DivergedDataTest {
         restartOnly(3, 2);
         ensemble.awaitAllServing();
         purgeOldFiles(ensemble.leader());
-        // After another restart, the leader's history begins at its last snapshot.
+        // Restart again, so that the leader's known history begins at its last snapshot.
         ensemble.servers().forEach(SimServer::crash);
         Stream.of(2, 3).forEach(id -> ensemble.member(id).start());
         ensemble.awaitAllServing();
@@ -167,7 +167,7 @@ class DivergedDataTest {
         assertNothingReplaced();
         assertThat(problemsOf(3).get(0)).contains("members [2]", "Members [1] do not count");
 
-        // The operator chooses the leader's data.
+        // Resolve the dispute in favor of the leader's data, as an operator would, by wiping member 2.
         restartEmpty(2);
         ensemble.run(10 * Ensemble.TICK);
         assertThat(problemsOf(1, 2, 3)).containsOnly("");

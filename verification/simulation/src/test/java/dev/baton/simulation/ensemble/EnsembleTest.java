@@ -186,7 +186,8 @@ class EnsembleTest {
         ScriptedClient client = ensemble.open(ensemble.follower());
         ScriptedClient other = ensemble.open(ensemble.leader());
         ensemble.ok(client, ScriptedClient.create("/e", EPHEMERAL));
-        // The session lives for many times its timeout, and the leader hears of it only from the learner.
+        // Let many session timeouts pass. The session must stay alive, although the leader hears of it only through the
+        // follower.
         ensemble.run(10 * Ensemble.SECOND);
         ensemble.ok(other, new Exists.Request("/e", false));
         client.pinging = false;
@@ -241,7 +242,7 @@ class EnsembleTest {
         SimServer old = ensemble.leader();
         old.crash();
         ensemble.awaitAllServing();
-        // All clients come back late, but within one timeout after the new leader began.
+        // Reconnect all clients late, but within one session timeout of the new leader taking over.
         ensemble.run(Ensemble.TIMEOUT_MILLIS * Ensemble.MILLI * 3 / 4);
         SimServer target = ensemble.follower();
         for (ScriptedClient client : clients) {
@@ -560,7 +561,7 @@ class EnsembleTest {
         ScriptedClient client = ensemble.open(follower);
         ScriptedClient other = ensemble.open(ensemble.follower(1));
         ensemble.servers().forEach(server -> server.disk().slow(100 * Ensemble.MILLI));
-        // This learner ignores the limit on forwarded writes that are waiting for their transactions.
+        // Imitate a learner that ignores the limit on outstanding forwarded writes.
         WireWriter body = new WireWriter();
         new SetData.Request("/", new byte[bytesMax / 10], -1).writeTo(body);
         for (int i = 0; i < 40; i++) {

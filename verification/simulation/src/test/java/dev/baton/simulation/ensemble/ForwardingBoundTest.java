@@ -29,7 +29,7 @@ class ForwardingBoundTest {
         SimServer leader = ensemble.leader();
         SimServer follower = ensemble.follower();
         long before = leader.view().serverStats().counters().writeCount();
-        // The follower does not receive the leader's commits.
+        // Keep the leader's commits from reaching the follower.
         ensemble.network().cut(leader, follower);
         List<ScriptedClient> clients = new ArrayList<>();
         for (int i = 0; i < 60; i++) {
@@ -51,7 +51,7 @@ class ForwardingBoundTest {
             clients.add(ensemble.open(follower));
         }
         long before = follower.view().serverStats().counters().writeCount();
-        // The follower does not receive the leader's commits.
+        // Keep the leader's commits from reaching the follower.
         ensemble.network().cut(ensemble.leader(), follower);
         List<ScriptedClient.Call> calls = new ArrayList<>();
         for (ScriptedClient client : clients) {

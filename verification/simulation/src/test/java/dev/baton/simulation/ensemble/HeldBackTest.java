@@ -35,7 +35,7 @@ class HeldBackTest {
             byte[] data = new byte[inFlight ? 0 : 50_000];
             calls.add(client.send(new Create.Request("/n" + i, data, Acl.OPEN, 0)));
         }
-        // The server does not read what the client sends.
+        // Stop pinging, since the server is not reading from this client anyway.
         client.pinging = false;
         ensemble.run(5 * Ensemble.TIMEOUT_MILLIS * Ensemble.MILLI);
         assertThat(calls).noneMatch(call -> call.done);
@@ -50,7 +50,7 @@ class HeldBackTest {
                 .isGreaterThanOrEqualTo(Ensemble.TIMEOUT_MILLIS * Ensemble.MILLI * 9 / 10);
     }
 
-    /** Lets all pings arrive, but no proposals. */
+    /** Stops or resumes the leader's proposals to all other members. Pings always get through. */
     private static void stall(Ensemble ensemble, boolean begins) {
         SimServer leader = ensemble.leader();
         for (SimServer member : ensemble.servers()) {

@@ -84,8 +84,8 @@ class HostileMemberTest {
     }
 
     /**
-     * The honest member acts as both leader and follower, and must be able to restart with the data it got from the
-     * others.
+     * No messages from two hostile members may stop the honest one, whether it leads or follows, and it must be able to
+     * restart with the data that they sent.
      */
     @Test
     void noMessagesOfAllOthersStopAMember() {

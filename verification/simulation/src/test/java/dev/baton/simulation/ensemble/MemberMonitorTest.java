@@ -114,7 +114,7 @@ class MemberMonitorTest {
         assertThat(left.stats().mode()).isNotEqualTo(ServerView.Mode.LEADER);
         assertThat(lost(left, first)).hasSize(1);
         assertThat(lost(left, second)).hasSize(1);
-        // The leader can notice either of them first.
+        // Check only the last event, since the leader can notice the two crashes in either order.
         assertThat(ensemble.events(left, "memberLost[")).last().asString().contains("present=1");
         // The report shows the later of two events: the quorum connection closing, and a connection attempt failing.
         String why = "=(connection closed|refused)[^,]*";

@@ -351,7 +351,7 @@ class ObserverMasterTest {
         int port = Network.OBSERVER_PORT;
         for (int i = 0; i < 1_000; i++) {
             if (!hostile.isConnected(follower, port)) {
-                // The attacker also claims the ids of the leader and the follower.
+                // Sometimes claim the leader's or the follower's id instead of the attacker's own.
                 long claimed = random.nextInt(4) == 0 ? 1 + random.nextInt(2) : 3;
                 hostile.connect(follower, port);
                 List<PeerMessage> handshake = List.of(

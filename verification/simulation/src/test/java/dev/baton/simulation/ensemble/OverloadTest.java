@@ -62,7 +62,7 @@ class OverloadTest {
         SimServer follower = ensemble.follower();
         ScriptedClient client = ensemble.open(leader);
         flood(ensemble, follower);
-        // From now on the test acknowledges for the follower, one proposal at a time.
+        // Cut the followers off. From now on, the test sends the follower's ACKs itself, one proposal at a time.
         ensemble.network().cut(ensemble.follower(1), leader);
         ensemble.network().cut(follower, leader);
         ensemble.run(3 * SYNC_NANOS);

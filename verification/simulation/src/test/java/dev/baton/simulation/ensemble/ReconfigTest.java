@@ -273,7 +273,10 @@ class ReconfigTest {
         CHANGES.add(changes);
     }
 
-    /** Regression: a member that had a vote only in the pending configuration ignored the voters' lower round. */
+    /**
+     * Regression: a member that was a voter only in the pending configuration ignored the other voters because their
+     * election round was lower than its own.
+     */
     @Test
     void aMemberWithoutAVoteTakesTheRoundOfTheVoters() {
         Ensemble ensemble = Ensemble.reconfigurable(32, 3, 0);

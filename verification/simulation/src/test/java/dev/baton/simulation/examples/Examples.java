@@ -25,7 +25,10 @@ public final class Examples {
         return BatonClient.connect(ClientOptions.of(TestHost.connectString()).withSessionTimeout(LIMIT));
     }
 
-    /** Returns the successive holders of a lock, which record themselves in a list that is not thread-safe. */
+    /**
+     * Lets three threads take turns holding a lock, and returns the order in which they held it. They record it in a
+     * list that is not thread-safe.
+     */
     public static List<Integer> threadsTakeTurns() throws Exception {
         List<Integer> turns = new ArrayList<>();
         ExecutorService threads = Executors.newFixedThreadPool(3);
@@ -58,7 +61,7 @@ public final class Examples {
         return Duration.ofNanos(System.nanoTime() - begun);
     }
 
-    /** Returns what the waiting thread reports. */
+    /** Interrupts a thread that is waiting on a latch, and returns how that thread's wait ended. */
     public static String somebodyIsInterrupted() throws Exception {
         CountDownLatch never = new CountDownLatch(1);
         List<String> said = new ArrayList<>();

@@ -29,16 +29,16 @@ class AbortedCallsTest {
 
     /** Methods that start no work of their own, so there is nothing to abort. */
     private static final Set<String> WITHOUT_WORK = Set.of(
-            // Implemented by the application.
+            // These methods are implemented by the application.
             "Task.run",
             "LockedTask.run",
             "LeaderTask.lead",
             "JobTask.run",
             "ItemHandler.handle",
-            // These only run application code, on the caller's thread or with its future.
+            // These methods only run application code, on the caller's thread or through its future.
             "LockHandle.run",
             "LoadBalancer.call",
-            // These only deliver notifications.
+            // These methods only deliver notifications.
             "LockHandle.lost",
             "LockHandle.revocationRequested",
             "Leadership.ended");

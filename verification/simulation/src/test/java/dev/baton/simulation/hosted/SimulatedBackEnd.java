@@ -112,7 +112,7 @@ public final class SimulatedBackEnd implements BackEnd, InvocationInterceptor {
         }
     }
 
-    /** Returns an empty directory for this run if the argument is a directory. */
+    /** Replaces a directory argument with a separate subdirectory for this seed. Returns other arguments unchanged. */
     private static Object below(Object argument, long seed) {
         if (!(argument instanceof Path directory)) {
             return argument;

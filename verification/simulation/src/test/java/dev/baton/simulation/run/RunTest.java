@@ -17,7 +17,7 @@ class RunTest {
     private static final long SEED = 4_711;
 
     @Test
-    @Tag("extended") // SimulationTest repeats one seed in each build
+    @Tag("extended") // every build already checks determinism in SimulationTest
     void onlyTheSameSeedWithTheSameFaultsIsTheSameRun() {
         List<Fault> faults = Simulation.faultsOf(SEED);
         Simulation.Result first = new Simulation(SEED, faults, false).run();
@@ -57,8 +57,8 @@ class RunTest {
     }
 
     /**
-     * Regression: two phases completed before the participant could check the result. It found no trace of its phase,
-     * and arrived a second time.
+     * Regression: after a lost reply, two barrier phases completed before the participant could check whether its
+     * arrival had counted. It found no trace of its phase, and arrived a second time.
      */
     @Test
     void anArrivalWhoseAnswerWasLostIsNotCountedTwice() {
