@@ -93,7 +93,7 @@ public final class ConfigSubscriber implements AutoCloseable {
     }
 
     /**
-     * Returns a future that completes when this instance is visible to the store, or fails if the server rejects its
+     * Returns a future that completes once this instance has registered for rollouts, or fails if the server rejects its
      * znode or the client is closed.
      */
     @CheckReturnValue

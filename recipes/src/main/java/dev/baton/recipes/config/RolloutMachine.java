@@ -122,7 +122,7 @@ final class RolloutMachine {
     }
 
     /**
-     * Reports that a soak time has elapsed. The step completes on the next call to {@link #counted}, if enough
+     * Reports that the step's soak time has elapsed. The step completes on the next call to {@link #counted}, if enough
      * instances still have the version.
      */
     void soaked(int ticket) {

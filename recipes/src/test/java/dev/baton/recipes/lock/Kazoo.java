@@ -108,7 +108,10 @@ public final class Kazoo implements AutoCloseable {
         return answers.isEmpty();
     }
 
-    /** Returns the next reply, or {@code ended} if there will be none. */
+    /**
+     * Returns the next reply, or the string {@code "ended"} once kazoo's output is closed. Throws if no reply arrives
+     * in time.
+     */
     public String answer() throws InterruptedException {
         String answer = answers.poll(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
         if (answer == null) {

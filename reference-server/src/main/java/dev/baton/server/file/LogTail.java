@@ -75,8 +75,9 @@ final class LogTail {
         if (last != null) {
             damaged = isDamaged(channel, position, lastBatchEnd, last);
         } else {
-            // If the previous end-of-batch mark is still intact, the next batch lost its first sector and was never
-            // synced, so the rest is a torn write. If there is no mark at all, fall back to heuristics.
+            // Each batch overwrites the previous end-of-batch mark. If that mark is still intact, the first sector of
+            // the next batch never reached the disk, so that batch was never synced and the rest is a torn write. If
+            // there is no mark at all, fall back to heuristics.
             damaged = !batchEndsHere
                     && new Inspection(bytes(channel, position, end), (int) (position % SECTOR_BYTES), lastZxid)
                             .isDamaged(writtenByMember);

@@ -111,10 +111,9 @@ public record EnsembleConfig(
                 return;
             }
             if (!isMemberKey(key)) {
-                throw new IllegalArgumentException(
-                        "Option " + key
-                                + ": not allowed in a membership configuration. Expected only server, group and"
-                                + " weight entries, and version.");
+                throw new IllegalArgumentException("Option " + key
+                        + ": not allowed in a membership configuration. Expected only server, group and"
+                        + " weight entries, and version.");
             }
             long number = number(key, key.substring(key.indexOf('.') + 1), "an integer after the dot");
             if (key.startsWith(GROUP)) {

@@ -77,7 +77,9 @@ final class HealthExchange {
 
     void received(long peer, PeerMessage.Health report) {
         if (report.states().size() > MEMBERS_MAX) {
-            zab.refuse(peer, "health report lists too many members: " + report.states().size());
+            zab.refuse(
+                    peer,
+                    "health report lists too many members: " + report.states().size());
         } else {
             received.put(peer, report);
         }

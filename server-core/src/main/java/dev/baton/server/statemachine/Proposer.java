@@ -215,7 +215,11 @@ final class Proposer {
         observerWrites.clear();
     }
 
-    /** Processes the requests of learners whose turn it is, and returns the next connection that may write, or null. */
+    /**
+     * Advances the fair queue that learners and local clients share. Processes the requests that learners have
+     * forwarded until a local client connection is next, and returns that connection. Returns null if the queue is
+     * empty or there is no capacity for more proposals.
+     */
     @Nullable
     ClientConnection pollWriter() {
         protectRoot();

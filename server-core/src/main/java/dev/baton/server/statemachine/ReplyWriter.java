@@ -157,7 +157,8 @@ final class ReplyWriter implements ClientConnection.EventWriter {
     }
 
     private void writeStat(ApplyResult result) {
-        Verify.notNull(result.stat(), "the result of a write must include a Stat").writeTo(reply.body());
+        Verify.notNull(result.stat(), "the result of a write must include a Stat")
+                .writeTo(reply.body());
     }
 
     private byte @Nullable [] configuration() {

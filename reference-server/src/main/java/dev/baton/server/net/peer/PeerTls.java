@@ -79,7 +79,7 @@ final class PeerTls {
                 case NOT_TLS ->
                     add(
                             PeerRefusalReason.NOT_TLS,
-                            "the peer needs sslQuorum=true, or this member portUnification=true");
+                            "set sslQuorum=true on the peer, or portUnification=true on this member");
                 case HANDSHAKE -> add(PeerRefusalReason.TLS_HANDSHAKE, detail);
                 case HANDSHAKE_LIMIT, RENEGOTIATION -> add(PeerRefusalReason.TLS_HANDSHAKE, reason.name());
             }

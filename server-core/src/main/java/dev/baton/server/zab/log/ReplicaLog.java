@@ -164,10 +164,9 @@ public final class ReplicaLog {
         }
         LogEntry entry = window.firstAfter(applied);
         if (entry == null || entry.zxid() > limit) {
-            throw new InvariantViolationException(
-                    "the next entry to apply after " + Zxid.format(applied)
-                            + " is missing from the in-memory log window, which starts after "
-                            + Zxid.format(windowFloor));
+            throw new InvariantViolationException("the next entry to apply after " + Zxid.format(applied)
+                    + " is missing from the in-memory log window, which starts after "
+                    + Zxid.format(windowFloor));
         }
         applied = entry.zxid();
         trim();

@@ -104,9 +104,8 @@ public final class QuorumFrames {
 
         boolean skip(int count) {
             if (count > lengthMax - length()) {
-                throw new MalformedRecordException(
-                        "packet exceeds the limit of " + lengthMax + " bytes: " + (long) count
-                                + " more after " + length());
+                throw new MalformedRecordException("packet exceeds the limit of " + lengthMax + " bytes: "
+                        + (long) count + " more after " + length());
             }
             if (!has(count)) {
                 return false;

@@ -234,7 +234,10 @@ class BatonFenceAutoConfigurationTest {
         }
     }
 
-    /** A bean whose methods each return the paths whose fence rows contain the method's token. */
+    /**
+     * A bean with one transactional method per annotation. Each method reports the recipe paths that the fence table
+     * holds for the current fencing token.
+     */
     static class Work {
         private final JdbcTemplate database;
         private final CompletableFuture<List<String>> scheduledRun = new CompletableFuture<>();

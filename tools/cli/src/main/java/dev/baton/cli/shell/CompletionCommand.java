@@ -60,7 +60,7 @@ public final class CompletionCommand implements Callable<Integer> {
     }
 
     /** Prints the completions for a command line. Called by the completion scripts. */
-    @Command(name = "complete", hidden = true, description = "Prints the completions of a command line.")
+    @Command(name = "complete", hidden = true, description = "Prints the completions for a command line.")
     public static final class Complete implements Callable<Integer> {
         private final BatonCommand baton;
         private final Commands commands;

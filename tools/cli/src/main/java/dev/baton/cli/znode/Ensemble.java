@@ -24,7 +24,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The ZooKeeper shell commands for the ensemble configuration and for identities. */
+/** The zkCli commands {@code config}, {@code reconfig}, {@code version}, {@code whoami} and {@code addauth}. */
 public final class Ensemble {
     private Ensemble() {}
 

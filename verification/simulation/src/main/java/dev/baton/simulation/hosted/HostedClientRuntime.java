@@ -67,7 +67,7 @@ final class HostedClientRuntime implements HostEnvironment {
     private final TestHost stage;
     private final CooperativeScheduler scheduler;
     private final SeededRandom random;
-    private final Map<SimClient, CallbackQueue> callbackss = new HashMap<>();
+    private final Map<SimClient, CallbackQueue> callbackQueues = new HashMap<>();
     private final Map<SimClient, Hop> hops = new HashMap<>();
 
     HostedClientRuntime(TestHost host, CooperativeScheduler scheduler) {
@@ -87,7 +87,7 @@ final class HostedClientRuntime implements HostEnvironment {
                 self -> NONE,
                 0,
                 SimClient.NEVER);
-        callbackss.put(client, new CallbackQueue());
+        callbackQueues.put(client, new CallbackQueue());
         hops.put(client, new Hop());
         stage.backgroundFaults().add(client);
         client.start();
@@ -141,7 +141,7 @@ final class HostedClientRuntime implements HostEnvironment {
     }
 
     private CallbackQueue laneOf(SimClient client) {
-        CallbackQueue callbacks = callbackss.get(client);
+        CallbackQueue callbacks = callbackQueues.get(client);
         if (callbacks == null) {
             throw new IllegalStateException("no simulated process owns the client " + client);
         }

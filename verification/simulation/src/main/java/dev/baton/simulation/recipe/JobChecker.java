@@ -305,8 +305,8 @@ final class JobChecker implements RecipeChecker {
         } else {
             requestsPossible--;
         }
-        // Even a request for a manual run that was merged into an earlier request must be followed by a run that starts
-        // after the call began.
+        // Every manual trigger must be followed by a run that starts after the trigger was called, even if it was
+        // merged with an earlier one.
         manualStartsOwed = Math.max(Math.max(manualStartsOwed, requestsAccepted), call.manualStarts() + 1);
     }
 

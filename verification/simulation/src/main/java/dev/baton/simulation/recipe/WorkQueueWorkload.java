@@ -262,7 +262,7 @@ final class WorkQueueWorkload extends RecipeProgram {
         }
     }
 
-    /** Adds items until the call that waits without a timeout has received one. */
+    /** Keeps adding items until the pending {@code takeAsync}, which has no timeout, completes. */
     private void feed(WorkQueue<byte[]> now) {
         if (waitsWithoutTimeout && !client().state().isFinal()) {
             put(now);

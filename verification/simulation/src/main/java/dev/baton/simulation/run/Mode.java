@@ -12,7 +12,7 @@ public enum Mode {
     /**
      * The servers give only the guarantees of Apache ZooKeeper: a leader answers a sync without a quorum, and learns
      * that a session is active only from the replies to its regular pings. Session timeouts are often shorter than the
-     * time that a deposed leader stays in office, and observer masters are frequent.
+     * time that a deposed leader keeps running, and many runs use observer masters.
      */
     APACHE;
 

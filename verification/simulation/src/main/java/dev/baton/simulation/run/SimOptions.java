@@ -179,7 +179,8 @@ public record SimOptions(
                 random.between(80, 240),
                 tickNanos / random.of(List.of(20, 50, 100)),
                 tickNanos / random.of(List.of(20, 50, 100)),
-                // In Apache mode, often use sessions shorter than SYNC_LIMIT ticks. A deposed leader keeps running for
+                // In Apache mode, often use session timeouts shorter than SYNC_LIMIT ticks. A deposed leader keeps
+                // running for
                 // that long, which affects only sessions that expire sooner.
                 (int) tick * (mode == Mode.APACHE && random.oneIn(2) ? random.between(2, 3) : random.between(4, 16)),
                 random.between(1, 3),

@@ -356,7 +356,8 @@ class LostDisksTest {
     }
 
     /**
-     * The leader's machine vanishes, without closing its connections, at each step between being elected and serving.
+     * The new leader loses power without closing its connections. Each iteration does this at a later point between the
+     * election and the start of serving.
      */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
