@@ -505,7 +505,7 @@ final class ZabContext {
     /** Records that everything up to {@code token} is durable, and releases the messages that waited for that. */
     void persisted(long token) {
         InvariantViolationException.unless(
-                token <= storage.lastToken(), () -> "storage completed a token that was never issued: " + token);
+                token <= storage.lastToken(), () -> "storage completed the unknown token " + token);
         ready.persisted(token);
         storage.completed(token, nowNanos);
         log.persistedUpTo(token);
