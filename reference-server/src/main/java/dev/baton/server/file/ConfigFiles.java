@@ -34,9 +34,9 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>{@code zoo.cfg.bak}</td><td>The previous content of {@code zoo.cfg}.</td></tr>
  * </table>
  *
- * <p>Each file is replaced as a whole and is durable before the next one changes. Baton reads the files at its next
- * start, and Apache ZooKeeper can read them too. The loss of these files is harmless, because the log and the snapshots
- * also contain each proposed configuration. Without a main file, the other files are in the data directory.
+ * <p>Each file is replaced as a whole and is durable before the next one changes. The proposed configuration is written
+ * only for Apache ZooKeeper. Baton takes it from the log, because the file can be ahead of the log after a crash. The
+ * loss of these files is therefore harmless. Without a main file, the other files are in the data directory.
  *
  * @protocol quorum-wire.md#9-config-text
  */
@@ -95,7 +95,8 @@ public final class ConfigFiles {
     }
 
     /** Returns the proposed configuration, or null if no file contains one. */
-    public @Nullable EnsembleConfig next() throws IOException {
+    @Nullable
+    EnsembleConfig next() throws IOException {
         Path file = path(NEXT);
         return Files.isRegularFile(file) ? read(file) : null;
     }

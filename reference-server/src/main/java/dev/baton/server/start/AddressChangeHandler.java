@@ -23,7 +23,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class AddressChangeHandler implements Consumer<EnsembleConfigChange> {
     private static final Logger LOG = LoggerFactory.getLogger(AddressChangeHandler.class);
-    private static final long COUNTER_MASK = 0xffff_ffffL;
 
     private final ServerOptions options;
     private final ServerEventLoop eventLoop;
@@ -64,7 +63,7 @@ public final class AddressChangeHandler implements Consumer<EnsembleConfigChange
         if (own.clientPort() != EnsembleMember.NO_PORT) {
             forClients = OptionMapper.clientEndpoint(options.withEnsembleConfig(config, options.serverId()));
         }
-        if ((version & COUNTER_MASK) != 0) {
+        if (config.isFromTransaction()) {
             move(before, clientsBefore);
         }
     }

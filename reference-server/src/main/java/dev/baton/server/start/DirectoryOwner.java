@@ -16,7 +16,6 @@ import dev.baton.server.zab.ZabConfig;
 import dev.baton.server.zab.identity.EnsembleId;
 import dev.baton.server.zab.identity.EnsembleRecord;
 import dev.baton.server.zab.identity.HistoryEnd;
-import dev.baton.server.zab.log.Zxid;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -204,8 +203,8 @@ public final class DirectoryOwner {
         }
         // The server entries may just be stale rather than edited: a reconfiguration cannot update a read-only zoo.cfg,
         // so only the dynamic file has the current list. That is possible only if the stored list came from a
-        // reconfiguration, in which case the counter in its version is not 0.
-        boolean entriesAreStale = kept != null && !isElsewhere(known, kept) && Zxid.counter(known.version()) != 0;
+        // reconfiguration.
+        boolean entriesAreStale = kept != null && !isElsewhere(known, kept) && known.isFromTransaction();
         if (!entriesAreStale) {
             throw new StorageException("The data in " + options.dataDir() + " belongs to an ensemble with the members "
                     + known.members().values() + ", but the server entries name none of these addresses. " + MOVE_ALL
@@ -303,7 +302,7 @@ public final class DirectoryOwner {
                 || !recorded.members().containsKey(kept.serverId())) {
             return kept;
         }
-        boolean byFiles = Zxid.counter(recorded.version()) == 0;
+        boolean byFiles = !recorded.isFromTransaction();
         boolean sameVoters = QuorumVerifier.of(recorded).equals(QuorumVerifier.of(configured));
         EnsembleConfig inForce = byFiles && sameVoters ? configured.withVersion(recorded.version()) : recorded;
         return kept.withEnsembleConfig(inForce, kept.serverId());

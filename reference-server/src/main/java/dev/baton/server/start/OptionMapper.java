@@ -128,10 +128,7 @@ public final class OptionMapper {
             return alone.withEnsemble(member.withReconfiguration(
                     new ZabConfig.Reconfiguration(null, ZabConfig.Reconfiguration.Source.FILES_FORCED)));
         }
-        return alone.withEnsemble(
-                options.get(OptionTable.RECONFIG_ENABLED)
-                        ? member.changedByTransactions(configFiles(options).next())
-                        : member);
+        return alone.withEnsemble(member);
     }
 
     private static ServerConfig alone(ServerOptions options, SessionPasswords passwords, AuthPolicy auth) {

@@ -166,6 +166,14 @@ public record EnsembleConfig(
         }
     }
 
+    /**
+     * Returns whether the version is the zxid of a transaction. A list from the members' files has version 0 until a
+     * leader proposes it with its epoch, and then the start of that epoch, whose counter (the lower half) is 0.
+     */
+    public boolean isFromTransaction() {
+        return (int) version != 0;
+    }
+
     /** Returns a copy with a different version. */
     public EnsembleConfig withVersion(long other) {
         return new EnsembleConfig(members, groups, weights, other);

@@ -79,7 +79,7 @@ public final class ConfigZnode {
             return false;
         }
         byte[] logged = isLogged(node) ? node.data() : replaced;
-        return logged == null ? Zxid.counter(active.version()) != 0 : !hasSameEntries(logged, active);
+        return logged == null ? active.isFromTransaction() : !hasSameEntries(logged, active);
     }
 
     /**
@@ -99,12 +99,12 @@ public final class ConfigZnode {
     }
 
     /**
-     * Returns the last configuration in the history of the recovered tree. Returns null if there is no readable one, or
-     * if it belongs to the ensemble that the data was copied from.
+     * Returns the last configuration in the history of a tree. Returns null if there is no readable one, or if it
+     * belongs to the ensemble that the data was copied from.
      */
-    static @Nullable EnsembleConfig lastLogged(RecoveredState state) {
+    static @Nullable EnsembleConfig lastLogged(DataTree tree, long copiedUpTo) {
         try {
-            return readOwn(state);
+            return readOwn(tree, copiedUpTo);
         } catch (IllegalArgumentException e) {
             return null;
         }
@@ -116,8 +116,12 @@ public final class ConfigZnode {
      * @throws IllegalArgumentException if the znode has other data
      */
     public static @Nullable EnsembleConfig readOwn(RecoveredState state) {
-        EnsembleConfig config = read(state.tree());
-        return config != null && config.version() > state.ensemble().copiedUpTo() ? config : null;
+        return readOwn(state.tree(), state.ensemble().copiedUpTo());
+    }
+
+    private static @Nullable EnsembleConfig readOwn(DataTree tree, long copiedUpTo) {
+        EnsembleConfig config = read(tree);
+        return config != null && config.version() > copiedUpTo ? config : null;
     }
 
     /**

@@ -331,6 +331,7 @@ public final class Server implements PeerListener {
         builtTreeToken = token;
         context.tree.become(tree);
         treeEmptied = false;
+        zab.treeRebuilt(ConfigZnode.lastLogged(context.tree, context.copiedUpTo));
         service.configZnode.refresh();
         verifyTree();
         takeResults();

@@ -34,6 +34,9 @@ final class ServerContext implements EnsembleView {
     final MemberCounters memberCounters = new MemberCounters();
     final DiskHealth disks = new DiskHealth();
 
+    /** The last transaction of the ensemble that this server's data was copied from, or 0 if it is not a copy. */
+    final long copiedUpTo;
+
     /** The monotonic time at the start of the current turn of the event loop. */
     long nowNanos;
 
@@ -63,6 +66,7 @@ final class ServerContext implements EnsembleView {
         this.config = config;
         limits = config.limits();
         tree = state.tree();
+        copiedUpTo = state.ensemble().copiedUpTo();
         sessions = new SessionTracker<>(config.sessions().tickMillis());
         ZabConfig ensemble = config.ensemble();
         if (ensemble == null) {
@@ -73,7 +77,7 @@ final class ServerContext implements EnsembleView {
         } else {
             ZabConfig member = ensemble.withNewEnsembleId(config.seed());
             zabConfig = config.features().reconfig()
-                    ? member.changedByTransactions(ConfigZnode.lastLogged(state))
+                    ? member.changedByTransactions(ConfigZnode.lastLogged(tree, copiedUpTo))
                     : member.changedByFiles();
             zab = new ZabMachine(zabConfig, state.zab(), out);
         }

@@ -173,7 +173,8 @@ final class EnsembleGuard {
         EnsembleConfig pending = context.pending();
         if (context.lists.areStatic() || context.isReconfiguring()) {
             ensemble = ensemble.withConfigs(
-                    active.version() == 0 ? null : active, pending == null || isInHistory(pending) ? null : pending);
+                    active.version() == 0 ? null : active,
+                    pending == null || pending.isFromTransaction() ? null : pending);
         }
         if (!ensemble.equals(stored)) {
             stored = ensemble;
@@ -216,14 +217,6 @@ final class EnsembleGuard {
     /** Returns when {@link #storeMarks()} must next be called, even if no other event occurs. */
     long deadlineNanos() {
         return storeMarksAt;
-    }
-
-    /**
-     * Returns whether a member list came from a reconfiguration transaction, rather than from a new leader that
-     * proposed the list along with its epoch.
-     */
-    private static boolean isInHistory(EnsembleConfig list) {
-        return Zxid.counter(list.version()) != 0;
     }
 
     /** Logs a problem, at most once a minute for each distinct key. */

@@ -116,7 +116,11 @@ final class EpochDiscovery {
                 acceptedToken,
                 learner.id,
                 new PeerMessage.LeaderInfo(
-                        Zxid.start(epoch), PeerMessage.LearnerInfo.PROTOCOL_VERSION, learner.features, ensemble));
+                        Zxid.start(epoch),
+                        PeerMessage.LearnerInfo.PROTOCOL_VERSION,
+                        learner.features,
+                        ensemble,
+                        context.active().text()));
     }
 
     /**

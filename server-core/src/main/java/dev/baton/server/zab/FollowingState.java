@@ -445,6 +445,12 @@ final class FollowingState implements RoleState {
             }
             return true;
         }
+        // The leader's history may end with an uncommitted configuration. A member that has that history must also
+        // count the configuration before it, which a snapshot would not show.
+        EnsembleConfig leaderActive = context.parse(info.activeConfig());
+        if (leaderActive != null) {
+            context.activate(leaderActive);
+        }
         if (epoch > context.acceptedEpoch()) {
             // Send ACKEPOCH only once the promise is durable, so that a crash cannot undo it. By then all earlier
             // entries are durable too, so the reply describes a history that is on disk (ZOOKEEPER-335, 1081). A member
@@ -654,9 +660,9 @@ final class FollowingState implements RoleState {
      * (ZOOKEEPER-4394).
      */
     private void adoptHistory() {
-        context.adoptConfiguration(leaderConfiguration);
         context.guard.follow(ensemble);
         buffer.takeCommitted().forEach(context::append);
+        context.adoptConfiguration(leaderConfiguration);
         long adopted = context.setEpochs(context.acceptedEpoch(), epoch);
         context.sendAfter(adopted, master, new PeerMessage.Ack(Zxid.start(epoch)));
         adoptedToken = adopted;
@@ -672,6 +678,9 @@ final class FollowingState implements RoleState {
         progressAt = Election.NEVER;
         answeredAt = context.nowNanos();
         long history = acknowledged;
+        if (leaderConfiguration != null) {
+            context.activate(leaderConfiguration);
+        }
         buffer.takeRest().forEach(context::append);
         context.guard.onServing();
         caughtUpAt = context.log.last();
@@ -681,9 +690,6 @@ final class FollowingState implements RoleState {
         context.established(leader, epoch);
         context.role(role(), ZabPhase.BROADCAST, leader, epoch, TransitionReason.PROGRESS);
         context.log.commit(Math.max(history, Math.min(buffer.committed(), context.log.last())));
-        if (leaderConfiguration != null) {
-            context.activate(leaderConfiguration);
-        }
         activateCommitted();
         if (!observer && context.config.observerMasterPort() != 0) {
             observerMaster = new ObserverMaster(context, epoch, ensemble);

@@ -28,11 +28,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class MemberLists {
     private final EnsembleConfig file;
+    private final boolean byTransactions;
     private final @Nullable Reconfiguration reconfiguration;
 
     MemberLists(ZabConfig config) {
         Reconfiguration all = config.reconfiguration();
         file = config.ensembleConfig();
+        byTransactions = all != null && !all.isByFiles();
         reconfiguration = all != null && all.isByFiles() ? all : null;
     }
 
@@ -57,6 +59,11 @@ final class MemberLists {
             // stored.
             EnsembleConfig last = Objects.requireNonNull(ZabConfig.latest(storedActive, found.pending()));
             return file.withVersion(last.version() + 1);
+        }
+        if (byTransactions) {
+            // Either can be the later one. The file keeps the last list that includes this member, and Apache ZooKeeper
+            // updates only the file.
+            return Objects.requireNonNull(ZabConfig.latest(file, storedActive));
         }
         // The stored list takes precedence. Otherwise, editing the files could create a quorum that doesn't overlap
         // with the one that committed the last writes.

@@ -103,8 +103,16 @@ public sealed interface PeerMessage {
      *
      * @param zxid the start of the epoch
      * @param ensemble the ensemble that the leader's history belongs to
+     * @param activeConfig the last configuration that the leader knows to be committed, or empty. Apache ZooKeeper does
+     *     not send it
      */
-    record LeaderInfo(long zxid, int protocolVersion, int features, EnsembleId ensemble) implements PeerMessage {
+    record LeaderInfo(long zxid, int protocolVersion, int features, EnsembleId ensemble, String activeConfig)
+            implements PeerMessage {
+        /** Creates a message without a configuration. */
+        public LeaderInfo(long zxid, int protocolVersion, int features, EnsembleId ensemble) {
+            this(zxid, protocolVersion, features, ensemble, "");
+        }
+
         /** Creates a message without an ensemble identity, for a leader that has none. */
         public LeaderInfo(long zxid, int protocolVersion, int features) {
             this(zxid, protocolVersion, features, EnsembleId.NONE);

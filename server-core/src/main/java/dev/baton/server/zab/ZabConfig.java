@@ -256,13 +256,11 @@ public record ZabConfig(
     /**
      * Returns a copy whose configuration changes through transactions.
      *
-     * @param seen a configuration found in a file or in the log, or null. That configuration may have been committed,
-     *     so this member must still honor it after a crash. If this method is called repeatedly, the latest
-     *     configuration wins
+     * @param logged the last configuration in this member's history, or null. It may have been committed, so this member
+     *     must still count it after a crash
      */
-    public ZabConfig changedByTransactions(@Nullable EnsembleConfig seen) {
-        EnsembleConfig before = reconfiguration == null ? null : reconfiguration.lastSeen();
-        return withReconfiguration(new Reconfiguration(latest(seen, before), Reconfiguration.Source.HISTORY));
+    public ZabConfig changedByTransactions(@Nullable EnsembleConfig logged) {
+        return withReconfiguration(new Reconfiguration(logged, Reconfiguration.Source.HISTORY));
     }
 
     /**

@@ -147,10 +147,8 @@ final class ZabContext {
         EnsembleConfig lastSeen = changes == null
                 ? null
                 : ZabConfig.latest(changes.lastSeen(), state.ensemble().pending());
-        if (lastSeen != null && lastSeen.version() > active.version()) {
-            configure(active, lastSeen);
-        } else if (lists.areStatic()) {
-            configure(active, null);
+        if (changes != null) {
+            configure(active, lastSeen != null && lastSeen.version() > active.version() ? lastSeen : null);
         }
     }
 
@@ -242,9 +240,9 @@ final class ZabContext {
         return changed;
     }
 
-    /** Forgets the pending configuration if it is no longer part of the history. It was never committed. */
+    /** Forgets the pending configuration if its entry is no longer in the log, which now ends at {@code zxid}. */
     private void dropPendingAfter(long zxid) {
-        if (pending != null && pending.version() > zxid && !lists.areStatic()) {
+        if (pending != null && pending.isFromTransaction() && pending.version() > zxid) {
             configure(active, null);
         }
     }
@@ -263,6 +261,7 @@ final class ZabContext {
             configure(active, null);
         }
         recordProposed(fromLeader);
+        guard.save();
     }
 
     private void configure(EnsembleConfig newActive, @Nullable EnsembleConfig next) {
@@ -345,6 +344,11 @@ final class ZabContext {
     void append(LogEntry entry) {
         EnsembleConfig next = isReconfiguring() ? entry.ensembleConfig() : null;
         if (next != null) {
+            // A leader proposes a configuration only after the previous one is committed. The COMMIT can arrive later
+            // than this entry, and a member that simply replaced the pending configuration would never count it.
+            if (pending != null && pending.isFromTransaction() && pending.version() < next.version()) {
+                activate(pending);
+            }
             recordProposed(next);
         }
         long token = storage.next(nowNanos);
@@ -430,7 +434,8 @@ final class ZabContext {
         }
         treeToken = storage.next(nowNanos);
         log.reset(zxid, treeToken);
-        dropPendingAfter(zxid);
+        // The pending configuration goes with the old log. If the snapshot contains it, treeRebuilt brings it back.
+        dropPendingAfter(Zxid.NONE);
         snapshotNeeded = false;
         ready.add(new StorageOp.InstallSnapshot(treeToken, zxid, diverged));
         treeDropped = false;

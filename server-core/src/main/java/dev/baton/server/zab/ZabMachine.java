@@ -125,6 +125,18 @@ public final class ZabMachine {
         settle();
     }
 
+    /**
+     * Called when the storage has built a new tree, before {@link #persisted} reports that. A snapshot can contain a
+     * configuration that this member has not seen in any entry.
+     *
+     * @param logged the configuration in that tree, or null if it has none
+     */
+    public void treeRebuilt(@Nullable EnsembleConfig logged) {
+        if (logged != null && context.isReconfiguring()) {
+            context.recordProposed(logged);
+        }
+    }
+
     /** Records that the storage has purged the log up to this zxid, which a snapshot now covers. */
     public void purged(long zxid) {
         context.log.forgetUpTo(zxid);

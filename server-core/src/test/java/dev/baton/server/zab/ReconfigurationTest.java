@@ -14,6 +14,7 @@ import dev.baton.server.zab.ZabConfig.Reconfiguration.Source;
 import dev.baton.server.zab.election.Notification;
 import dev.baton.server.zab.election.PeerState;
 import dev.baton.server.zab.election.Vote;
+import dev.baton.server.zab.identity.EnsembleId;
 import dev.baton.server.zab.identity.EnsembleRecord;
 import dev.baton.server.zab.log.LogEntry;
 import dev.baton.server.zab.log.Zxid;
@@ -380,6 +381,48 @@ class ReconfigurationTest {
                 .containsExactly("configure 1,2,3/@1 pending 3,4,5/@100000001", "#3 persist 0x100000001");
         probe.persistAll();
         assertThat(probe.take()).containsExactly("to 3: ACK 0x100000001");
+    }
+
+    /** On a congested connection, the second proposal overtakes the commit of the first. */
+    @Test
+    void aSecondConfigurationProvesThatTheFirstIsCommitted() {
+        ZabProbe probe = follower(1, "1,2,3/");
+
+        probe.from(3, new PeerMessage.Proposal(entry(E1 + 1, "3,4,5/")));
+        probe.from(3, new PeerMessage.Proposal(entry(E1 + 2, "1,2,3/")));
+
+        assertThat(probe.take()).contains("configure 3,4,5/@100000001 pending 1,2,3/@100000002");
+        assertThat(probe.storedEnsemble().active()).isEqualTo(TestConfigs.of("3,4,5/", E1 + 1));
+    }
+
+    /** The snapshot of a new leader contains two configurations, and the connection breaks before NEWLEADER. */
+    @Test
+    void aMemberCountsTheConfigurationInASnapshotAndTheOneBeforeIt() {
+        ZabProbe probe = probe(1, TestConfigs.of("1,2,3/", OLD), null, PersistentZabState.empty());
+        probe.settle(3, 2).linkUp(3);
+        probe.from(
+                3, new PeerMessage.LeaderInfo(E2, 0x10000, PeerFeatures.ALL, EnsembleId.NONE, text("3,4,5/", E1 + 1)));
+
+        probe.from(3, new PeerMessage.Snap(E1 + 2))
+                .step(zab -> zab.snapshotReceived(3, E1 + 2))
+                .linkDown(3)
+                .step(zab -> zab.treeRebuilt(TestConfigs.of("1,2,3/", E1 + 2)));
+
+        assertThat(probe.take()).contains("configure 3,4,5/@100000001 pending 1,2,3/@100000002");
+    }
+
+    /** A member's file keeps the last list that includes it, which need not be the last committed one. */
+    @Test
+    void aMemberOutsideTheActiveConfigurationStillCountsItAfterARestart() {
+        EnsembleRecord stored = EnsembleRecord.NONE.withConfigs(TestConfigs.of("3,4,5/", E1 + 1), null);
+
+        ZabProbe probe = probe(
+                1,
+                TestConfigs.of("1,2,3/", OLD),
+                TestConfigs.of("1,2,3/", E1 + 2),
+                new PersistentZabState(1, 1, state(1, 1, E1 + 1, E1 + 2).history(), stored));
+
+        assertThat(probe.take()).startsWith("configure 3,4,5/@100000001 pending 1,2,3/@100000002");
     }
 
     @Test

@@ -189,6 +189,9 @@ public final class QuorumCodec {
         int mark = out.beginFrame();
         out.writeInt(info.protocolVersion());
         features(info.features(), info.ensemble(), out);
+        if (info.features() != PeerFeatures.NONE && !info.activeConfig().isEmpty()) {
+            out.writeString(info.activeConfig());
+        }
         out.endFrame(mark);
         noIdentities(out);
     }
@@ -196,7 +199,9 @@ public final class QuorumCodec {
     private static PeerMessage readLeaderInfo(long zxid, WireReader in) {
         int version = in.readInt();
         int features = readFeatures(in);
-        return new PeerMessage.LeaderInfo(zxid, version, features, readEnsemble(features, in));
+        EnsembleId ensemble = readEnsemble(features, in);
+        String activeConfig = features != PeerFeatures.NONE && in.remaining() > 0 ? in.readString() : "";
+        return new PeerMessage.LeaderInfo(zxid, version, features, ensemble, activeConfig);
     }
 
     private static void features(int features, EnsembleId ensemble, WireWriter out) {

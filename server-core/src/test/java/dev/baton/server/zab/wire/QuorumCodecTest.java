@@ -46,6 +46,7 @@ class QuorumCodecTest {
         EnsembleId ensemble = new EnsembleId(42, EnsembleId.CONFIRMED);
         assertRoundTrip(new PeerMessage.LearnerInfo(false, EPOCH_2, 3, 0x10000, 7, PeerFeatures.ALL, ensemble));
         assertRoundTrip(new PeerMessage.LeaderInfo(EPOCH_2, 0x10000, PeerFeatures.ALL, ensemble));
+        assertRoundTrip(new PeerMessage.LeaderInfo(EPOCH_2, 0x10000, PeerFeatures.ALL, ensemble, "version=1"));
         assertRoundTrip(new Notification(PeerState.LOOKING, new Vote(2, 1, 7, 3), "file")
                 .withLists("file", "in force")
                 .of(ensemble));

@@ -8,12 +8,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A member's configuration file. The operator writes it while the process is stopped, and the process updates the
- * member lists in it during a reconfiguration.
+ * member list in it during a reconfiguration.
  */
 final class ConfigFile {
     private @Nullable ServerConfig written;
     private @Nullable EnsembleConfig active;
-    private @Nullable EnsembleConfig proposed;
 
     ConfigFile(ServerConfig config) {
         written = config;
@@ -23,7 +22,6 @@ final class ConfigFile {
     void write(@Nullable ServerConfig config) {
         written = config;
         active = null;
-        proposed = null;
     }
 
     boolean exists() {
@@ -38,19 +36,17 @@ final class ConfigFile {
         if (config == null || zab == null) {
             return config;
         }
-        ZabConfig listed = active == null ? zab : zab.withEnsembleConfig(active);
-        return config.withEnsemble(proposed == null ? listed : listed.changedByTransactions(proposed));
+        return active == null ? config : config.withEnsemble(zab.withEnsembleConfig(active));
     }
 
     /**
-     * Stores the member lists of a reconfiguration. A removed member keeps the last list that includes it, so that it
+     * Stores the active list of a reconfiguration. A removed member keeps the last list that includes it, so that it
      * can still start.
      */
     void store(EnsembleConfigChange change, long self) {
         if (change.byFiles()) {
             return;
         }
-        proposed = change.pending();
         EnsembleConfig next = change.active();
         boolean listed = next.members().containsKey(self);
         if (listed && next.version() > (active == null ? 0 : active.version())) {
