@@ -29,6 +29,7 @@ class ArchitectureTest {
         "..simulation.net..",
         "..simulation.check..",
         "..simulation.client..",
+        "..simulation.explorer..",
         "..simulation.fault.."
     };
 

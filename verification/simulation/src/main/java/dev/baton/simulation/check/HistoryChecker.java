@@ -1,5 +1,6 @@
 package dev.baton.simulation.check;
 
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.statemachine.ServerView.ZxidDigest;
 import dev.baton.server.tree.ApplyResult;
@@ -9,6 +10,7 @@ import dev.baton.server.txn.MultiTxn;
 import dev.baton.server.txn.TxnEntry;
 import dev.baton.server.txn.TxnHeader;
 import dev.baton.server.txn.TxnType;
+import dev.baton.server.zab.EnsembleConfigChange;
 import dev.baton.server.zab.log.LogEntry;
 import dev.baton.server.zab.log.Zxid;
 import dev.baton.simulation.context.CoveragePoint;
@@ -26,6 +28,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records the committed history while leaders commit it, and the data tree that results from it. No member may ever
@@ -43,8 +46,14 @@ public final class HistoryChecker {
 
     /**
      * A log entry, together with the last zxid and the hash (see {@link ChainedLog}) of the history that precedes it.
+     *
+     * @param lastList the last member list in the history that ends with this entry, or null if it has none
      */
-    private record Link(LogEntry entry, long zxidBefore, long chainBefore) {}
+    private record Link(
+            LogEntry entry,
+            long zxidBefore,
+            long chainBefore,
+            @Nullable EnsembleConfig lastList) {}
 
     /** The transactions before a restore, and the zxid of the restored state. */
     private record Restored(List<LogEntry> entries, long zxid) {}
@@ -52,6 +61,7 @@ public final class HistoryChecker {
     private final List<Restored> restores = new ArrayList<>();
     private final SimContext context;
     private final ListInForce listInForce;
+    private final MemberListChecker memberLists = new MemberListChecker();
     private final ChainedLog decided = new ChainedLog();
     private final DataTree tree = new DataTree();
     private final ZnodeHistory paths;
@@ -215,12 +225,36 @@ public final class HistoryChecker {
 
     /** Records that a leader has appended an entry to its history. */
     public void onOrdered(LogEntry entry, long zxidBefore, long chainBefore) {
-        links.putIfAbsent(ChainedLog.next(chainBefore, entry), new Link(entry, zxidBefore, chainBefore));
+        EnsembleConfig list = stopped ? null : entry.ensembleConfig();
+        links.putIfAbsent(
+                ChainedLog.next(chainBefore, entry),
+                new Link(entry, zxidBefore, chainBefore, list == null ? lastListIn(chainBefore) : list));
+    }
+
+    /** Returns the last member list in the history with this hash, or null if no transaction contains one. */
+    public @Nullable EnsembleConfig lastListIn(long chain) {
+        Link link = links.get(chain);
+        return link == null ? null : link.lastList();
+    }
+
+    /** Records and checks the lists whose quorums a member counts from now on (rule I21). */
+    public void onLists(int member, EnsembleConfigChange change) {
+        if (!stopped) {
+            memberLists.onChange(member, change);
+        }
+    }
+
+    /** Checks that a member counts the last list in its history (rule I21). It cannot vote until its disk is idle. */
+    public void checkLists(int member, StorageChecker disk) {
+        if (!stopped && disk.isIdle()) {
+            memberLists.checkCounts(member, lastListIn(disk.ordered().lastChain()));
+        }
     }
 
     /** Records that a member has crashed and lost its in-memory state. */
     public void onCrash(int member) {
         committedOf.remove(member);
+        memberLists.onCrash(member);
     }
 
     /**

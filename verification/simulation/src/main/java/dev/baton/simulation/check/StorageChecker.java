@@ -169,6 +169,13 @@ public final class StorageChecker {
         }
     }
 
+    /** Records a crash that has lost every operation that was not reported as durable. */
+    public void dropPending() {
+        pending.clear();
+        orderedAccepted = accepted;
+        ordered.copyFrom(durable);
+    }
+
     private void completeNext() {
         Pending next = pending.remove();
         apply(next.op(), next.chain(), durable);

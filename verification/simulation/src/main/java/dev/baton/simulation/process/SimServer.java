@@ -472,6 +472,7 @@ public final class SimServer implements SocketOwner {
         if (up) {
             now.machine.verify();
             recordCommits(leads());
+            cluster.historyChecker().checkLists(number, stored);
             check();
             armTimer(now.loop.nextDeadlineNanos());
         }
@@ -568,6 +569,7 @@ public final class SimServer implements SocketOwner {
     /** Stores a changed member list in the configuration file. */
     void store(EnsembleConfigChange change) {
         if (up) {
+            cluster.historyChecker().onLists(number, change);
             configFile.store(change, number);
         }
     }

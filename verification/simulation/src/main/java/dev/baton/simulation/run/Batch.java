@@ -125,9 +125,9 @@ public final class Batch {
     private void one(long seed, boolean twice) {
         List<Fault> faults = Simulation.faultsOf(seed, mode);
         try {
-            Simulation.Result result = new Simulation(seed, mode, faults, false).run();
+            Simulation.Result result = mode.run(seed, faults, false);
             if (twice) {
-                Simulation.Result again = new Simulation(seed, mode, faults, false).run();
+                Simulation.Result again = mode.run(seed, faults, false);
                 if (!again.isSameAs(result)) {
                     throw new SimulationFailedError(
                             seed,

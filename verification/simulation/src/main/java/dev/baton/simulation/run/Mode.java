@@ -1,10 +1,13 @@
 package dev.baton.simulation.run;
 
+import dev.baton.simulation.context.SimContext;
+import dev.baton.simulation.explorer.Schedule;
+import dev.baton.simulation.fault.Fault;
+import java.util.List;
 import java.util.Locale;
 
 /**
- * Selects whether the simulated servers give Baton's or Apache ZooKeeper's guarantees. Clients, workloads and faults
- * are the same in both modes.
+ * Selects what a seed runs.
  */
 public enum Mode {
     /** The servers behave as in production. */
@@ -14,7 +17,30 @@ public enum Mode {
      * that a session is active only from the replies to its regular pings. Session timeouts are often shorter than the
      * time that a deposed leader keeps running, and many runs use observer masters.
      */
-    APACHE;
+    APACHE,
+    /** The ZAB core runs alone through a short {@link Schedule}. */
+    EXPLORER;
+
+    /**
+     * Runs one seed.
+     *
+     * @param faults the faults to inject, normally {@link Simulation#faultsOf}
+     * @param printing whether the run prints each step
+     * @throws SimulationFailedError if a rule is broken
+     */
+    public Simulation.Result run(long seed, List<Fault> faults, boolean printing) {
+        if (this != EXPLORER) {
+            return new Simulation(seed, this, faults, printing).run();
+        }
+        SimContext context = new SimContext(seed, printing);
+        Schedule schedule = new Schedule(context);
+        try {
+            schedule.run();
+        } catch (AssertionError | RuntimeException e) {
+            throw new SimulationFailedError(seed, this, schedule.steps(), context.now(), faults, e);
+        }
+        return Simulation.Result.of(context, schedule.steps(), schedule.history());
+    }
 
     /** Parses the name of a mode as it appears on the command line. */
     public static Mode parse(String name) {
@@ -23,7 +49,7 @@ public enum Mode {
                 return mode;
             }
         }
-        throw new IllegalArgumentException("unknown mode '" + name + "': expected baton or apache");
+        throw new IllegalArgumentException("unknown mode '" + name + "': expected one of " + List.of(values()));
     }
 
     @Override

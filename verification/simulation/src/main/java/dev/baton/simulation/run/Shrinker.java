@@ -31,7 +31,7 @@ public final class Shrinker {
     /** Runs a seed with this schedule once. Returns null if it does not fail. */
     static @Nullable SimulationFailedError attempt(long seed, Mode mode, List<Fault> faults) {
         try {
-            new Simulation(seed, mode, faults, false).run();
+            mode.run(seed, faults, false);
             return null;
         } catch (SimulationFailedError e) {
             return e;

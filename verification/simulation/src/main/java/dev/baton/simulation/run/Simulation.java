@@ -50,6 +50,16 @@ public final class Simulation implements SimCluster {
      * @param nanos simulated time
      */
     public record Result(long traceHash, long steps, long nanos, int decided, int epochs, Coverage coverage) {
+        static Result of(SimContext context, long steps, HistoryChecker history) {
+            return new Result(
+                    context.traceHash(),
+                    steps,
+                    context.now(),
+                    history.decidedCount(),
+                    history.epochCount(),
+                    context.coverage());
+        }
+
         /** Returns whether the other run was identical to this one. */
         public boolean isSameAs(Result other) {
             return traceHash == other.traceHash && steps == other.steps && nanos == other.nanos;
@@ -181,8 +191,11 @@ public final class Simulation implements SimCluster {
         return faultsOf(seed, Mode.BATON);
     }
 
-    /** Returns the fault schedule for a seed. */
+    /** Returns the fault schedule for a seed. The explorer has none, because it draws its faults step by step. */
     public static List<Fault> faultsOf(long seed, Mode mode) {
+        if (mode == Mode.EXPLORER) {
+            return List.of();
+        }
         SimOptions options = SimOptions.draw(seed, mode);
         FaultPlan plan = new FaultPlan(
                 new SeededRandom(SeededRandom.mix(seed + 1)),
@@ -317,13 +330,7 @@ public final class Simulation implements SimCluster {
         } finally {
             SimThread.finishAll();
         }
-        return new Result(
-                context.traceHash(),
-                context.events().steps(),
-                context.now(),
-                historyChecker.decidedCount(),
-                historyChecker.epochCount(),
-                context.coverage());
+        return Result.of(context, context.events().steps(), historyChecker);
     }
 
     private void begin() {

@@ -45,6 +45,6 @@ public final class SimulationFailedError extends AssertionError {
     /** Returns the command that reproduces the run. */
     public String replay() {
         return "java -jar verification/simulation/target/baton-simulation.jar --mode " + mode + " --seed " + seed
-                + " --faults " + Fault.format(faults);
+                + (mode == Mode.EXPLORER ? "" : " --faults " + Fault.format(faults));
     }
 }

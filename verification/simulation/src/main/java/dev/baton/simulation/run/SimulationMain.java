@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Runs the simulator from the command line.
  *
  * <pre>
- * --mode M             whose guarantees the servers give: baton (default) or apache
+ * --mode M             baton (default), apache or explorer; see {@link Mode}
  * --seeds N            how many seeds (100)
  * --from S             the first one (1)
  * --workers W          threads (one per core)
@@ -28,7 +28,11 @@ public final class SimulationMain {
     private static final int SHRINK_RUNS_MAX = 300;
     private static final int FAILURES_SHOWN = 3;
     private static final long COVERED_BY = 500;
+
+    /** The number of seeds between two progress reports. */
     private static final long CHUNK = 100;
+
+    private static final long EXPLORER_CHUNK = 10_000;
 
     private static final List<String> OPTIONS = List.of(
             "mode",
@@ -84,7 +88,7 @@ public final class SimulationMain {
         String given = options.get("faults");
         List<Fault> faults = given == null ? Simulation.faultsOf(seed, mode(options)) : Fault.parse(given);
         try {
-            Simulation.Result result = new Simulation(seed, mode(options), faults, options.containsKey("print")).run();
+            Simulation.Result result = mode(options).run(seed, faults, options.containsKey("print"));
             System.out.println("seed " + seed + ": " + result);
             return true;
         } catch (SimulationFailedError e) {
@@ -101,13 +105,15 @@ public final class SimulationMain {
         long first = number(options, "from", 1);
         boolean twice = !options.containsKey("once");
         boolean untilFailure = options.containsKey("until-failure");
+        boolean explores = mode(options) == Mode.EXPLORER;
+        long chunkSeeds = explores ? EXPLORER_CHUNK : CHUNK;
         Batch.Report report = null;
-        for (long done = 0; done < seeds && System.nanoTime() < deadline; done += CHUNK) {
+        for (long done = 0; done < seeds && System.nanoTime() < deadline; done += chunkSeeds) {
             Batch chunk = new Batch(
                     mode(options),
                     first + done,
-                    Math.min(CHUNK, seeds - done),
-                    twice ? CHUNK : 0,
+                    Math.min(chunkSeeds, seeds - done),
+                    twice ? chunkSeeds : 0,
                     untilFailure,
                     () -> System.nanoTime() < deadline);
             Batch.Report part = chunk.run(workers);
@@ -115,7 +121,7 @@ public final class SimulationMain {
             if (untilFailure && !report.failures().isEmpty()) {
                 break;
             }
-            if (seeds > CHUNK && !untilFailure) {
+            if (seeds > chunkSeeds && !untilFailure) {
                 System.out.println("so far: " + report.summary());
                 part.failures().forEach(failure -> System.out.println("failed: " + failure.replay()));
             }
@@ -129,8 +135,9 @@ public final class SimulationMain {
                 .subList(0, Math.min(FAILURES_SHOWN, report.failures().size()))) {
             tell(failure, !options.containsKey("no-shrink"));
         }
-        boolean tame =
-                report.seeds() >= COVERED_BY && !report.coverage().missing().isEmpty();
+        boolean tame = !explores
+                && report.seeds() >= COVERED_BY
+                && !report.coverage().missing().isEmpty();
         if (tame) {
             System.out.println("never reached: " + report.coverage().missing());
         }

@@ -6,6 +6,7 @@ import dev.baton.simulation.context.CoveragePoint;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -37,6 +38,11 @@ class SimulationTest {
      * two recipes.
      */
     private static final int SEEDS_THAT_REACH_RECIPES = 500;
+
+    /** The number of the explorer's schedules, which take about 10 ms each. */
+    private static final int SCHEDULES = Boolean.getBoolean("baton.extended") ? 3_000 : 300;
+
+    private static final int SCHEDULES_TWICE = 10;
 
     private static final int SHRINK_RUNS_MAX = 200;
 
@@ -123,7 +129,7 @@ class SimulationTest {
             CoveragePoint.MEMBERS_DISK_REPLACED);
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "EXPLORER")
     void noRuleIsBrokenAndEverythingIsReached(Mode mode) throws InterruptedException {
         long deadline = System.nanoTime() + SECONDS * 1_000_000_000L;
         AtomicLong begun = new AtomicLong();
@@ -149,6 +155,16 @@ class SimulationTest {
         missing.retainAll(reachedBy(report.seeds()));
         assertThat(missing)
                 .as("points that %d seeds must reach", report.seeds())
+                .isEmpty();
+    }
+
+    @Test
+    void theExplorerBreaksNoRule() throws InterruptedException {
+        Batch.Report report =
+                new Batch(Mode.EXPLORER, FIRST, SCHEDULES, SCHEDULES_TWICE, true, () -> true).run(WORKERS);
+
+        assertThat(report.failures())
+                .extracting(failure -> failure.getMessage() + "\n  replay: " + failure.replay())
                 .isEmpty();
     }
 
