@@ -4,6 +4,10 @@ import static dev.baton.server.ChangingEnsemble.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.util.stream.Stream;
+import java.util.Comparator;
+import java.nio.file.Files;
+import java.io.IOException;
 import dev.baton.server.options.OptionTable;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -74,6 +78,17 @@ class LostHistoryTest {
         startAll();
         writeWithoutMember2();
         ensemble.restoreData(3, dir.resolve("copy"));
+        assertTheWriteReturnsWithMember1();
+    }
+
+    @Test
+    void aMemberWithoutItsNewestLogDoesNotElectALeaderWithoutItsWrites() throws IOException {
+        writeWithoutMember2();
+        try (Stream<Path> files = Files.list(ensemble.dataDir(3).resolve("version-2"))) {
+            Files.delete(files.filter(file -> file.getFileName().toString().startsWith("log."))
+                    .max(Comparator.naturalOrder())
+                    .orElseThrow());
+        }
         assertTheWriteReturnsWithMember1();
     }
 

@@ -14,6 +14,7 @@ import java.nio.file.Path;
  * @param autocreate whether empty directories count as an empty database even without a file named {@code initialize}
  * @param slowSyncMillis the threshold for reporting a slow log sync
  * @param hashSeed the seed for the tree's hash tables; see {@link dev.baton.server.tree.DataTree#DataTree(long)}
+ * @param memberId the server's ID in its ensemble, or {@link #STANDALONE}
  */
 public record FileStorageOptions(
         Path dataDir,
@@ -24,37 +25,46 @@ public record FileStorageOptions(
         boolean trustEmpty,
         boolean autocreate,
         long slowSyncMillis,
-        long hashSeed) {
+        long hashSeed,
+        long memberId) {
+    /** The {@link #memberId()} of a server that is not a member of an ensemble. */
+    public static final long STANDALONE = -1;
+
     private static final long DEFAULT_PREALLOC_BYTES = 64L << 20;
     private static final long SLOW_SYNC_MILLIS = 1_000;
 
     /** Returns the default options, with a single directory for all files. */
     public static FileStorageOptions in(Path dir) {
-        return new FileStorageOptions(dir, dir, true, DEFAULT_PREALLOC_BYTES, false, false, true, SLOW_SYNC_MILLIS, 1);
+        return new FileStorageOptions(dir, dir, true, DEFAULT_PREALLOC_BYTES, false, false, true, SLOW_SYNC_MILLIS, 1, STANDALONE);
     }
 
     public FileStorageOptions withPreallocBytes(long bytes) {
         return new FileStorageOptions(
-                dataDir, logDir, forceSync, bytes, compress, trustEmpty, autocreate, slowSyncMillis, hashSeed);
+                dataDir, logDir, forceSync, bytes, compress, trustEmpty, autocreate, slowSyncMillis, hashSeed, memberId);
     }
 
     public FileStorageOptions withCompress(boolean gz) {
         return new FileStorageOptions(
-                dataDir, logDir, forceSync, preallocBytes, gz, trustEmpty, autocreate, slowSyncMillis, hashSeed);
+                dataDir, logDir, forceSync, preallocBytes, gz, trustEmpty, autocreate, slowSyncMillis, hashSeed, memberId);
     }
 
     public FileStorageOptions withTrustEmpty(boolean trust) {
         return new FileStorageOptions(
-                dataDir, logDir, forceSync, preallocBytes, compress, trust, autocreate, slowSyncMillis, hashSeed);
+                dataDir, logDir, forceSync, preallocBytes, compress, trust, autocreate, slowSyncMillis, hashSeed, memberId);
     }
 
     public FileStorageOptions withAutocreate(boolean create) {
         return new FileStorageOptions(
-                dataDir, logDir, forceSync, preallocBytes, compress, trustEmpty, create, slowSyncMillis, hashSeed);
+                dataDir, logDir, forceSync, preallocBytes, compress, trustEmpty, create, slowSyncMillis, hashSeed, memberId);
     }
 
     public FileStorageOptions withLogDir(Path dir) {
         return new FileStorageOptions(
-                dataDir, dir, forceSync, preallocBytes, compress, trustEmpty, autocreate, slowSyncMillis, hashSeed);
+                dataDir, dir, forceSync, preallocBytes, compress, trustEmpty, autocreate, slowSyncMillis, hashSeed, memberId);
+    }
+
+    public FileStorageOptions withMemberId(long id) {
+        return new FileStorageOptions(
+                dataDir, logDir, forceSync, preallocBytes, compress, trustEmpty, autocreate, slowSyncMillis, hashSeed, id);
     }
 }

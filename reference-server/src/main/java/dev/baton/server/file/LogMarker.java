@@ -8,16 +8,17 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A marker file next to the snapshots, which records that a separate {@code dataLogDir} holds newer transactions.
- * Without it, a lost or unmounted log directory would look like a server that has written nothing since its last
- * snapshot.
+ * A marker file next to the snapshots, which names the newest log file. Without it, a deleted log file or an unmounted
+ * log directory would look like a server that had simply written less.
  *
  * <p>The marker exists only while a log file does: it is written after a log file is created, and updated before
- * log files are moved aside. Its first line is the path of the log directory, for error messages. The second is the
- * zxid in the name of the newest log file, which reveals an outdated directory.
+ * log files are moved aside. Its first line is the path of a separate {@code dataLogDir}, or {@value #NOT_SEPARATE}.
+ * The second is the zxid in the name of the newest log file. Apache ZooKeeper does not update the marker, so any later
+ * log file satisfies it too.
  */
 final class LogMarker {
     private static final String NAME = "baton-needs-log";
+    private static final String NOT_SEPARATE = ".";
 
     private final DataDir dir;
     private final Path file;
@@ -29,8 +30,8 @@ final class LogMarker {
 
     /** Writes the marker. Call this after making the log file for this zxid durable. */
     void set(long zxid) throws IOException {
-        String text = dir.logRoot().toAbsolutePath() + "\n" + Long.toHexString(zxid);
-        if (dir.isSplit() && !text.lines().toList().equals(lines())) {
+        String text = (dir.isSplit() ? dir.logRoot().toAbsolutePath() : NOT_SEPARATE) + "\n" + Long.toHexString(zxid);
+        if (!text.lines().toList().equals(lines())) {
             dir.replaceText(file, text + "\n");
         }
     }
@@ -52,42 +53,48 @@ final class LogMarker {
                 .mapToLong(DataDir.Numbered::zxid)
                 .filter(zxid -> zxid <= upTo)
                 .max();
-        if (dir.isSplit() && newest.isPresent()) {
+        if (newest.isPresent()) {
             set(newest.getAsLong());
         } else {
             clear();
         }
     }
 
-    /**
-     * Returns the former log directory if the marker says that a log is required but there are no log files. Otherwise
-     * returns null.
-     */
+    /** Returns the former {@code dataLogDir} if there was a separate one and no log files are left, or else null. */
     @Nullable
     String missingLogDir() throws IOException {
-        return dir.files().exists(file) && dir.logFiles().isEmpty() ? lines().get(0) : null;
+        List<String> lines = lines();
+        boolean separate = !lines.isEmpty() && !lines.get(0).equals(NOT_SEPARATE);
+        return separate && dir.logFiles().isEmpty() ? lines.get(0) : null;
     }
 
-    /** @throws StorageException if the log is needed but missing */
-    void requireLog() throws IOException {
+    /** Returns whether the marker names a log file, and neither that file nor a later one exists. */
+    boolean isLogMissing() throws IOException {
+        long newest = newest();
+        return dir.files().exists(file) && dir.logFiles().stream().allMatch(log -> log.zxid() < newest);
+    }
+
+    private long newest() throws IOException {
         List<String> lines = lines();
         // Earlier versions wrote only the marker's first line.
-        long newest = lines.size() > 1 && lines.get(1).matches("\\p{XDigit}{1,16}")
+        return lines.size() > 1 && lines.get(1).matches("\\p{XDigit}{1,16}")
                 ? Long.parseUnsignedLong(lines.get(1), 16)
                 : 0;
-        List<DataDir.Numbered> logs = dir.logFiles();
-        if (!lines.isEmpty() && logs.stream().allMatch(log -> log.zxid() < newest)) {
-            String missing = logs.isEmpty()
-                    ? "transaction log"
-                    : "file " + dir.logFile(newest).getFileName();
-            throw new StorageException("There is no " + missing + " in " + dir.logs() + ", but the snapshots in "
-                    + dir.snapshots() + " lack the latest transactions, which were logged in " + lines.get(0)
-                    + ". Check dataLogDir and whether its disk is mounted. If the log is lost, remove "
-                    + dir.snapshots() + " and " + dir.logs()
-                    + " on a member of a working ensemble, so that it resynchronizes from the others."
-                    + " Otherwise restore a backup, or accept the loss with 'baton restore " + dir.root()
-                    + " --from-logs " + (logs.isEmpty() ? dir.root() : dir.logRoot())
-                    + " --to DIR', which keeps fencing tokens increasing.");
-        }
+    }
+
+    /** Returns the exception for a server that cannot start without the missing log. */
+    StorageException refusal() throws IOException {
+        String logDir = missingLogDir();
+        String problem = logDir == null
+                ? "There is no file " + dir.logFile(newest()).getFileName() + " in " + dir.logs()
+                        + ", but the latest transactions were logged there. Put the file back. If it is lost,"
+                : "There is no transaction log in " + dir.logs() + ", but the snapshots in " + dir.snapshots()
+                        + " lack the latest transactions, which were logged in " + logDir
+                        + ". Check dataLogDir and whether its disk is mounted. If the log is lost, remove "
+                        + dir.snapshots() + " and " + dir.logs()
+                        + " on a member of a working ensemble, so that it resynchronizes from the others. Otherwise";
+        return new StorageException(problem + " restore a backup, or accept the loss with 'baton restore " + dir.root()
+                + " --from-logs " + (logDir == null ? dir.logRoot() : dir.root())
+                + " --to DIR', which keeps fencing tokens increasing.");
     }
 }

@@ -7,6 +7,7 @@ import dev.baton.server.tree.DataTree;
 import dev.baton.server.tree.TreeListener;
 import dev.baton.server.txn.TxnEntry;
 import dev.baton.server.zab.identity.EnsembleRecord;
+import dev.baton.server.zab.identity.HistoryEnd;
 import dev.baton.server.zab.log.Zxid;
 import dev.baton.server.zab.log.ZxidRanges;
 import dev.baton.wire.io.MalformedRecordException;
@@ -16,10 +17,14 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,6 +62,9 @@ final class Recovery {
 
     /** Whether this is a dry run by {@link #check}, which must not change any file. */
     private boolean dryRun;
+
+    /** Whether the newest log file is missing, so that this member has to get its transactions from the others. */
+    private boolean logLost;
 
     /** The newest snapshot that was once complete but is now unreadable. */
     private DataDir.@Nullable Numbered damagedSnapshot;
@@ -108,7 +116,7 @@ final class Recovery {
         // Finish an interrupted snapshot installation first: until then, the files can be a partial old history.
         new HistoryRewriter(dir, options).resume();
         dir.refuseMixedUp();
-        new LogMarker(dir).requireLog();
+        checkNewestLog();
         epochs.load();
         List<DataDir.Numbered> logs = dir.logFiles();
         if (!loadSnapshot()) {
@@ -123,6 +131,9 @@ final class Recovery {
         }
         long replayed = System.nanoTime();
         syncUsedFiles();
+        if (logLost) {
+            recordLostLog();
+        }
         // Don't mark the log as required if it belongs to another history. The operator must be able to move such a log
         // away without the server then reporting it as lost.
         if (foreignZxid == Zxid.NONE) {
@@ -145,7 +156,7 @@ final class Recovery {
     RecoveredState check() throws IOException {
         dryRun = true;
         dir.refuseMixedUp();
-        new LogMarker(dir).requireLog();
+        checkNewestLog();
         epochs.load();
         List<DataDir.Numbered> logs = dir.logFiles();
         if (!loadSnapshot()) {
@@ -154,6 +165,44 @@ final class Recovery {
         replay();
         checkEnd(logs);
         return result();
+    }
+
+    /**
+     * Fails if the newest log file is missing, unless other members can supply its transactions. That includes a file
+     * that Apache ZooKeeper has removed in a truncation, which looks the same.
+     */
+    private void checkNewestLog() throws IOException {
+        LogMarker marker = new LogMarker(dir);
+        logLost = marker.isLogMissing();
+        // An empty dataLogDir is more likely misconfigured or unmounted than lost. If that mistake were made on all
+        // members, they would continue from their snapshots although the logs still exist.
+        if (logLost && (options.memberId() == FileStorageOptions.STANDALONE || marker.missingLogDir() != null)) {
+            throw marker.refusal();
+        }
+    }
+
+    /**
+     * Makes the directory look like an old image of this member's disk, which the election protects against. This must
+     * be durable before the log marker is updated, since the marker is the only other evidence of the loss.
+     */
+    private void recordLostLog() throws IOException {
+        LOG.warn(
+                "the newest transaction log is missing from {}: this member is treated as having lost its data after {},"
+                        + " and will resynchronize from the others",
+                dir.logs(),
+                Zxid.format(lastZxid));
+        RecoveredState found = result();
+        // It is unknown how far the log went, so assume that it reached the end of the epoch.
+        long epoch = found.currentEpoch();
+        SortedMap<Long, HistoryEnd> marks = new TreeMap<>(found.ensemble().reported());
+        marks.merge(
+                options.memberId(),
+                new HistoryEnd(epoch, Zxid.of(Math.max(epoch, Zxid.epoch(lastZxid)), Zxid.COUNTER_MAX)),
+                BinaryOperator.maxBy(Comparator.naturalOrder()));
+        ensemble.save(found.ensemble().withReported(marks));
+        // The current epoch claims all of the history that its leader began with. With that claim, the shortened log
+        // could win an election against complete logs of an earlier epoch.
+        epochs.set(found.acceptedEpoch(), Math.min(epoch, Zxid.epoch(lastZxid)));
     }
 
     private RecoveredState result() throws IOException {
@@ -208,6 +257,11 @@ final class Recovery {
     /** Returns the zxid from which the log appears to belong to another history, or {@link Zxid#NONE}. */
     long foreignZxid() {
         return foreignZxid;
+    }
+
+    /** Returns whether the newest log file was missing. */
+    boolean isLogLost() {
+        return logLost;
     }
 
     /** Returns the snapshots that {@link #run} could not use, although they look complete. */

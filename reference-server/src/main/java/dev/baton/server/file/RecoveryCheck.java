@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param rejectedSnapshots the snapshots that look complete, but that the server cannot use
  * @param awaitsData what {@link FileStorage#awaitsData} would return after the recovery
+ * @param logLost whether the newest log file is missing, so that the member would resynchronize from the others
  */
-public record RecoveryCheck(RecoveredState state, Set<Path> rejectedSnapshots, boolean awaitsData) {
+public record RecoveryCheck(RecoveredState state, Set<Path> rejectedSnapshots, boolean awaitsData, boolean logLost) {
     /** Read-only file access. A missing directory appears empty, as it would be once the server has created it. */
     private static final class ReadOnly implements FileOpener {
         @Override
@@ -54,6 +55,6 @@ public record RecoveryCheck(RecoveredState state, Set<Path> rejectedSnapshots, b
                 && (dir.files().exists(dir.awaitsDataMarker())
                         || (!options.autocreate() && dir.snapshotFiles().isEmpty()));
         return new RecoveryCheck(
-                state, recovery.rejectedSnapshots(), marked && state.lastZxid() == 0 && state.currentEpoch() == 0);
+                state, recovery.rejectedSnapshots(), marked && state.lastZxid() == 0 && state.currentEpoch() == 0, recovery.isLogLost());
     }
 }

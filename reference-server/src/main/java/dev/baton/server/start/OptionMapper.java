@@ -113,7 +113,8 @@ public final class OptionMapper {
                 options.get(OptionTable.SNAPSHOT_TRUST_EMPTY),
                 options.get(OptionTable.DB_AUTOCREATE),
                 options.get(OptionTable.SLOW_SYNC),
-                RANDOM.nextLong());
+                RANDOM.nextLong(),
+                options.ensembleConfig().isPresent() ? options.serverId() : FileStorageOptions.STANDALONE);
     }
 
     public static ServerConfig node(ServerOptions options, SessionPasswords passwords, AuthPolicy auth)

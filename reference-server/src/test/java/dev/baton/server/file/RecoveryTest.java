@@ -3,6 +3,8 @@ package dev.baton.server.file;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.baton.server.zab.log.Zxid;
+import dev.baton.server.zab.identity.HistoryEnd;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.storage.StorageException;
 import dev.baton.server.zab.StorageOp;
@@ -273,5 +275,80 @@ class RecoveryTest {
         assertThatThrownBy(() -> Disks.recover(Disks.options(dir).withLogDir(dir.resolve("logs"))))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("there is a transaction log in dataDir");
+    }
+
+    private FileStorageOptions options(boolean split) {
+        return split ? Disks.options(dir).withLogDir(dir.resolve("logs")) : Disks.options(dir);
+    }
+
+    /** Writes one log file for each zxid, and leaves the directory in epoch 3. */
+    private static void writeLogs(FileStorageOptions options, long... zxids) {
+        for (long zxid : zxids) {
+            Recorder recorder = new Recorder();
+            try (FileStorage storage = new FileStorage(options, recorder)) {
+                storage.recover();
+                storage.submit(new StorageOp.SetEpochs(1, 3, 3));
+                storage.submit(new StorageOp.Append(2, zxid, Entries.create(zxid)));
+                recorder.awaitPersisted(2);
+            }
+        }
+    }
+
+    private static void deleteLog(FileStorageOptions options, long zxid) throws IOException {
+        Files.delete(Disks.versionDir(options.logDir()).resolve("log." + Long.toHexString(zxid)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStandaloneServerRefusesToStartWithoutItsNewestLog(boolean split) throws IOException {
+        FileStorageOptions options = options(split);
+        writeLogs(options, 1, 2);
+        deleteLog(options, 2);
+
+        assertThatThrownBy(() -> Disks.recover(options))
+                .isInstanceOf(StorageException.class)
+                .hasMessageContainingAll("There is no file log.2", "--from-logs " + options.logDir() + " ");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMemberWithoutItsNewestLogHasLostDataAlsoAfterAnotherRestart(boolean split) throws IOException {
+        FileStorageOptions options = options(split).withMemberId(7);
+        writeLogs(options, Zxid.of(1, 1), Zxid.of(2, 1));
+        deleteLog(options, Zxid.of(2, 1));
+        assertThat(RecoveryCheck.of(options).logLost()).isTrue();
+
+        for (int start = 1; start <= 2; start++) {
+            RecoveredState state = Disks.recover(options);
+            assertThat(state.lastZxid()).isEqualTo(Zxid.of(1, 1));
+            assertThat(state.acceptedEpoch()).isEqualTo(3);
+            assertThat(state.currentEpoch()).as("the epoch with which it votes").isEqualTo(1);
+            assertThat(state.ensemble().reported().get(7L)).isGreaterThan(new HistoryEnd(3, Zxid.of(3, 1_000)));
+        }
+    }
+
+    @Test
+    void aMemberRefusesToStartWithAnEmptyDataLogDir() {
+        FileStorageOptions options = options(true).withMemberId(7);
+        writeLogs(options, Zxid.of(1, 1));
+
+        assertThatThrownBy(() -> Disks.recover(options.withLogDir(dir.resolve("unmounted"))))
+                .isInstanceOf(StorageException.class)
+                .hasMessageContaining("which were logged in " + options.logDir());
+    }
+
+    /** Apache ZooKeeper truncates the log and continues it in a later epoch, without updating the marker. */
+    @Test
+    void aLaterLogReplacesTheMarkedOne() throws IOException {
+        Path marker = Disks.versionDir(dir).resolve("baton-needs-log");
+        FileStorageOptions options = options(false);
+        writeLogs(options, Zxid.of(1, 1), Zxid.of(1, 2));
+        byte[] outdated = Files.readAllBytes(marker);
+        deleteLog(options, Zxid.of(1, 2));
+        Files.delete(marker);
+        writeLogs(options, Zxid.of(3, 1));
+        Files.write(marker, outdated);
+
+        assertThat(Disks.recover(options).lastZxid()).isEqualTo(Zxid.of(3, 1));
     }
 }

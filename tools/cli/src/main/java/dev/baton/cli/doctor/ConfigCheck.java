@@ -185,6 +185,10 @@ final class ConfigCheck {
             check.rejectedSnapshots()
                     .forEach(snapshot -> findings.add(Finding.warn(
                             "data", snapshot + " is corrupt. The server will fall back to an older snapshot.")));
+            if (check.logLost()) {
+                findings.add(Finding.warn(
+                        "data", "The newest transaction log is missing. The member will resynchronize from the others."));
+            }
             // Skip the data check if a data directory is unusable, since that has already been reported.
             if (errors().noneMatch(List.of("dataDir", "dataLogDir")::contains)) {
                 StartChecks.checkData(loaded, check);
