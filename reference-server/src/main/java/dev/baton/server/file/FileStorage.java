@@ -53,6 +53,9 @@ public final class FileStorage implements Storage {
     /** Whether the directory already had a snapshot at startup. */
     private boolean usedBefore;
 
+    /** The record of a server that has always been standalone. It is not stored as long as the zxids imply it. */
+    private @Nullable EnsembleRecord implied;
+
     private boolean closed;
 
     /** Creates the storage. No file is accessed before {@link #recover()}. */
@@ -225,21 +228,31 @@ public final class FileStorage implements Storage {
         EnsembleRecord alone = recovered.ensemble().asStandalone(recovered.lastZxid());
         boolean wasMember =
                 recovered.currentEpoch() > 0 || recovered.ensemble().id().isKnown();
-        if (wasMember && !alone.equals(recovered.ensemble())) {
+        if (!wasMember) {
+            implied = alone;
+        } else if (!alone.equals(recovered.ensemble())) {
             ensemble.save(alone);
         }
     }
 
     @Override
     public void submit(StorageOp op) {
-        snapshots.expect(op);
+        prepare(op);
         log.submit(op);
     }
 
     @Override
     public void submitAll(List<StorageOp> ops) {
-        ops.forEach(snapshots::expect);
+        ops.forEach(this::prepare);
         log.submit(ops);
+    }
+
+    private void prepare(StorageOp op) {
+        snapshots.expect(op);
+        // After the last zxid of epoch 0, a standalone server's zxids look like those of an ensemble.
+        if (implied != null && op instanceof StorageOp.Append append && append.zxid() == Zxid.COUNTER_MAX) {
+            log.submit(new StorageOp.SaveEnsemble(implied));
+        }
     }
 
     @Override

@@ -206,8 +206,9 @@ final class Recovery {
     }
 
     private RecoveredState result() throws IOException {
-        // If an epoch file is missing, derive the epoch from the last zxid.
-        long epochOfHistory = Zxid.epoch(lastZxid);
+        EnsembleRecord owner = recoverEnsemble();
+        // If an epoch file is missing, derive the epoch from the last zxid that can have come from a leader.
+        long epochOfHistory = Zxid.epoch(owner.hasStandaloneData() ? owner.standaloneSince() : lastZxid);
         long current = epochs.current(epochOfHistory);
         long accepted = epochs.accepted(Math.max(epochOfHistory, current));
         // The accepted epoch is always written first, so not even a crash can leave it below the current one.
@@ -227,7 +228,7 @@ final class Recovery {
                 accepted,
                 current,
                 history,
-                recoverEnsemble());
+                owner);
     }
 
     /**

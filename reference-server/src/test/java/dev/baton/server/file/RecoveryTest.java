@@ -3,6 +3,8 @@ package dev.baton.server.file;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.baton.server.zab.PersistentZabState;
+import dev.baton.server.tree.DataTree;
 import dev.baton.server.zab.log.Zxid;
 import dev.baton.server.zab.identity.HistoryEnd;
 import dev.baton.server.storage.RecoveredState;
@@ -350,5 +352,30 @@ class RecoveryTest {
         Files.write(marker, outdated);
 
         assertThat(Disks.recover(options).lastZxid()).isEqualTo(Zxid.of(3, 1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 5})
+    void standaloneDataIsRecognizedAfterItsZxidCounterHasOverflowed(long formerEpoch) throws IOException {
+        long last = Zxid.of(formerEpoch, Zxid.COUNTER_MAX);
+        DataDir files = new DataDir(dir, dir, FileOpener.REAL);
+        files.create();
+        SnapshotWriter.write(files, new DataTree(), last - 1, false);
+        if (formerEpoch > 0) {
+            new EpochFiles(files).set(formerEpoch, formerEpoch);
+        }
+        Recorder recorder = new Recorder();
+        try (FileStorage storage = new FileStorage(Disks.options(dir), recorder)) {
+            storage.serveAlone(storage.recover());
+            storage.submit(new StorageOp.Append(1, last, Entries.create(last)));
+            storage.submit(new StorageOp.Append(2, Zxid.next(last), Entries.create(Zxid.next(last))));
+            recorder.awaitPersisted(2);
+        }
+
+        PersistentZabState joining = Disks.recover(dir).zab();
+        assertThat(joining.ensemble().hasStandaloneData()).isTrue();
+        assertThat(joining.acceptedEpoch())
+                .as("the next leader chooses a higher epoch")
+                .isEqualTo(formerEpoch + 1);
     }
 }

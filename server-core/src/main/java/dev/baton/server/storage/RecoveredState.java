@@ -101,6 +101,9 @@ public record RecoveredState(
 
     /** Returns the part of this state that the ZAB core needs. */
     public PersistentZabState zab() {
-        return new PersistentZabState(acceptedEpoch, currentEpoch, history, ensemble.joining(lastZxid, tree.digest()));
+        EnsembleRecord joined = ensemble.joining(lastZxid, acceptedEpoch, tree.digest());
+        // A standalone server does not store the epochs that its zxids overflow into, but no leader may use them again.
+        long used = joined.hasStandaloneData() ? Zxid.epoch(lastZxid) : 0;
+        return new PersistentZabState(Math.max(acceptedEpoch, used), Math.max(currentEpoch, used), history, joined);
     }
 }

@@ -159,7 +159,7 @@ class EnsembleGuardTest {
     /** Apache ZooKeeper leaders send no ensemble identity. */
     @Test
     void whatAServerWroteAloneIsNotReplacedByAnUnknownLeader() {
-        EnsembleRecord alone = EnsembleRecord.NONE.asStandalone(0).joining(5, 99);
+        EnsembleRecord alone = EnsembleRecord.NONE.asStandalone(0).joining(5, 0, 99);
         for (PeerMessage replacing : new PeerMessage[] {new PeerMessage.Snap(E1 + 9), new PeerMessage.Trunc(0)}) {
             ZabProbe probe = new ZabProbe(1, 3, of(alone, 5)).elected3();
             probe.linkUp(3);
@@ -177,7 +177,7 @@ class EnsembleGuardTest {
      */
     @Test
     void theIdentityOfAGrownServerIsNotFinalWhileOnlyThisMemberKnowsIt() {
-        EnsembleRecord alone = EnsembleRecord.NONE.asStandalone(0).joining(5, 99);
+        EnsembleRecord alone = EnsembleRecord.NONE.asStandalone(0).joining(5, 0, 99);
         ZabProbe probe = new ZabProbe(1, 3, of(alone, 5)).serving(2);
         EnsembleRecord stored = probe.storedEnsemble();
         assertThat(stored.hasStandaloneData()).isFalse();
@@ -205,7 +205,7 @@ class EnsembleGuardTest {
      */
     @Test
     void aFollowerOfALeaderWithoutIdentityGivesUpTheIdentityOfItsStandaloneData() {
-        EnsembleRecord alone = EnsembleRecord.NONE.asStandalone(0).joining(5, 99);
+        EnsembleRecord alone = EnsembleRecord.NONE.asStandalone(0).joining(5, 0, 99);
         ZabProbe probe = new ZabProbe(1, 3, of(alone.named("ours", alone.id(), 0), 5)).elected3();
         probe.linkUp(3).from(3, new PeerMessage.LeaderInfo(E1, 0x10000, PeerFeatures.NONE));
         probe.persistAll().from(3, new PeerMessage.Diff(5)).from(3, new PeerMessage.NewLeader(E1, ""));
@@ -219,15 +219,24 @@ class EnsembleGuardTest {
     @Test
     void aLaterEpochShowsThatStandaloneDataBelongToAnEnsembleAgain() {
         EnsembleRecord alone = EnsembleRecord.NONE.withId(OWN).asStandalone(E1 + 5);
-        assertThat(alone.joining(E1 + 9, 99).hasStandaloneData()).isTrue();
-        assertThat(alone.joining(Zxid.of(2, 1), 99)).isEqualTo(EnsembleRecord.NONE.withId(OWN));
+        assertThat(alone.joining(E1 + 9, 1, 99).hasStandaloneData()).isTrue();
+        assertThat(alone.joining(Zxid.of(2, 1), 2, 99)).isEqualTo(EnsembleRecord.NONE.withId(OWN));
+    }
+
+    @Test
+    void anOverflowOfTheCounterDoesNotShowThatStandaloneDataBelongsToAnEnsemble() {
+        EnsembleRecord joined = EnsembleRecord.NONE.withId(OWN).asStandalone(E1 + 5).joining(Zxid.of(2, 1), 1, 99);
+        assertThat(joined.hasStandaloneData()).isTrue();
+        assertThat(joined.joining(Zxid.of(2, 1), 3, 99))
+                .as("after a promise and a restart")
+                .isEqualTo(joined);
     }
 
     @Test
     void copiesOfStandaloneDataAreOneEnsemble() {
         EnsembleRecord alone = EnsembleRecord.NONE.asStandalone(0);
-        assertThat(alone.joining(5, 99).id()).isEqualTo(alone.joining(5, 99).id());
-        assertThat(alone.joining(5, 99).id()).isNotEqualTo(alone.joining(6, 99).id());
-        assertThat(alone.joining(0, 99)).as("nothing was written").isEqualTo(EnsembleRecord.NONE);
+        assertThat(alone.joining(5, 0, 99).id()).isEqualTo(alone.joining(5, 0, 99).id());
+        assertThat(alone.joining(5, 0, 99).id()).isNotEqualTo(alone.joining(6, 0, 99).id());
+        assertThat(alone.joining(0, 0, 99)).as("nothing was written").isEqualTo(EnsembleRecord.NONE);
     }
 }

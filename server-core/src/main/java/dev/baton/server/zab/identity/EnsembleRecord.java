@@ -117,19 +117,23 @@ public record EnsembleRecord(
      * Returns this record adjusted for a server that is starting as an ensemble member.
      *
      * <p>Transactions written in standalone mode are a separate history that no other member knows, unless an ensemble,
-     * possibly of Apache ZooKeeper servers, has since adopted them. A later epoch in the log shows that this has
-     * happened, because a standalone server does not start a new epoch.
+     * possibly of Apache ZooKeeper servers, has since adopted them. A transaction from a later epoch shows that this
+     * has happened, but only if that epoch was promised to a leader: a standalone server also moves on to the next
+     * epoch when its zxid counter overflows.
      *
      * @param lastZxid the last transaction in the directory
+     * @param acceptedEpoch the highest epoch promised to a leader
      * @param digest the digest of the tree at that transaction
      */
-    public EnsembleRecord joining(long lastZxid, long digest) {
+    public EnsembleRecord joining(long lastZxid, long acceptedEpoch, long digest) {
         if (!hasStandaloneData()) {
             return this;
         }
+        EnsembleId own = EnsembleId.ofStandaloneData(lastZxid, digest);
+        long epoch = Zxid.epoch(lastZxid);
+        // If an earlier start has derived the same identity, no leader has added anything, whatever was promised since.
+        boolean adopted = epoch > Zxid.epoch(standaloneSince) && epoch <= acceptedEpoch && id.value() != own.value();
         // If the server wrote data in standalone mode, it did so without a quorum, so drop the stored member lists.
-        return lastZxid > standaloneSince && Zxid.epoch(lastZxid) == Zxid.epoch(standaloneSince)
-                ? withId(EnsembleId.ofStandaloneData(lastZxid, digest)).withConfigs(null, null)
-                : shared();
+        return lastZxid > standaloneSince && !adopted ? withId(own).withConfigs(null, null) : shared();
     }
 }
