@@ -1,5 +1,6 @@
 package dev.baton.server;
 
+import dev.baton.server.start.StartChecks;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.server.auth.AuthPolicy;
 import dev.baton.server.driver.AuditLog;
@@ -143,6 +144,7 @@ public final class BatonServer implements AutoCloseable {
         AdminHttpServer http = null;
         try {
             OptionMapper.check(options);
+            StartChecks.oneTimeOptions(options).forEach(LOG::warn);
             ServerOptions validated = DirectoryOwner.withForcedMembers(SecretFiles.read(options));
             AdminHttpServer.Settings httpSettings = OptionMapper.http(validated);
             http = httpSettings == null ? null : AdminHttpServer.start(httpSettings, ended);

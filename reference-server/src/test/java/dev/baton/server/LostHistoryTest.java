@@ -111,6 +111,15 @@ class LostHistoryTest {
         ensemble.awaitServing(2, 3);
     }
 
+    @Test
+    void aStartWithForceMembersWarnsEvenIfThereIsNothingToForce() {
+        ensemble.stop(3);
+        try (CapturedLog log = CapturedLog.of(BatonServer.class)) {
+            ensemble.start(3, ensemble.list(1, 2, 3), options -> options.with(OptionTable.FORCE_MEMBERS, true));
+            assertThat(log.messages()).anyMatch(message -> message.startsWith("Option forceMembers"));
+        }
+    }
+
     /** Once all members are present, nobody else can have more data, so they continue with what remains. */
     @Test
     void allMembersContinueWithTheOnlyDataThatRemain() {

@@ -91,6 +91,9 @@ public final class ConfigLoader {
             checkRelations();
             warnOfUnusedKeys();
             warnOfMissingAdministrator();
+            if (!options.get(OptionTable.FORCE_SYNC)) {
+                warnings.add("Option forceSync: it is off, so a machine crash can lose acknowledged writes.");
+            }
         }
         if (!problems.isEmpty()) {
             throw new InvalidOptionException(String.join(System.lineSeparator(), problems));

@@ -144,8 +144,8 @@ public final class OptionTable {
             false,
             "Ensembles: whether this member's server entries take effect immediately, without a"
                     + " quorum of the previous members, and whether members that have lost data count in an"
-                    + " election. Use it only if members are permanently lost. Data that only they have is"
-                    + " lost. While it is set, reconfigEnabled has no effect.");
+                    + " election until this member first serves. Use it only if members are permanently lost. Data"
+                    + " that only they have is lost. It applies again at each start, so remove it afterwards. While it is set, reconfigEnabled has no effect.");
     public static final ServerOption<Integer> CONNECT_TO_LEADER_LIMIT = row(
             "connectToLearnerMasterLimit",
             OptionType.ints(0, 100_000, "ticks"),

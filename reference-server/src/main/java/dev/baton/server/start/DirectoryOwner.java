@@ -49,12 +49,7 @@ public final class DirectoryOwner {
      * entries then take precedence, so the membership cannot be reconfigured until the operator removes that option.
      */
     public static ServerOptions withForcedMembers(ServerOptions options) {
-        if (!options.get(OptionTable.FORCE_MEMBERS) || !options.get(OptionTable.RECONFIG_ENABLED)) {
-            return options;
-        }
-        LOG.warn("reconfigEnabled has no effect while forceMembers=true. Remove forceMembers once all"
-                + " members are serving.");
-        return options.with(OptionTable.RECONFIG_ENABLED, false);
+        return options.get(OptionTable.FORCE_MEMBERS) ? options.with(OptionTable.RECONFIG_ENABLED, false) : options;
     }
 
     /**

@@ -1,5 +1,8 @@
 package dev.baton.server.start;
 
+import java.util.List;
+import java.util.ArrayList;
+import dev.baton.server.options.OptionTable;
 import dev.baton.server.file.RecoveryCheck;
 import dev.baton.server.options.InvalidOptionException;
 import dev.baton.server.options.ServerOptions;
@@ -14,6 +17,22 @@ import java.util.Set;
  */
 public final class StartChecks {
     private StartChecks() {}
+
+    /** Returns a warning for each option that is meant for a single start, and endangers data if it stays set. */
+    public static List<String> oneTimeOptions(ServerOptions options) {
+        List<String> warnings = new ArrayList<>();
+        if (options.get(OptionTable.FORCE_MEMBERS)) {
+            warnings.add("Option forceMembers: each start with it overrides the stored member list and the protection"
+                    + " against lost disks, which can lose acknowledged writes."
+                    + (options.get(OptionTable.RECONFIG_ENABLED) ? " It also disables reconfigEnabled." : "")
+                    + " Remove it once all members are serving.");
+        }
+        if (options.get(OptionTable.SNAPSHOT_TRUST_EMPTY)) {
+            warnings.add("Option snapshot.trust.empty: if the snapshots are lost, the server starts without their"
+                    + " data. Remove it once the server has written a snapshot.");
+        }
+        return warnings;
+    }
 
     /**
      * Checks the settings and files for TLS and authentication. Providers that are not built in are skipped, because

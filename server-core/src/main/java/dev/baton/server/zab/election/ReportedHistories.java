@@ -61,7 +61,8 @@ public final class ReportedHistories {
      * have had.
      *
      * @param newDisk whether this member has never promised an epoch and has no transactions
-     * @param forcedByOperator whether an operator has decided to continue without the data of missing voters
+     * @param forcedByOperator whether an operator has decided to continue without the data of missing voters. This
+     *     applies until this member serves
      */
     public void restore(Map<Long, HistoryEnd> stored, boolean newDisk, boolean forcedByOperator) {
         marks.putAll(stored);
@@ -191,6 +192,8 @@ public final class ReportedHistories {
     public void onServing(long servingLeader, HistoryEnd history) {
         leader = servingLeader;
         epoch = history.epoch();
+        // The operator has accepted the losses so far, not future ones.
+        forced = false;
         marks.keySet().removeIf(voter -> !quorum.isVoter(voter));
         marks.replaceAll((voter, mark) -> earlier(mark, history));
         changeCount++;

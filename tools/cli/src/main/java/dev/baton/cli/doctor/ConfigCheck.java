@@ -152,8 +152,10 @@ final class ConfigCheck {
     private @Nullable ServerOptions load() {
         try {
             LoadedConfig loaded = ConfigLoader.load(file, server.absoluteProperties(options), false);
-            loaded.warnings().forEach(warning -> findings.add(Finding.warn("options", warning)));
-            if (loaded.warnings().isEmpty()) {
+            List<String> warnings = new ArrayList<>(loaded.warnings());
+            warnings.addAll(StartChecks.oneTimeOptions(loaded.options()));
+            warnings.forEach(warning -> findings.add(Finding.warn("options", warning)));
+            if (warnings.isEmpty()) {
                 findings.add(Finding.ok("options", "All options are recognized and in use."));
             }
             return loaded.options();

@@ -120,6 +120,15 @@ class ConfigCheckTest {
     }
 
     @Test
+    void optionsThatDisableAProtectionAreWarnings() throws IOException {
+        assertThat(errorsOf("forceMembers=true", "snapshot.trust.empty=true", "forceSync=no")).isEmpty();
+        assertThat(findingsOf(dir.resolve("zoo.cfg")))
+                .filteredOn(finding -> finding.level() == Finding.Level.WARN)
+                .extracting(finding -> finding.detail().split(":", 2)[0])
+                .contains("Option forceMembers", "Option snapshot.trust.empty", "Option forceSync");
+    }
+
+    @Test
     void aCheckBeforeTheFirstStartCreatesNothing() throws IOException {
         assertThat(errorsOf("dataDir=new")).isEmpty();
         assertThat(dir.resolve("new")).doesNotExist();

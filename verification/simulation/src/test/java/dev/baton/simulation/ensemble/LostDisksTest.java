@@ -4,6 +4,7 @@ import static dev.baton.simulation.ensemble.Ensemble.SECOND;
 import static dev.baton.simulation.ensemble.Ensemble.TICK;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.baton.server.zab.ZabConfig.Reconfiguration;
 import dev.baton.server.statemachine.ServerConfig;
 import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.tree.DataTree;
@@ -82,6 +83,26 @@ class LostDisksTest {
         restartWith(followers.get(1), images.get(1));
 
         assertEveryMemberHas(ensemble, "/after");
+    }
+
+    @Test
+    void forceMembersNoLongerAppliesOnceAMemberHasServed() {
+        Reconfiguration forced = new Reconfiguration(null, Reconfiguration.Source.FILES_FORCED);
+        Ensemble ensemble = Ensemble.started(2, 3, 0, config -> config.withEnsemble(
+                Objects.requireNonNull(config.ensemble()).withReconfiguration(forced)));
+        SimServer leader = ensemble.leader();
+        SimServer survivor = ensemble.follower(0);
+        SimServer emptied = ensemble.follower(1);
+        create(ensemble, "/kept");
+        ensemble.run(MARKS_STORED);
+
+        leader.crash();
+        restartWith(emptied, DiskCopy.empty());
+        ensemble.run(10 * SECOND);
+        assertThat(survivor.isServing()).isFalse();
+
+        leader.start();
+        assertEveryMemberHas(ensemble, "/kept");
     }
 
     @Test
