@@ -205,8 +205,11 @@ class LostDisksTest {
 
         ensemble.member(3).start();
 
-        ensemble.awaitEqual();
-        assertThat(ensemble.leader().view().digest()).isEqualTo(correct);
+        // Member 1 is not always repaired. If member 2 loads its snapshot after the mismatch has been found, it counts
+        // for neither side, and the operator has to decide.
+        ensemble.run(10 * SECOND);
+        assertThat(ensemble.member(2).view().digest()).isEqualTo(correct);
+        assertThat(ensemble.member(3).view().digest()).isEqualTo(correct);
     }
 
     /**
