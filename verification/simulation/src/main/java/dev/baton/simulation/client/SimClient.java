@@ -1,5 +1,7 @@
 package dev.baton.simulation.client;
 
+import java.util.Set;
+import java.util.HashSet;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ConnectionStateChange;
@@ -65,6 +67,9 @@ public final class SimClient implements Host, Receiver {
     private final SessionOutbox out = new SessionOutbox();
     private final WireXids xids;
     private final ArrayDeque<SessionInput> inbox = new ArrayDeque<>();
+
+    /** The operations that the session machine has been given and has not completed yet. */
+    private final Set<Operation> incomplete = new HashSet<>();
 
     private @Nullable SessionMachine machine;
     private @Nullable Program program;
@@ -203,6 +208,9 @@ public final class SimClient implements Host, Receiver {
         }
         incarnation++;
         up = true;
+        // If the process is paused, callbacks of the closed client are still waiting, and must not reach the new one.
+        pausedInput.forget();
+        incomplete.clear();
         outstanding = 0;
         connection = null;
         machine = new SessionMachine(configs.apply(this));
@@ -404,6 +412,9 @@ public final class SimClient implements Host, Receiver {
     private void stepOnce(SessionInput input) {
         SessionMachine now = running();
         context.trace(address, input.kind().ordinal());
+        if (input instanceof SessionInput.Submit submit) {
+            incomplete.addAll(submit.operations());
+        }
         long answered = now.answeredCount();
         now.step(input, context.now(), out);
         if (now.answeredCount() - answered > 1) {
@@ -441,14 +452,14 @@ public final class SimClient implements Host, Receiver {
             }
             case COMPLETE -> {
                 SessionOutput.Complete complete = (SessionOutput.Complete) output;
-                Completion completion = complete.operation().completion();
+                Completion completion = takeCompletion(complete.operation());
                 if (completion != null) {
                     laneOf(completion).offer(() -> completion.succeed(complete.response(), complete.zxid()));
                 }
             }
             case FAIL -> {
                 SessionOutput.Fail fail = (SessionOutput.Fail) output;
-                Completion completion = fail.operation().completion();
+                Completion completion = takeCompletion(fail.operation());
                 if (completion != null) {
                     laneOf(completion).offer(() -> completion.fail(fail.error()));
                 }
@@ -472,6 +483,19 @@ public final class SimClient implements Host, Receiver {
                 // authentication.
             }
         }
+    }
+
+    /** Returns the callback of an operation that has just completed, which must happen only once (rule G2). */
+    private @Nullable Completion takeCompletion(Operation operation) {
+        Completion completion = operation.completion();
+        // The session machine's own requests are not submitted, and have no callback.
+        ViolationError.unless(
+                incomplete.remove(operation) || completion == null,
+                "G2",
+                "client %s completed a request twice: %s",
+                address,
+                operation);
+        return completion;
     }
 
     private CallbackExecutor laneOf(Completion completion) {
