@@ -1,6 +1,5 @@
 package dev.baton.server;
 
-import dev.baton.server.start.StartChecks;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.server.auth.AuthPolicy;
 import dev.baton.server.driver.AuditLog;
@@ -38,6 +37,7 @@ import dev.baton.server.start.LocalServerInfo;
 import dev.baton.server.start.OptionMapper;
 import dev.baton.server.start.OwnHostName;
 import dev.baton.server.start.SecretFiles;
+import dev.baton.server.start.StartChecks;
 import dev.baton.server.statemachine.Server;
 import dev.baton.server.statemachine.ServerConfig;
 import dev.baton.server.statemachine.ServerView;

@@ -187,6 +187,7 @@ final class DataDir {
         Path tmp = file.resolveSibling(file.getFileName() + ".tmp");
         try (FileChannel channel = files.open(
                 tmp, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
+            files.restrict(tmp);
             LogFileAllocator.writeFully(channel, ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
             channel.force(true);
         }

@@ -35,36 +35,91 @@ public record FileStorageOptions(
 
     /** Returns the default options, with a single directory for all files. */
     public static FileStorageOptions in(Path dir) {
-        return new FileStorageOptions(dir, dir, true, DEFAULT_PREALLOC_BYTES, false, false, true, SLOW_SYNC_MILLIS, 1, STANDALONE);
+        return new FileStorageOptions(
+                dir, dir, true, DEFAULT_PREALLOC_BYTES, false, false, true, SLOW_SYNC_MILLIS, 1, STANDALONE);
     }
 
     public FileStorageOptions withPreallocBytes(long bytes) {
         return new FileStorageOptions(
-                dataDir, logDir, forceSync, bytes, compress, trustEmpty, autocreate, slowSyncMillis, hashSeed, memberId);
+                dataDir,
+                logDir,
+                forceSync,
+                bytes,
+                compress,
+                trustEmpty,
+                autocreate,
+                slowSyncMillis,
+                hashSeed,
+                memberId);
     }
 
     public FileStorageOptions withCompress(boolean gz) {
         return new FileStorageOptions(
-                dataDir, logDir, forceSync, preallocBytes, gz, trustEmpty, autocreate, slowSyncMillis, hashSeed, memberId);
+                dataDir,
+                logDir,
+                forceSync,
+                preallocBytes,
+                gz,
+                trustEmpty,
+                autocreate,
+                slowSyncMillis,
+                hashSeed,
+                memberId);
     }
 
     public FileStorageOptions withTrustEmpty(boolean trust) {
         return new FileStorageOptions(
-                dataDir, logDir, forceSync, preallocBytes, compress, trust, autocreate, slowSyncMillis, hashSeed, memberId);
+                dataDir,
+                logDir,
+                forceSync,
+                preallocBytes,
+                compress,
+                trust,
+                autocreate,
+                slowSyncMillis,
+                hashSeed,
+                memberId);
     }
 
     public FileStorageOptions withAutocreate(boolean create) {
         return new FileStorageOptions(
-                dataDir, logDir, forceSync, preallocBytes, compress, trustEmpty, create, slowSyncMillis, hashSeed, memberId);
+                dataDir,
+                logDir,
+                forceSync,
+                preallocBytes,
+                compress,
+                trustEmpty,
+                create,
+                slowSyncMillis,
+                hashSeed,
+                memberId);
     }
 
     public FileStorageOptions withLogDir(Path dir) {
         return new FileStorageOptions(
-                dataDir, dir, forceSync, preallocBytes, compress, trustEmpty, autocreate, slowSyncMillis, hashSeed, memberId);
+                dataDir,
+                dir,
+                forceSync,
+                preallocBytes,
+                compress,
+                trustEmpty,
+                autocreate,
+                slowSyncMillis,
+                hashSeed,
+                memberId);
     }
 
     public FileStorageOptions withMemberId(long id) {
         return new FileStorageOptions(
-                dataDir, logDir, forceSync, preallocBytes, compress, trustEmpty, autocreate, slowSyncMillis, hashSeed, id);
+                dataDir,
+                logDir,
+                forceSync,
+                preallocBytes,
+                compress,
+                trustEmpty,
+                autocreate,
+                slowSyncMillis,
+                hashSeed,
+                id);
     }
 }

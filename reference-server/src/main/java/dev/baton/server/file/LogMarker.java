@@ -30,7 +30,7 @@ final class LogMarker {
 
     /** Writes the marker. Call this after making the log file for this zxid durable. */
     void set(long zxid) throws IOException {
-        String text = (dir.isSplit() ? dir.logRoot().toAbsolutePath() : NOT_SEPARATE) + "\n" + Long.toHexString(zxid);
+        String text = location() + "\n" + Long.toHexString(zxid);
         if (!text.lines().toList().equals(lines())) {
             dir.replaceText(file, text + "\n");
         }
@@ -82,19 +82,31 @@ final class LogMarker {
                 : 0;
     }
 
+    /**
+     * Returns whether a missing log may merely be elsewhere, because a separate {@code dataLogDir} is now empty or has
+     * another path.
+     */
+    boolean mayBeElsewhere() throws IOException {
+        String former = lines().get(0);
+        return !former.equals(NOT_SEPARATE) && (dir.logFiles().isEmpty() || !former.equals(location()));
+    }
+
+    private String location() {
+        return dir.isSplit() ? dir.logRoot().toAbsolutePath().toString() : NOT_SEPARATE;
+    }
+
     /** Returns the exception for a server that cannot start without the missing log. */
     StorageException refusal() throws IOException {
-        String logDir = missingLogDir();
-        String problem = logDir == null
-                ? "There is no file " + dir.logFile(newest()).getFileName() + " in " + dir.logs()
-                        + ", but the latest transactions were logged there. Put the file back. If it is lost,"
-                : "There is no transaction log in " + dir.logs() + ", but the snapshots in " + dir.snapshots()
-                        + " lack the latest transactions, which were logged in " + logDir
-                        + ". Check dataLogDir and whether its disk is mounted. If the log is lost, remove "
-                        + dir.snapshots() + " and " + dir.logs()
-                        + " on a member of a working ensemble, so that it resynchronizes from the others. Otherwise";
-        return new StorageException(problem + " restore a backup, or accept the loss with 'baton restore " + dir.root()
-                + " --from-logs " + (logDir == null ? dir.logRoot() : dir.root())
-                + " --to DIR', which keeps fencing tokens increasing.");
+        boolean none = missingLogDir() != null;
+        String advice = mayBeElsewhere()
+                ? "in " + lines().get(0) + ". Check dataLogDir and whether its disk is mounted. If the log is lost,"
+                        + " remove " + dir.snapshots() + " and " + dir.logs()
+                        + " on a member of a working ensemble, so that it resynchronizes from the others. Otherwise"
+                : "there. Put the file back. If it is lost,";
+        return new StorageException("There is no "
+                + (none ? "transaction log" : "file " + dir.logFile(newest()).getFileName()) + " in " + dir.logs()
+                + ", but the latest transactions were logged " + advice
+                + " restore a backup, or accept the loss with 'baton restore " + dir.root() + " --from-logs "
+                + (none ? dir.root() : dir.logRoot()) + " --to DIR', which keeps fencing tokens increasing.");
     }
 }

@@ -174,9 +174,9 @@ final class Recovery {
     private void checkNewestLog() throws IOException {
         LogMarker marker = new LogMarker(dir);
         logLost = marker.isLogMissing();
-        // An empty dataLogDir is more likely misconfigured or unmounted than lost. If that mistake were made on all
-        // members, they would continue from their snapshots although the logs still exist.
-        if (logLost && (options.memberId() == FileStorageOptions.STANDALONE || marker.missingLogDir() != null)) {
+        // If dataLogDir were misconfigured or unmounted on all members, they would continue with old data although the
+        // logs still exist.
+        if (logLost && (options.memberId() == FileStorageOptions.STANDALONE || marker.mayBeElsewhere())) {
             throw marker.refusal();
         }
     }
@@ -219,16 +219,7 @@ final class Recovery {
                     + " directory of this member so that it resynchronizes from the others.");
         }
         return new RecoveredState(
-                tree,
-                lastZxid,
-                snapshotZxid,
-                logBytes,
-                logTxns,
-                digestMismatches,
-                accepted,
-                current,
-                history,
-                owner);
+                tree, lastZxid, snapshotZxid, logBytes, logTxns, digestMismatches, accepted, current, history, owner);
     }
 
     /**

@@ -55,6 +55,9 @@ public record RecoveryCheck(RecoveredState state, Set<Path> rejectedSnapshots, b
                 && (dir.files().exists(dir.awaitsDataMarker())
                         || (!options.autocreate() && dir.snapshotFiles().isEmpty()));
         return new RecoveryCheck(
-                state, recovery.rejectedSnapshots(), marked && state.lastZxid() == 0 && state.currentEpoch() == 0, recovery.isLogLost());
+                state,
+                recovery.rejectedSnapshots(),
+                marked && state.lastZxid() == 0 && state.currentEpoch() == 0,
+                recovery.isLogLost());
     }
 }

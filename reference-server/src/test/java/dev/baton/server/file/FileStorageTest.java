@@ -313,6 +313,7 @@ class FileStorageTest {
         assertThat(recovered.tree().digest()).isEqualTo(tree.digest());
 
         Files.delete(Disks.versionDir(dir).resolve("log.1"));
+        Files.delete(Disks.versionDir(dir).resolve("baton-needs-log"));
         assertThat(Disks.recover(dir).snapshotZxid())
                 .as("the log has a gap before this snapshot")
                 .isEqualTo(5);
@@ -396,7 +397,7 @@ class FileStorageTest {
         assertThat(files("snapshot."))
                 .extracting(f -> f.getFileName().toString())
                 .containsExactly("snapshot.0");
-        assertThat(files("baton-")).isEmpty();
+        assertThat(files("baton-")).noneMatch(f -> f.toString().endsWith(".tmp"));
         assertThat(recorder.failures).isEmpty();
     }
 

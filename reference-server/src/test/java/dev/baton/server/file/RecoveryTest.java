@@ -3,13 +3,13 @@ package dev.baton.server.file;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.baton.server.zab.PersistentZabState;
-import dev.baton.server.tree.DataTree;
-import dev.baton.server.zab.log.Zxid;
-import dev.baton.server.zab.identity.HistoryEnd;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.storage.StorageException;
+import dev.baton.server.tree.DataTree;
+import dev.baton.server.zab.PersistentZabState;
 import dev.baton.server.zab.StorageOp;
+import dev.baton.server.zab.identity.HistoryEnd;
+import dev.baton.server.zab.log.Zxid;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -336,7 +336,7 @@ class RecoveryTest {
 
         assertThatThrownBy(() -> Disks.recover(options.withLogDir(dir.resolve("unmounted"))))
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining("which were logged in " + options.logDir());
+                .hasMessageContaining("were logged in " + options.logDir());
     }
 
     /** Apache ZooKeeper truncates the log and continues it in a later epoch, without updating the marker. */

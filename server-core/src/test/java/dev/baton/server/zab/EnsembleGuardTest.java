@@ -225,7 +225,8 @@ class EnsembleGuardTest {
 
     @Test
     void anOverflowOfTheCounterDoesNotShowThatStandaloneDataBelongsToAnEnsemble() {
-        EnsembleRecord joined = EnsembleRecord.NONE.withId(OWN).asStandalone(E1 + 5).joining(Zxid.of(2, 1), 1, 99);
+        EnsembleRecord joined =
+                EnsembleRecord.NONE.withId(OWN).asStandalone(E1 + 5).joining(Zxid.of(2, 1), 1, 99);
         assertThat(joined.hasStandaloneData()).isTrue();
         assertThat(joined.joining(Zxid.of(2, 1), 3, 99))
                 .as("after a promise and a restart")
@@ -235,8 +236,10 @@ class EnsembleGuardTest {
     @Test
     void copiesOfStandaloneDataAreOneEnsemble() {
         EnsembleRecord alone = EnsembleRecord.NONE.asStandalone(0);
-        assertThat(alone.joining(5, 0, 99).id()).isEqualTo(alone.joining(5, 0, 99).id());
-        assertThat(alone.joining(5, 0, 99).id()).isNotEqualTo(alone.joining(6, 0, 99).id());
+        assertThat(alone.joining(5, 0, 99).id())
+                .isEqualTo(alone.joining(5, 0, 99).id());
+        assertThat(alone.joining(5, 0, 99).id())
+                .isNotEqualTo(alone.joining(6, 0, 99).id());
         assertThat(alone.joining(0, 0, 99)).as("nothing was written").isEqualTo(EnsembleRecord.NONE);
     }
 }

@@ -189,7 +189,8 @@ final class ConfigCheck {
                             "data", snapshot + " is corrupt. The server will fall back to an older snapshot.")));
             if (check.logLost()) {
                 findings.add(Finding.warn(
-                        "data", "The newest transaction log is missing. The member will resynchronize from the others."));
+                        "data",
+                        "The newest transaction log is missing. The member will resynchronize from the others."));
             }
             // Skip the data check if a data directory is unusable, since that has already been reported.
             if (errors().noneMatch(List.of("dataDir", "dataLogDir")::contains)) {

@@ -121,7 +121,8 @@ class ConfigCheckTest {
 
     @Test
     void optionsThatDisableAProtectionAreWarnings() throws IOException {
-        assertThat(errorsOf("forceMembers=true", "snapshot.trust.empty=true", "forceSync=no")).isEmpty();
+        assertThat(errorsOf("forceMembers=true", "snapshot.trust.empty=true", "forceSync=no"))
+                .isEmpty();
         assertThat(findingsOf(dir.resolve("zoo.cfg")))
                 .filteredOn(finding -> finding.level() == Finding.Level.WARN)
                 .extracting(finding -> finding.detail().split(":", 2)[0])

@@ -1,7 +1,5 @@
 package dev.baton.simulation.client;
 
-import java.util.Set;
-import java.util.HashSet;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ConnectionStateChange;
@@ -31,7 +29,9 @@ import dev.baton.wire.session.ReplyHeader;
 import dev.baton.wire.session.ReservedXids;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

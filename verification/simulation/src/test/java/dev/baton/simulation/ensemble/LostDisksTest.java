@@ -4,12 +4,12 @@ import static dev.baton.simulation.ensemble.Ensemble.SECOND;
 import static dev.baton.simulation.ensemble.Ensemble.TICK;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.baton.server.zab.ZabConfig.Reconfiguration;
 import dev.baton.server.statemachine.ServerConfig;
 import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.zab.Wait;
 import dev.baton.server.zab.ZabConfig;
+import dev.baton.server.zab.ZabConfig.Reconfiguration;
 import dev.baton.server.zab.ZabPhase;
 import dev.baton.server.zab.log.Zxid;
 import dev.baton.simulation.disk.ChainedLog;
@@ -88,8 +88,12 @@ class LostDisksTest {
     @Test
     void forceMembersNoLongerAppliesOnceAMemberHasServed() {
         Reconfiguration forced = new Reconfiguration(null, Reconfiguration.Source.FILES_FORCED);
-        Ensemble ensemble = Ensemble.started(2, 3, 0, config -> config.withEnsemble(
-                Objects.requireNonNull(config.ensemble()).withReconfiguration(forced)));
+        Ensemble ensemble = Ensemble.started(
+                2,
+                3,
+                0,
+                config -> config.withEnsemble(
+                        Objects.requireNonNull(config.ensemble()).withReconfiguration(forced)));
         SimServer leader = ensemble.leader();
         SimServer survivor = ensemble.follower(0);
         SimServer emptied = ensemble.follower(1);
