@@ -37,6 +37,7 @@ import dev.baton.server.start.LocalServerInfo;
 import dev.baton.server.start.OptionMapper;
 import dev.baton.server.start.OwnHostName;
 import dev.baton.server.start.SecretFiles;
+import dev.baton.server.start.StartChecks;
 import dev.baton.server.statemachine.Server;
 import dev.baton.server.statemachine.ServerConfig;
 import dev.baton.server.statemachine.ServerView;
@@ -143,6 +144,7 @@ public final class BatonServer implements AutoCloseable {
         AdminHttpServer http = null;
         try {
             OptionMapper.check(options);
+            StartChecks.oneTimeOptions(options).forEach(LOG::warn);
             ServerOptions validated = DirectoryOwner.withForcedMembers(SecretFiles.read(options));
             AdminHttpServer.Settings httpSettings = OptionMapper.http(validated);
             http = httpSettings == null ? null : AdminHttpServer.start(httpSettings, ended);

@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.server.options.OptionTable;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -77,6 +81,17 @@ class LostHistoryTest {
         assertTheWriteReturnsWithMember1();
     }
 
+    @Test
+    void aMemberWithoutItsNewestLogDoesNotElectALeaderWithoutItsWrites() throws IOException {
+        writeWithoutMember2();
+        try (Stream<Path> files = Files.list(ensemble.dataDir(3).resolve("version-2"))) {
+            Files.delete(files.filter(file -> file.getFileName().toString().startsWith("log."))
+                    .max(Comparator.naturalOrder())
+                    .orElseThrow());
+        }
+        assertTheWriteReturnsWithMember1();
+    }
+
     /**
      * Members 2 and 3 cannot know whether the absent member has more data, so only the operator can decide to continue
      * without it.
@@ -94,6 +109,15 @@ class LostHistoryTest {
         ensemble.start(2, 1, 2, 3);
         ensemble.start(3, 1, 2, 3);
         ensemble.awaitServing(2, 3);
+    }
+
+    @Test
+    void aStartWithForceMembersWarnsEvenIfThereIsNothingToForce() {
+        ensemble.stop(3);
+        try (CapturedLog log = CapturedLog.of(BatonServer.class)) {
+            ensemble.start(3, ensemble.list(1, 2, 3), options -> options.with(OptionTable.FORCE_MEMBERS, true));
+            assertThat(log.messages()).anyMatch(message -> message.startsWith("Option forceMembers"));
+        }
     }
 
     /** Once all members are present, nobody else can have more data, so they continue with what remains. */

@@ -152,8 +152,10 @@ final class ConfigCheck {
     private @Nullable ServerOptions load() {
         try {
             LoadedConfig loaded = ConfigLoader.load(file, server.absoluteProperties(options), false);
-            loaded.warnings().forEach(warning -> findings.add(Finding.warn("options", warning)));
-            if (loaded.warnings().isEmpty()) {
+            List<String> warnings = new ArrayList<>(loaded.warnings());
+            warnings.addAll(StartChecks.oneTimeOptions(loaded.options()));
+            warnings.forEach(warning -> findings.add(Finding.warn("options", warning)));
+            if (warnings.isEmpty()) {
                 findings.add(Finding.ok("options", "All options are recognized and in use."));
             }
             return loaded.options();
@@ -185,6 +187,11 @@ final class ConfigCheck {
             check.rejectedSnapshots()
                     .forEach(snapshot -> findings.add(Finding.warn(
                             "data", snapshot + " is corrupt. The server will fall back to an older snapshot.")));
+            if (check.logLost()) {
+                findings.add(Finding.warn(
+                        "data",
+                        "The newest transaction log is missing. The member will resynchronize from the others."));
+            }
             // Skip the data check if a data directory is unusable, since that has already been reported.
             if (errors().noneMatch(List.of("dataDir", "dataLogDir")::contains)) {
                 StartChecks.checkData(loaded, check);

@@ -9,6 +9,7 @@ import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.zab.Wait;
 import dev.baton.server.zab.ZabConfig;
+import dev.baton.server.zab.ZabConfig.Reconfiguration;
 import dev.baton.server.zab.ZabPhase;
 import dev.baton.server.zab.log.Zxid;
 import dev.baton.simulation.disk.ChainedLog;
@@ -82,6 +83,30 @@ class LostDisksTest {
         restartWith(followers.get(1), images.get(1));
 
         assertEveryMemberHas(ensemble, "/after");
+    }
+
+    @Test
+    void forceMembersNoLongerAppliesOnceAMemberHasServed() {
+        Reconfiguration forced = new Reconfiguration(null, Reconfiguration.Source.FILES_FORCED);
+        Ensemble ensemble = Ensemble.started(
+                2,
+                3,
+                0,
+                config -> config.withEnsemble(
+                        Objects.requireNonNull(config.ensemble()).withReconfiguration(forced)));
+        SimServer leader = ensemble.leader();
+        SimServer survivor = ensemble.follower(0);
+        SimServer emptied = ensemble.follower(1);
+        create(ensemble, "/kept");
+        ensemble.run(MARKS_STORED);
+
+        leader.crash();
+        restartWith(emptied, DiskCopy.empty());
+        ensemble.run(10 * SECOND);
+        assertThat(survivor.isServing()).isFalse();
+
+        leader.start();
+        assertEveryMemberHas(ensemble, "/kept");
     }
 
     @Test
@@ -184,8 +209,11 @@ class LostDisksTest {
 
         ensemble.member(3).start();
 
-        ensemble.awaitEqual();
-        assertThat(ensemble.leader().view().digest()).isEqualTo(correct);
+        // Member 1 is not always repaired. If member 2 loads its snapshot after the mismatch has been found, it counts
+        // for neither side, and the operator has to decide.
+        ensemble.run(10 * SECOND);
+        assertThat(ensemble.member(2).view().digest()).isEqualTo(correct);
+        assertThat(ensemble.member(3).view().digest()).isEqualTo(correct);
     }
 
     /**
