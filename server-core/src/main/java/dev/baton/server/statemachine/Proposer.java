@@ -571,9 +571,7 @@ final class Proposer {
             return preparer.refuse(ErrorCode.SESSION_MOVED, txnContext);
         }
         session.setOwner(learner);
-        if (context.renewsOnForwardedRequests()) {
-            context.sessions.touch(session, context.nowNanos);
-        }
+        context.zabConfig.leaderPolicy().onForwardedRequest(() -> context.sessions.touch(session, context.nowNanos));
         if (op == OpCode.CLOSE_SESSION) {
             session.markClosing();
             return preparer.closeSession(txnContext);

@@ -419,8 +419,8 @@ public final class Server implements PeerListener {
         } else if (message instanceof PeerMessage.Ping && context.isServing() && !context.isLeading()) {
             zab.touch(service.sessionManager.takeTouches());
         } else if (message instanceof PeerMessage.Request request && request.isSync()) {
-            if (context.isLeading() && context.renewsOnForwardedRequests()) {
-                service.sessionManager.touch(request.sessionId());
+            if (context.isLeading()) {
+                context.zabConfig.leaderPolicy().onForwardedRequest(() -> service.sessionManager.touch(request.sessionId()));
             }
             if (service.proposer.mustWait(peer, request)) {
                 service.proposer.request(peer, request);

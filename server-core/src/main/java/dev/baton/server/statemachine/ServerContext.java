@@ -119,16 +119,6 @@ final class ServerContext implements EnsembleView {
     }
 
     /**
-     * Returns whether a forwarded write or sync renews its session. Renewal is needed because the client extends its
-     * lease when it gets the reply, while the periodic report of session activity can be late if it passes through an
-     * observer master.
-     */
-    boolean renewsOnForwardedRequests() {
-        ZabConfig ensemble = config.ensemble();
-        return ensemble == null || !ensemble.emulatesApache();
-    }
-
-    /**
      * Returns whether this leader rejects clients because of {@code leaderServes=no}. It always accepts them if it is
      * the only member.
      */

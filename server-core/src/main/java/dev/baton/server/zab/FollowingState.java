@@ -370,7 +370,7 @@ final class FollowingState implements RoleState {
             if (pendingSyncs.size() + sender.syncsOwed.size() < SYNCS_MAX) {
                 // A SYNC reply does not identify its request, so keep the observers' syncs and the local clients' syncs
                 // in one queue, in order.
-                pendingSyncs.add(new PendingSync(sender, request));
+                pendingSyncs.add(new PendingSync(context, sender, request));
                 context.send(master, request);
             } else {
                 serving.drop(from, TransitionReason.TOO_MANY_WRITES);
@@ -822,12 +822,7 @@ final class FollowingState implements RoleState {
         }
         // All of the leader's commits precede the SYNC reply in the stream, so the sync is complete once the entries
         // committed so far are applied.
-        LearnerProgress sender = sync.learner();
-        if (sender == null) {
-            context.answerSync(sync.request(), context.log.committed());
-        } else {
-            sender.syncsOwed.add(context.log.committed());
-        }
+        sync.answerAt(context.log.committed());
         return true;
     }
 
@@ -873,7 +868,7 @@ final class FollowingState implements RoleState {
     /** Asks the leader to confirm the sync of a local client. */
     void sync(PeerMessage.Request request) {
         if (stage == Stage.SERVING) {
-            pendingSyncs.add(new PendingSync(null, request));
+            pendingSyncs.add(new PendingSync(context, null, request));
             context.send(master, request);
         }
     }

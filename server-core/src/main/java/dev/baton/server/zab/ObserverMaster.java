@@ -13,13 +13,6 @@ import dev.baton.server.zab.log.Zxid;
  * @protocol quorum-wire.md#7-phase-3-broadcast
  */
 final class ObserverMaster {
-    /**
-     * How many times an observer master pings its observers within one ping interval of the leader. Session activity on
-     * an observer takes two hops to reach the leader. Clients rely on it arriving within a third of their session
-     * timeout, which can be as short as two thirds of a tick.
-     */
-    private static final int PINGS_PER_LEADER_PING = 4;
-
     private final ZabContext context;
     private final long epoch;
     private final ConnectedLearners observers;
@@ -192,8 +185,7 @@ final class ObserverMaster {
     void onDeadline(long nowNanos) {
         observers.overdue(nowNanos).forEach(observer -> drop(observer.id, TransitionReason.LEARNER_SILENT));
         if (nowNanos >= pingAt) {
-            int pings = context.config.emulatesApache() ? 1 : PINGS_PER_LEADER_PING;
-            pingAt = nowNanos + context.config.pingNanos() / pings;
+            pingAt = nowNanos + context.config.leaderPolicy().observerPingNanos(context.config.tickNanos());
             for (LearnerProgress observer : observers.synced()) {
                 observer.pinged(nowNanos);
                 context.send(observer.id, new PeerMessage.Ping(context.log.committed()));

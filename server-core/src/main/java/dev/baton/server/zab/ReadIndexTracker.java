@@ -9,16 +9,30 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReadIndexTracker {
     /**
-     * A {@code sync} that is waiting for a quorum.
+     * A {@code sync} that is waiting for a quorum, or on a learner for the leader.
      *
      * @param learner the learner connection that the request came from, or null for a local client. Learners match
      *     replies to requests by order, so the leader must never reply on a later connection from the same learner
      */
-    record PendingSync(@Nullable LearnerProgress learner, PeerMessage.Request request) {}
+    record PendingSync(ZabContext context, @Nullable LearnerProgress learner, PeerMessage.Request request) implements LeaderPolicy.Sync {
+        @Override
+        public boolean isLocal() {
+            return learner == null;
+        }
+
+        @Override
+        public void answerAt(long zxid) {
+            if (learner == null) {
+                context.answerSync(request, zxid);
+            } else {
+                learner.syncsOwed.add(zxid);
+            }
+        }
+    }
 
     private final ZabContext context;
     private final ConnectedLearners learners;
-    private final PingRounds<PendingSync> rounds;
+    private final PingRounds<LeaderPolicy.Sync> rounds;
 
     ReadIndexTracker(ZabContext context, ConnectedLearners learners) {
         this.context = context;
@@ -41,15 +55,7 @@ final class ReadIndexTracker {
     }
 
     void add(@Nullable LearnerProgress learner, PeerMessage.Request request) {
-        if (!context.config.emulatesApache()) {
-            rounds.ask(new PendingSync(learner, request), context.log.last());
-        } else if (learner == null) {
-            // Emulate an Apache ZooKeeper leader, which answers its own clients' syncs without waiting for pending
-            // proposals.
-            context.answerSync(request, context.log.committed());
-        } else {
-            learner.syncsOwed.add(context.log.last());
-        }
+        context.config.leaderPolicy().onSync(new PendingSync(context, learner, request), context.log, rounds);
     }
 
     /** Pings all learners if requests are waiting and no round is in progress. */
@@ -79,14 +85,8 @@ final class ReadIndexTracker {
      * Answers the confirmed requests. A reply to a learner is queued in its stream after the commits that it covers.
      */
     void completeConfirmed() {
-        for (PingRounds.Confirmed<PendingSync> confirmed : rounds.takeConfirmed()) {
-            PendingSync sync = confirmed.request();
-            LearnerProgress learner = sync.learner();
-            if (learner == null) {
-                context.answerSync(sync.request(), confirmed.zxid());
-            } else {
-                learner.syncsOwed.add(confirmed.zxid());
-            }
+        for (PingRounds.Confirmed<LeaderPolicy.Sync> confirmed : rounds.takeConfirmed()) {
+            confirmed.request().answerAt(confirmed.zxid());
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.baton.server.zab;
 
+import java.util.function.Consumer;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.zab.election.ElectionSettings;
@@ -20,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param newEnsembleId the identity that this member, as leader, assigns to an ensemble that has none; 0 for none
  * @param isStandalone whether this is a standalone server, whose configuration has one voter without an address
  * @param observerMasterPort the port on which followers serve observers, or 0 if observers connect to the leader
- * @param emulatesApache whether this member, as leader, gives only Apache ZooKeeper's guarantees: it answers a sync
- *     without a quorum, and forwarded requests do not renew a session. Only the simulator sets this, to test clients
+ * @param leaderPolicy {@link LeaderPolicy#DEFAULT}, except in the simulator
  */
 public record ZabConfig(
         long self,
@@ -35,7 +35,7 @@ public record ZabConfig(
         long newEnsembleId,
         boolean isStandalone,
         int observerMasterPort,
-        boolean emulatesApache) {
+        LeaderPolicy leaderPolicy) {
     /**
      * How the ensemble configuration may change.
      *
@@ -111,8 +111,6 @@ public record ZabConfig(
     /** The delay between attempts to connect to the leader. */
     static final long CONNECT_RETRY_NANOS = 100_000_000;
 
-    private static final long PING_NANOS_MAX = 1_000_000_000;
-
     private static final long START_WAIT_NANOS_MAX = 2_000_000_000L;
     private static final long EMPTY_START_WAIT_NANOS_MAX = 30_000_000_000L;
     private static final long DISCOVERY_NANOS_MAX = 30_000_000_000L;
@@ -135,122 +133,43 @@ public record ZabConfig(
                 0,
                 false,
                 0,
-                false);
+                LeaderPolicy.DEFAULT);
     }
 
     /** Returns the settings of a standalone server: an ensemble of one that never elects and keeps no entries for learners. */
     public static ZabConfig standalone(long self) {
-        return new ZabConfig(
-                self,
-                EnsembleConfig.of(List.of(EnsembleMember.of(self, "", 0, 0))),
-                new Timing(PING_NANOS_MAX, 1, 1, 1),
-                ElectionSettings.DEFAULTS,
-                new WindowLimits(0, 0, 0),
-                PeerFeatures.ALL,
-                Long.MAX_VALUE,
-                null,
-                0,
-                true,
-                0,
-                false);
+        EnsembleConfig alone = EnsembleConfig.of(List.of(EnsembleMember.of(self, "", 0, 0)));
+        return of(self, alone, 1_000_000_000, 1, 1).with(copy -> {
+            copy.window = new WindowLimits(0, 0, 0);
+            copy.counterMax = Long.MAX_VALUE;
+            copy.isStandalone = true;
+        });
     }
 
     /** Returns a copy with a different active configuration. */
     public ZabConfig withEnsembleConfig(EnsembleConfig known) {
-        return new ZabConfig(
-                self,
-                known,
-                timing,
-                election,
-                window,
-                features,
-                counterMax,
-                reconfiguration,
-                newEnsembleId,
-                isStandalone,
-                observerMasterPort,
-                emulatesApache);
+        return with(copy -> copy.ensembleConfig = known);
     }
 
     public ZabConfig withElection(ElectionSettings settings) {
-        return new ZabConfig(
-                self,
-                ensembleConfig,
-                timing,
-                settings,
-                window,
-                features,
-                counterMax,
-                reconfiguration,
-                newEnsembleId,
-                isStandalone,
-                observerMasterPort,
-                emulatesApache);
+        return with(copy -> copy.election = settings);
     }
 
     public ZabConfig withWindow(WindowLimits limits) {
-        return new ZabConfig(
-                self,
-                ensembleConfig,
-                timing,
-                election,
-                limits,
-                features,
-                counterMax,
-                reconfiguration,
-                newEnsembleId,
-                isStandalone,
-                observerMasterPort,
-                emulatesApache);
+        return with(copy -> copy.window = limits);
     }
 
     public ZabConfig withFeatures(int bits) {
-        return new ZabConfig(
-                self,
-                ensembleConfig,
-                timing,
-                election,
-                window,
-                bits,
-                counterMax,
-                reconfiguration,
-                newEnsembleId,
-                isStandalone,
-                observerMasterPort,
-                emulatesApache);
+        return with(copy -> copy.features = bits);
     }
 
     public ZabConfig withCounterMax(long max) {
-        return new ZabConfig(
-                self,
-                ensembleConfig,
-                timing,
-                election,
-                window,
-                features,
-                max,
-                reconfiguration,
-                newEnsembleId,
-                isStandalone,
-                observerMasterPort,
-                emulatesApache);
+        return with(copy -> copy.counterMax = max);
     }
 
     /** Returns a copy that allows the ensemble configuration to change. */
     public ZabConfig withReconfiguration(Reconfiguration changes) {
-        return new ZabConfig(
-                self,
-                ensembleConfig,
-                timing,
-                election,
-                window,
-                features,
-                counterMax,
-                changes,
-                newEnsembleId,
-                isStandalone,
-                observerMasterPort,
-                emulatesApache);
+        return with(copy -> copy.reconfiguration = changes);
     }
 
     /**
@@ -285,81 +204,50 @@ public record ZabConfig(
      * number.
      */
     public ZabConfig withNewEnsembleId(long id) {
-        return new ZabConfig(
-                self,
-                ensembleConfig,
-                timing,
-                election,
-                window,
-                features,
-                counterMax,
-                reconfiguration,
-                id,
-                isStandalone,
-                observerMasterPort,
-                emulatesApache);
+        return with(copy -> copy.newEnsembleId = id);
     }
 
     /** Returns a copy with a silence timeout that is shorter than the acknowledgment timeout. */
     public ZabConfig withSilenceLimit(int ticks) {
-        return new ZabConfig(
-                self,
-                ensembleConfig,
-                new Timing(timing.tickNanos, timing.initLimitTicks, timing.syncLimitTicks, ticks),
-                election,
-                window,
-                features,
-                counterMax,
-                reconfiguration,
-                newEnsembleId,
-                isStandalone,
-                observerMasterPort,
-                emulatesApache);
+        return with(copy -> copy.timing = new Timing(tickNanos(), timing.initLimitTicks, timing.syncLimitTicks, ticks));
     }
 
     /** Returns a copy in which followers serve observers on this port, and observers connect to it. */
     public ZabConfig withObserverMasterPort(int port) {
-        return new ZabConfig(
-                self,
-                ensembleConfig,
-                timing,
-                election,
-                window,
-                features,
-                counterMax,
-                reconfiguration,
-                newEnsembleId,
-                isStandalone,
-                port,
-                emulatesApache);
+        return with(copy -> copy.observerMasterPort = port);
     }
 
-    /** Returns a copy whose leader gives only Apache ZooKeeper's guarantees; see {@link #emulatesApache}. */
-    public ZabConfig emulatingApache() {
-        return new ZabConfig(
-                self,
-                ensembleConfig,
-                timing,
-                election,
-                window,
-                features,
-                counterMax,
-                reconfiguration,
-                newEnsembleId,
-                isStandalone,
-                observerMasterPort,
-                true);
+    public ZabConfig withLeaderPolicy(LeaderPolicy policy) {
+        return with(copy -> copy.leaderPolicy = policy);
+    }
+
+    private ZabConfig with(Consumer<Copy> change) {
+        Copy copy = new Copy();
+        change.accept(copy);
+        return new ZabConfig(self, copy.ensembleConfig, copy.timing, copy.election, copy.window, copy.features, copy.counterMax, copy.reconfiguration, copy.newEnsembleId, copy.isStandalone, copy.observerMasterPort, copy.leaderPolicy);
+    }
+
+    /** A mutable copy of the components, so that each {@code with} method names only the one that it changes. */
+    private final class Copy {
+        EnsembleConfig ensembleConfig = ensembleConfig();
+        Timing timing = timing();
+        ElectionSettings election = election();
+        WindowLimits window = window();
+        int features = features();
+        long counterMax = counterMax();
+        @Nullable Reconfiguration reconfiguration = reconfiguration();
+        long newEnsembleId = newEnsembleId();
+        boolean isStandalone = isStandalone();
+        int observerMasterPort = observerMasterPort();
+        LeaderPolicy leaderPolicy = leaderPolicy();
     }
 
     public long tickNanos() {
         return timing.tickNanos;
     }
 
-    /**
-     * Returns the leader's ping interval, which is short enough for a silent member to be reported within two seconds.
-     */
     long pingNanos() {
-        return emulatesApache ? timing.tickNanos / 2 : Math.min(timing.tickNanos / 2, PING_NANOS_MAX);
+        return leaderPolicy.pingNanos(tickNanos());
     }
 
     long initLimitNanos() {

@@ -192,7 +192,7 @@ public final class SimServer implements SocketOwner {
 
     /** Returns whether the running process gives only the guarantees of Apache ZooKeeper. */
     public boolean emulatesApache() {
-        return ensemble != null && ensemble.emulatesApache();
+        return ensemble != null && ensemble.leaderPolicy() == ApacheLeaderPolicy.INSTANCE;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.baton.simulation.run;
 
+import dev.baton.simulation.process.ApacheLeaderPolicy;
 import dev.baton.client.session.Chroot;
 import dev.baton.client.session.HostPort;
 import dev.baton.client.session.SessionConfig;
@@ -126,7 +127,7 @@ public record SimOptions(
         boolean mixed = random.oneIn(MIXED_ONE_IN);
         return options.withNodes(node -> mixed && random.oneIn(2)
                 ? node
-                : node.withEnsemble(Objects.requireNonNull(node.ensemble()).emulatingApache()));
+                : node.withEnsemble(Objects.requireNonNull(node.ensemble()).withLeaderPolicy(ApacheLeaderPolicy.INSTANCE)));
     }
 
     private static SimOptions drawEnsemble(long seed, Mode mode) {
