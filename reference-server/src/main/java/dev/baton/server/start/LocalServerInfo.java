@@ -27,9 +27,9 @@ import dev.baton.server.options.ServerOptions;
 import dev.baton.server.statemachine.Server;
 import dev.baton.server.statemachine.ServerEvents;
 import dev.baton.server.statemachine.ServerView;
+import dev.baton.server.statemachine.SideMessage;
 import dev.baton.server.storage.SnapshotReceiver;
 import dev.baton.server.storage.StartTimes;
-import dev.baton.server.zab.PeerMessage;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -126,7 +126,7 @@ public final class LocalServerInfo implements ServerInfo {
     /** Returns the 99th percentile of recent log sync times in microseconds, for {@link Server#sample}. */
     public long syncMicros() {
         ServerView.Summary millis = logSyncTimes();
-        return millis.count() == 0 ? PeerMessage.Sample.NONE : TimeUnit.MILLISECONDS.toMicros(millis.p99());
+        return millis.count() == 0 ? SideMessage.Sample.NONE : TimeUnit.MILLISECONDS.toMicros(millis.p99());
     }
 
     private int clientPort() {

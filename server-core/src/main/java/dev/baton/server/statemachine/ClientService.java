@@ -73,7 +73,7 @@ final class ClientService {
                         context.limits.memory().ephemeralBytesMax(),
                         context.limits.memory().treeBytesMax()),
                 (quotaPath, hard) -> context.out.report(events -> events.quotaExceeded(quotaPath, hard)),
-                context.zab.isStandalone() ? null : context,
+                context.isStandalone() ? null : context,
                 (txn, cause) -> context.out.report(events -> events.requestFailed(txn.sessionId(), cause)),
                 (txn, problem) -> context.reportLimit(txn.sessionId(), null, problem));
         memory = new ReplyMemory(context, watches);
@@ -130,7 +130,7 @@ final class ClientService {
      * the last reconfiguration. Otherwise a member that replays the transaction log would show the old member list.
      */
     private void logConfiguration() {
-        if (!context.zab.isStandalone()
+        if (!context.isStandalone()
                 && !proposer.isFull()
                 && configZnode.isMissingInHistory(context.zab.ensembleConfig())) {
             proposer.propose(preparer.logConfiguration(proposer.nextServerContext(0)));
@@ -224,7 +224,7 @@ final class ClientService {
             sessionManager.touched(from, pong.touched());
         } else if (message instanceof PeerMessage.Revalidate revalidate) {
             if (context.isLeading()) {
-                context.zab.reply(from, sessionManager.revalidate(from, revalidate));
+                context.zab.send(from, sessionManager.revalidate(from, revalidate));
             } else {
                 sessionManager.relay(from, revalidate);
             }
@@ -290,7 +290,7 @@ final class ClientService {
     private void recordPropagation(TxnEntry entry, boolean preparedHere) {
         long millis = context.wallMillis - entry.header().timeMillis();
         counters.propagationMillis.record(millis);
-        if (!context.zab.isStandalone()) {
+        if (!context.isStandalone()) {
             (preparedHere ? counters.quorumAckMillis : counters.commitPropagationMillis).record(millis);
         }
     }

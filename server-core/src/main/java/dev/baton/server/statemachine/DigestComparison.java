@@ -1,6 +1,6 @@
 package dev.baton.server.statemachine;
 
-import dev.baton.server.zab.PeerMessage;
+import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.zab.RoleChange;
 import dev.baton.server.zab.Severity;
 import dev.baton.server.zab.ZabMachine;
@@ -36,8 +36,6 @@ final class DigestComparison {
      * syncLimit. A learner that lags further behind skips some.
      */
     private static final int ROUNDS_MAX = 32;
-
-    private static final int DIGESTS_MAX = 1024;
 
     /**
      * The maximum number of consecutive attempts to repair this member's data from a snapshot. Each keeps a copy of the
@@ -94,7 +92,7 @@ final class DigestComparison {
     DigestComparison(ServerContext context) {
         this.context = context;
         this.zab = context.zab;
-        this.self = zab.self();
+        this.self = context.self();
         this.tickNanos = context.zabConfig.tickNanos();
     }
 
@@ -204,7 +202,7 @@ final class DigestComparison {
         Round round = rounds.get(zxid);
         if (round != null && isUndecided(round)) {
             rememberIfUndecided(round);
-            zab.learnersWithDigests().forEach(learner -> send(learner, zxid, round));
+            learners().forEach(learner -> send(learner, zxid, round));
         }
     }
 
@@ -218,7 +216,7 @@ final class DigestComparison {
     }
 
     private boolean allVotersReplied(Round round) {
-        return zab.learnersWithDigests().stream().filter(zab.quorum()::isVoter).allMatch(round.digests::containsKey);
+        return learners().stream().filter(zab.status().quorum()::isVoter).allMatch(round.digests::containsKey);
     }
 
     private void rememberIfUndecided(Round round) {
@@ -233,7 +231,7 @@ final class DigestComparison {
 
     /** Asks the learners for their digests at the current zxid, unless they have already been asked. */
     void ask() {
-        if (!context.isServing() || zab.isStandalone()) {
+        if (!context.isServing() || context.isStandalone()) {
             return;
         }
         long zxid = context.tree.lastZxid();
@@ -245,7 +243,7 @@ final class DigestComparison {
             round.digests.put(self, context.tree.digest());
             releaseWritesIfSettled(round);
         }
-        for (long learner : zab.learnersWithDigests()) {
+        for (long learner : learners()) {
             if (!round.asked.contains(learner)) {
                 send(learner, zxid, round);
             }
@@ -253,26 +251,26 @@ final class DigestComparison {
     }
 
     /** Handles a digest message that the ZAB state machine has already validated. */
-    void received(long peer, PeerMessage.Digests message) {
-        if (message.digests().size() > DIGESTS_MAX) {
-            zab.refuse(peer, message.digests().size() + " digests");
-        } else if (context.isLeading()) {
+    void received(long peer, SideMessage.Digests message) {
+        if (context.isLeading()) {
             collect(peer, message);
         } else if (peer == zab.master()) {
             compare(message);
         } else if (List.copyOf(message.digests().keySet()).equals(List.of(peer))) {
-            zab.forward(message);
+            context.forward(message.encode());
         }
     }
 
-    private void collect(long learner, PeerMessage.Digests reply) {
+    private void collect(long learner, SideMessage.Digests reply) {
         Round round = rounds.get(reply.zxid());
         if (round == null) {
             return;
         }
+        QuorumVerifier quorum = zab.status().quorum();
         reply.digests().forEach((member, digest) -> {
             // A follower relays the digests of its observers, but cannot speak for another voter.
-            boolean relayed = member != self && !zab.quorum().isVoter(member) && round.digests.size() < DIGESTS_MAX;
+            boolean relayed =
+                    member != self && !quorum.isVoter(member) && round.digests.size() < SideMessage.MEMBERS_MAX;
             if (member == learner || relayed) {
                 round.digests.put(member, digest);
             }
@@ -282,13 +280,13 @@ final class DigestComparison {
         }
         updateDispute(round);
         if (round.digests.values().stream().distinct().count() > 1) {
-            zab.learnersWithDigests().forEach(each -> send(each, reply.zxid(), round));
+            learners().forEach(each -> send(each, reply.zxid(), round));
         }
         checkAgainstQuorum(reply.zxid(), round);
         releaseWritesIfSettled(round);
     }
 
-    private void compare(PeerMessage.Digests known) {
+    private void compare(SideMessage.Digests known) {
         Round round = round(known.zxid());
         // Don't overwrite this member's own digest with the leader's record of it, which may predate this member's last
         // synchronization.
@@ -296,7 +294,7 @@ final class DigestComparison {
         round.digests.clear();
         round.digests.putAll(known.digests());
         round.digests.compute(self, (member, stale) -> own);
-        zab.learnersWithDigests().forEach(observer -> send(observer, known.zxid(), round));
+        learners().forEach(observer -> send(observer, known.zxid(), round));
         if (own != null) {
             checkAgainstQuorum(known.zxid(), round);
         } else if (known.zxid() == context.tree.lastZxid()) {
@@ -316,7 +314,7 @@ final class DigestComparison {
         SortedMap<Long, Long> own = new TreeMap<>();
         own.put(self, context.tree.digest());
         round.digests.putAll(own);
-        zab.forward(new PeerMessage.Digests(zxid, own));
+        context.forward(new SideMessage.Digests(zxid, own).encode());
         compareWith(context.role.leader(), zxid, round);
         checkAgainstQuorum(zxid, round);
     }
@@ -384,10 +382,11 @@ final class DigestComparison {
 
     /** Returns the digest that a quorum shares, or null. Two quorums overlap, so there is at most one. */
     private @Nullable Long digestOfQuorum(Round round) {
+        QuorumVerifier quorum = zab.status().quorum();
         return round.digests.values().stream()
                 .distinct()
-                .filter(digest -> zab.quorum()
-                        .isQuorum(member -> !copies.contains(member) && digest.equals(round.digests.get(member))))
+                .filter(digest ->
+                        quorum.isQuorum(member -> !copies.contains(member) && digest.equals(round.digests.get(member))))
                 .findFirst()
                 .orElse(null);
     }
@@ -411,18 +410,14 @@ final class DigestComparison {
             outvoted = false;
             context.out.reportProblem(Severity.ERROR, verdict);
             context.counters.digestMismatchCount++;
-            if (repairCount++ < REPAIRS_MAX) {
-                zab.repairDivergedData();
-            } else {
-                zab.stayOutWithDivergedData();
-            }
+            zab.leaveWithDivergedData(/* repair= */ repairCount++ < REPAIRS_MAX);
         }
     }
 
     /** Describes a known data mismatch and its remedy, or returns null if there is none. */
     @Nullable
     String problem() {
-        if (zab.isDiverged()) {
+        if (zab.status().isDiverged()) {
             return verdict;
         }
         return hasProblem() ? describeDispute() : null;
@@ -430,7 +425,7 @@ final class DigestComparison {
 
     /** Returns whether this member knows of a data mismatch between members. */
     boolean hasProblem() {
-        return zab.isDiverged() || !differingSince.isEmpty() || !undecided.isEmpty();
+        return zab.status().isDiverged() || !differingSince.isEmpty() || !undecided.isEmpty();
     }
 
     private String describeDispute() {
@@ -453,6 +448,13 @@ final class DigestComparison {
                 + " voter, or choose the data to keep as 'Data of a member differs' in the runbook describes.";
     }
 
+    /** Returns the serving learners of this member that can send digests. */
+    private List<Long> learners() {
+        return zab.status().sidePeers().stream()
+                .filter(peer -> peer != zab.master())
+                .toList();
+    }
+
     private Round round(long zxid) {
         Round round = rounds.computeIfAbsent(zxid, key -> new Round());
         if (rounds.size() > ROUNDS_MAX) {
@@ -465,6 +467,6 @@ final class DigestComparison {
         round.asked.add(learner);
         SortedMap<Long, Long> digests = new TreeMap<>(round.digests);
         digests.keySet().removeAll(copies);
-        zab.reply(learner, new PeerMessage.Digests(zxid, digests));
+        zab.send(learner, new SideMessage.Digests(zxid, digests).encode());
     }
 }

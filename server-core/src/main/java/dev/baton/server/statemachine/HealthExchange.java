@@ -2,8 +2,6 @@ package dev.baton.server.statemachine;
 
 import dev.baton.server.health.Condition;
 import dev.baton.server.health.Presence;
-import dev.baton.server.zab.PeerMessage;
-import dev.baton.server.zab.ZabMachine;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -18,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * @protocol quorum-wire.md#packets-that-only-baton-has
  */
 final class HealthExchange {
-    private static final int MEMBERS_MAX = 1024;
     private static final long PRESENCE_MASK = 0x7f;
     private static final long HAS_CONDITIONS = 0x80;
     private static final long FIRST_CONDITION = 0x100;
@@ -56,39 +53,33 @@ final class HealthExchange {
         }
     }
 
-    private final ZabMachine zab;
+    private final ServerContext context;
 
     /** The last report from each peer, and the last one sent to it, on its current connection. */
-    private final SortedMap<Long, PeerMessage.Health> received = new TreeMap<>();
+    private final SortedMap<Long, SideMessage.Health> received = new TreeMap<>();
 
-    private final SortedMap<Long, PeerMessage.Health> sent = new TreeMap<>();
+    private final SortedMap<Long, SideMessage.Health> sent = new TreeMap<>();
 
-    HealthExchange(ZabMachine zab) {
-        this.zab = zab;
+    HealthExchange(ServerContext context) {
+        this.context = context;
     }
 
     /** Sends a report unless the peer already has it. If the peer is congested, a later call sends it. */
     void send(long peer, SortedMap<Long, Long> states) {
-        PeerMessage.Health report = new PeerMessage.Health(states);
-        if (!report.equals(sent.get(peer)) && zab.sendHealth(peer, report)) {
+        SideMessage.Health report = new SideMessage.Health(states);
+        if (!report.equals(sent.get(peer)) && context.offer(peer, report)) {
             sent.put(peer, report);
         }
     }
 
-    void received(long peer, PeerMessage.Health report) {
-        if (report.states().size() > MEMBERS_MAX) {
-            zab.refuse(
-                    peer,
-                    "health report lists too many members: " + report.states().size());
-        } else {
-            received.put(peer, report);
-        }
+    void received(long peer, SideMessage.Health report) {
+        received.put(peer, report);
     }
 
     /** Returns what a peer has last reported about a member, or null if it has reported nothing. */
     @Nullable
     State reported(long peer, long member) {
-        PeerMessage.Health report = received.get(peer);
+        SideMessage.Health report = received.get(peer);
         Long bits = report == null ? null : report.states().get(member);
         return bits == null ? null : State.decode(bits);
     }

@@ -1,10 +1,12 @@
 package dev.baton.server.statemachine;
 
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.txn.TxnHeader;
 import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.RoleChange;
 import dev.baton.server.zab.ZabMachine;
 import dev.baton.server.zab.ZabPhase;
+import dev.baton.server.zab.ZabStatus;
 import dev.baton.server.zab.election.PeerState;
 import dev.baton.server.zab.log.Zxid;
 import java.util.SortedMap;
@@ -151,15 +153,18 @@ final class MemberCounters {
     }
 
     ServerView.MemberStats view(ZabMachine zab, long nowNanos) {
+        ZabStatus status = zab.status();
+        EnsembleConfig config = zab.ensembleConfig();
         return new ServerView.MemberStats(
-                zab.ensembleConfig().voters().size(),
-                zab.syncedNonVotingFollowerCount(),
-                zab.syncedObserverCount(),
-                zab.pendingSyncCount(),
+                config.voters().size(),
+                status.countLearners(
+                        learner -> learner.serving() && !learner.observer() && !config.isVoter(learner.id())),
+                status.countLearners(learner -> learner.serving() && learner.observer()),
+                status.pendingSyncCount(),
                 role == PeerState.LEADING ? (nowNanos - roleSinceNanos) / NANOS_PER_MILLI : 0,
                 lookingCount,
-                zab.snapshotSyncCount(),
-                zab.logSyncCount(),
+                status.snapshotSyncCount(),
+                status.logSyncCount(),
                 proposalReceivedCount,
                 commitReceivedCount,
                 times());

@@ -6,9 +6,8 @@ import dev.baton.server.health.MemberHealth;
 import dev.baton.server.health.Presence;
 import dev.baton.server.health.Verdict;
 import dev.baton.server.quorum.QuorumVerifier;
+import dev.baton.server.statemachine.SideMessage.StateChange.State;
 import dev.baton.server.zab.LearnerStatus;
-import dev.baton.server.zab.PeerMessage;
-import dev.baton.server.zab.PeerMessage.StateChange.State;
 import dev.baton.server.zab.RoleChange;
 import dev.baton.server.zab.Severity;
 import dev.baton.server.zab.TransitionReason;
@@ -157,8 +156,8 @@ final class MemberMonitor {
         this.trends = trends;
         this.context = context;
         this.zab = context.zab;
-        this.self = zab.self();
-        this.exchange = new HealthExchange(zab);
+        this.self = context.self();
+        this.exchange = new HealthExchange(context);
         // The leader pings at least twice per tick.
         this.leaderSilenceNanos = Math.max(SECOND_NANOS, context.zabConfig.tickNanos() * 3 / 4);
     }
@@ -245,7 +244,7 @@ final class MemberMonitor {
     }
 
     /** Records a health report. The caller must call {@link #check} after draining the ZAB core's results. */
-    void received(long member, PeerMessage.Health report) {
+    void received(long member, SideMessage.Health report) {
         exchange.received(member, report);
     }
 
@@ -288,7 +287,7 @@ final class MemberMonitor {
         peer.failure = reason;
         LearnerStatus learner = learners().get(member);
         boolean served = peer.served || learner != null && learner.serving();
-        boolean expected = zab.isLeaderMoving();
+        boolean expected = zab.status().isLeaderMoving();
         if (isLeading() && served && !expected && !peer.lost && others().contains(member)) {
             markLost(member, reason);
         }
@@ -306,7 +305,7 @@ final class MemberMonitor {
 
     /** Returns the time at which {@link #check} must next be called. */
     long nextDeadlineNanos() {
-        if (isLeading() || zab.isStandalone()) {
+        if (isLeading() || context.isStandalone()) {
             // No timer is needed here. A leader runs the check with each ping, and a standalone server must not report
             // a missing leader while it restores a snapshot.
             return NEVER;
@@ -341,7 +340,7 @@ final class MemberMonitor {
                 reportNoLeader(now);
             }
         }
-        if (isServing() && !zab.isStandalone()) {
+        if (isServing() && !context.isStandalone()) {
             share(now);
         }
     }
@@ -491,7 +490,7 @@ final class MemberMonitor {
 
     private SortedMap<Long, LearnerStatus> learners() {
         SortedMap<Long, LearnerStatus> learners = new TreeMap<>();
-        zab.learners().forEach(learner -> learners.put(learner.id(), learner));
+        zab.status().learners().forEach(learner -> learners.put(learner.id(), learner));
         return learners;
     }
 
@@ -640,7 +639,7 @@ final class MemberMonitor {
         if (context.digests.hasProblem()) {
             conditions.add(Condition.DATA_DIFFERS);
         }
-        if (isLearning() ? peer(master).lost : isLeading() && !zab.isStandalone() && !hearsQuorum()) {
+        if (isLearning() ? peer(master).lost : isLeading() && !context.isStandalone() && !hearsQuorum()) {
             conditions.add(Condition.NO_CONTACT);
         }
         if (context.refusesClients()) {
@@ -698,7 +697,7 @@ final class MemberMonitor {
         if (!context.isServing()) {
             return Verdict.startingWith(notServing(all), all);
         }
-        if (zab.isStandalone()) {
+        if (context.isStandalone()) {
             if (context.isDiskHung()) {
                 String sentence = "The disk is not responding: clients cannot write.";
                 return Verdict.startingWith(new Verdict.Finding(Verdict.Level.ERROR, sentence, ""), all);
@@ -726,13 +725,13 @@ final class MemberMonitor {
     }
 
     private String causeOfNotServing() {
-        if (zab.isStandalone()) {
+        if (context.isStandalone()) {
             return "It is loading its data.";
         }
         if (context.isDiskHung()) {
             return "Its disk is not responding.";
         }
-        Wait wait = zab.waiting();
+        Wait wait = zab.status().waiting();
         return wait == null ? "It has no leader." : "It " + wait.text();
     }
 }

@@ -431,7 +431,7 @@ final class Proposer {
                 null,
                 connection,
                 request));
-        context.zab.forward(message);
+        context.forward(message);
     }
 
     private static int sizeOf(PeerMessage.Request message) {
@@ -523,7 +523,7 @@ final class Proposer {
                 ? request
                 : messageOf(request.sessionId(), request.cxid(), moved ? MOVED : FAILING, request.identities());
         observerWrites.add(sent.sessionId(), sent.cxid(), sizeOf(sent));
-        context.zab.forward(sent);
+        context.forward(sent);
     }
 
     private void take(long learner, PeerMessage.Request request, boolean movedMeanwhile) {
@@ -666,7 +666,7 @@ final class Proposer {
      * Returns the cxid for the next client write. A standalone server uses the client's xid, as Apache ZooKeeper does.
      */
     private int numberOf(QueuedRequest write) {
-        return context.zab.isStandalone() ? write.xid : prefix() | (++counter & COUNTER_MASK);
+        return context.isStandalone() ? write.xid : prefix() | (++counter & COUNTER_MASK);
     }
 
     private int prefix() {

@@ -17,6 +17,7 @@ import dev.baton.server.zab.ZabPhase;
 import dev.baton.server.zab.election.PeerState;
 import dev.baton.server.zab.log.LogEntry;
 import dev.baton.server.zab.log.Zxid;
+import dev.baton.wire.io.MalformedRecordException;
 import dev.baton.wire.io.WireWriter;
 import dev.baton.wire.op.OpRequest;
 import dev.baton.wire.session.ConnectRequest;
@@ -147,7 +148,7 @@ public final class Server implements PeerListener {
         service.sessionManager.start();
         service.snapshots.start();
         monitor.start();
-        if (!zab.isStandalone()) {
+        if (!context.isStandalone()) {
             service.configZnode.use(publishedConfig, /* byTransaction= */ false);
         }
         zab.start();
@@ -171,7 +172,7 @@ public final class Server implements PeerListener {
 
     /** Runs the timed work that is due. Calling this early is harmless. */
     public void deadline() {
-        boolean writesWaited = zab.isLeaderMoving() || context.digests.holdsWrites();
+        boolean writesWaited = context.isLeading() && !zab.isServingLeader() || context.digests.holdsWrites();
         zab.deadline();
         takeResults();
         context.digests.check();
@@ -314,7 +315,7 @@ public final class Server implements PeerListener {
                 zab.requestedTreeToken());
         zab.persisted(token);
         takeResults();
-        measureAck(zab.self(), zab.persistedZxid());
+        measureAck(context.self(), zab.persistedZxid());
         takeResultsAndResume();
     }
 
@@ -407,6 +408,10 @@ public final class Server implements PeerListener {
     @Override
     public void received(long peer, PeerMessage message) {
         monitor.heard(peer);
+        if (message instanceof PeerMessage.Side side) {
+            receivedSide(peer, side);
+            return;
+        }
         String violation = service.entries.defectOf(message, context.isServing() && peer == zab.master());
         if (violation != null) {
             zab.refuse(peer, violation);
@@ -420,7 +425,9 @@ public final class Server implements PeerListener {
             zab.touch(service.sessionManager.takeTouches());
         } else if (message instanceof PeerMessage.Request request && request.isSync()) {
             if (context.isLeading()) {
-                context.zabConfig.leaderPolicy().onForwardedRequest(() -> service.sessionManager.touch(request.sessionId()));
+                context.zabConfig
+                        .leaderPolicy()
+                        .onForwardedRequest(() -> service.sessionManager.touch(request.sessionId()));
             }
             if (service.proposer.mustWait(peer, request)) {
                 service.proposer.request(peer, request);
@@ -429,19 +436,7 @@ public final class Server implements PeerListener {
             }
         }
         if (zab.received(peer, message) && context.isServing()) {
-            if (message instanceof PeerMessage.Sample || message instanceof PeerMessage.StateChange) {
-                trends.received(peer, message);
-            } else if (message instanceof PeerMessage.Digests digests) {
-                context.digests.received(peer, digests);
-            } else if (message instanceof PeerMessage.Health report) {
-                monitor.received(peer, report);
-            } else if (message instanceof PeerMessage.AdminCall call) {
-                context.out.report(events -> events.adminCall(peer, call));
-            } else if (message instanceof PeerMessage.AdminReply reply) {
-                context.out.report(events -> events.adminReply(peer, reply));
-            } else {
-                service.received(peer, message);
-            }
+            service.received(peer, message);
         }
         if (message instanceof PeerMessage.Ping || message instanceof PeerMessage.Pong) {
             trends.inform(peer);
@@ -454,7 +449,31 @@ public final class Server implements PeerListener {
         } else if (message instanceof PeerMessage.Ping) {
             context.digests.check();
             monitor.pinged();
-        } else if (message instanceof PeerMessage.Health) {
+        }
+    }
+
+    private void receivedSide(long peer, PeerMessage.Side side) {
+        SideMessage message = null;
+        try {
+            message = SideMessage.decode(side);
+        } catch (MalformedRecordException e) {
+            zab.refuse(peer, "its side message cannot be read: " + e.getMessage());
+        }
+        if (message != null && zab.received(peer, side) && context.isServing()) {
+            if (message instanceof SideMessage.Digests digests) {
+                context.digests.received(peer, digests);
+            } else if (message instanceof SideMessage.Health report) {
+                monitor.received(peer, report);
+            } else if (message instanceof SideMessage.AdminCall call) {
+                context.out.report(events -> events.adminCall(peer, call));
+            } else if (message instanceof SideMessage.AdminReply reply) {
+                context.out.report(events -> events.adminReply(peer, reply));
+            } else {
+                trends.received(peer, message);
+            }
+        }
+        takeResultsAndResume();
+        if (message instanceof SideMessage.Health) {
             monitor.check();
         }
     }
@@ -516,7 +535,7 @@ public final class Server implements PeerListener {
      * Records a sample for the {@link Trends}. The event loop calls this method once {@link Trends#millisUntilSample}
      * has elapsed.
      *
-     * @param syncMicros the 99th percentile of the recent disk syncs, or {@link PeerMessage.Sample#NONE}
+     * @param syncMicros the 99th percentile of the recent disk syncs, or {@link SideMessage.Sample#NONE}
      */
     public void sample(long syncMicros) {
         trends.sample(syncMicros);
@@ -524,8 +543,8 @@ public final class Server implements PeerListener {
     }
 
     /** Sends an admin command or its reply to a peer, if {@link ServerView#relaysAdminCommands} is true for it. */
-    public void sendAdminMessage(long peer, PeerMessage message) {
-        zab.sendAdminMessage(peer, message);
+    public void sendAdminMessage(long peer, SideMessage message) {
+        zab.send(peer, message.encode());
     }
 
     /** Expires a session immediately. Does nothing if the session is unknown. */
@@ -588,11 +607,15 @@ public final class Server implements PeerListener {
      */
     private void takeResults() {
         while (zab.takeProgress()) {
-            for (Long learner = zab.pollSnapshotRequest(); learner != null; learner = zab.pollSnapshotRequest()) {
+            for (Long learner = context.out.pollSnapshotRequest();
+                    learner != null;
+                    learner = context.out.pollSnapshotRequest()) {
                 context.digests.sendingSnapshot(learner);
                 treeSender.want(learner);
             }
-            for (PeerCommand.Disconnect end = zab.pollDisconnect(); end != null; end = zab.pollDisconnect()) {
+            for (PeerCommand.Disconnect end = context.out.pollDisconnect();
+                    end != null;
+                    end = context.out.pollDisconnect()) {
                 forget(end.peer());
                 monitor.disconnected(end.peer(), end.reason());
             }
@@ -625,7 +648,7 @@ public final class Server implements PeerListener {
 
     /** Returns whether the storage is building a tree that will replace the current one. */
     private boolean awaitsTree() {
-        return builtTreeToken != zab.requestedTreeToken() || zab.isTreeDropped();
+        return builtTreeToken != zab.requestedTreeToken();
     }
 
     /**
@@ -633,7 +656,7 @@ public final class Server implements PeerListener {
      * loaded its next tree by now.
      */
     private void emptyTree() {
-        if (!treeEmptied && !zab.isStandalone()) {
+        if (!treeEmptied && !context.isStandalone()) {
             treeEmptied = true;
             context.tree.become(new DataTree());
         }
@@ -672,14 +695,16 @@ public final class Server implements PeerListener {
         } else if (looking) {
             abandonLeaderMove();
         }
-        readOnlyAtNanos = looking && context.config.features().readOnlyMode() && !zab.isDiverged()
+        readOnlyAtNanos = looking
+                        && context.config.features().readOnlyMode()
+                        && !zab.status().isDiverged()
                 ? context.nowNanos + Math.max(READ_ONLY_AFTER_NANOS, context.zabConfig.tickNanos())
                 : NEVER;
     }
 
     private void beginService() {
         context.mode = switch (context.role.role()) {
-            case LEADING -> zab.isStandalone() ? Mode.STANDALONE : Mode.LEADER;
+            case LEADING -> context.isStandalone() ? Mode.STANDALONE : Mode.LEADER;
             case FOLLOWING -> Mode.FOLLOWER;
             case OBSERVING -> Mode.OBSERVER;
             case LOOKING -> throw new IllegalStateException("a member must not serve without a leader");
@@ -697,7 +722,7 @@ public final class Server implements PeerListener {
         // Don't report here that a standalone server has started serving, because its ports are not open yet. The code
         // that opens the ports reports it afterwards.
         boolean restored = builtTreeToken != 0;
-        if (!zab.isStandalone() || restored) {
+        if (!context.isStandalone() || restored) {
             reportService();
         }
     }

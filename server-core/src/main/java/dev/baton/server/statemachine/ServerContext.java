@@ -7,11 +7,13 @@ import dev.baton.server.session.ClosedSessions;
 import dev.baton.server.session.SessionTracker;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.tree.DataTree;
+import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.PersistentZabState;
 import dev.baton.server.zab.RoleChange;
 import dev.baton.server.zab.ZabConfig;
 import dev.baton.server.zab.ZabMachine;
 import dev.baton.server.zab.ZabPhase;
+import dev.baton.server.zab.ZabStatus;
 import dev.baton.server.zab.election.PeerState;
 import dev.baton.server.zab.log.ZxidRanges;
 import org.jspecify.annotations.Nullable;
@@ -80,6 +82,24 @@ final class ServerContext implements EnsembleView {
         digests = new DigestComparison(this);
     }
 
+    long self() {
+        return zabConfig.self();
+    }
+
+    boolean isStandalone() {
+        return zabConfig.isStandalone();
+    }
+
+    /** Sends a message to the leader or observer master, or drops it if this member is not a serving learner. */
+    void forward(PeerMessage message) {
+        zab.send(zab.master(), message);
+    }
+
+    /** Sends a message unless the peer cannot take it or is congested. Returns whether it was sent. */
+    boolean offer(long peer, SideMessage message) {
+        return zab.hasRoomForSideMessage(peer) && zab.send(peer, message.encode());
+    }
+
     void reportLimit(long sessionId, @Nullable ClientChannel channel, String problem) {
         out.report(events -> events.limitReached(sessionId, channel, problem));
     }
@@ -100,7 +120,7 @@ final class ServerContext implements EnsembleView {
 
     /** Returns whether the disk has stopped completing writes, as opposed to being slow. */
     boolean isDiskHung() {
-        return zab.storageStalledNanos(nowNanos) >= DiskHealth.HUNG_NANOS;
+        return zab.status().storageStalledNanos() >= DiskHealth.HUNG_NANOS;
     }
 
     /** Returns whether serving is briefly suspended for a leadership transfer. */
@@ -140,11 +160,12 @@ final class ServerContext implements EnsembleView {
 
     @Override
     public boolean isReconfiguring() {
-        return zab.isReconfiguring();
+        return zab.status().isReconfiguring();
     }
 
     @Override
     public boolean isQuorumSynced(QuorumVerifier next) {
-        return zab.isQuorumSynced(next);
+        ZabStatus status = zab.status();
+        return next.isQuorum(member -> member == self() || status.servesFollower(member));
     }
 }

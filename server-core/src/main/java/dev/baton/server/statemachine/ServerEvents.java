@@ -1,6 +1,5 @@
 package dev.baton.server.statemachine;
 
-import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.Severity;
 import dev.baton.server.zab.TransitionReason;
 import dev.baton.server.zab.ZabPhase;
@@ -267,10 +266,10 @@ public interface ServerEvents {
     record OperatorCommand(String user, String address, String command, String parameters, boolean ok) {}
 
     /** A peer has relayed an operator's command. Reply with {@link Server#sendAdminMessage}. */
-    default void adminCall(long peer, PeerMessage.AdminCall call) {}
+    default void adminCall(long peer, SideMessage.AdminCall call) {}
 
     /** A peer has replied to a command that this member relayed. */
-    default void adminReply(long peer, PeerMessage.AdminReply reply) {}
+    default void adminReply(long peer, SideMessage.AdminReply reply) {}
 
     /** An operator has sent a command. */
     default void operatorCommand(OperatorCommand command) {}

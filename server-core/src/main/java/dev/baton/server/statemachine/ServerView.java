@@ -13,9 +13,12 @@ import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.session.Session;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.watch.WatchManager;
+import dev.baton.server.zab.LearnerStatus;
 import dev.baton.server.zab.Wait;
 import dev.baton.server.zab.ZabMachine;
 import dev.baton.server.zab.ZabPhase;
+import dev.baton.server.zab.ZabStatus;
+import dev.baton.server.zab.election.PeerState;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -24,6 +27,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -382,26 +386,29 @@ public final class ServerView {
     }
 
     public EnsembleStats ensemble() {
+        ZabStatus status = zab.status();
+        Predicate<LearnerStatus> votes =
+                learner -> !learner.observer() && zab.ensembleConfig().isVoter(learner.id());
         return new EnsembleStats(
                 context.mode,
                 context.role.phase(),
-                zab.isStandalone() ? zab.self() : context.role.leader(),
-                zab.currentEpoch(),
-                zab.followerCount(),
-                zab.syncedFollowerCount(),
-                zab.observerCount(),
-                zab.committedZxid(),
+                context.isStandalone() ? context.self() : context.role.leader(),
+                status.currentEpoch(),
+                status.countLearners(votes),
+                status.countLearners(votes.and(LearnerStatus::serving)),
+                context.role.role() == PeerState.LEADING ? status.countLearners(votes.negate()) : 0,
+                status.committedZxid(),
                 hasQuorum(),
-                zab.waiting());
+                status.waiting());
     }
 
     private boolean hasQuorum() {
-        if (zab.isStandalone()) {
+        if (context.isStandalone()) {
             // A standalone server's own disk is its quorum. Unlike an ensemble member, it keeps its role when the disk
             // hangs.
             return !context.isDiskHung();
         }
-        return context.mode != Mode.LEADER || zab.isQuorumSynced(QuorumVerifier.of(zab.ensembleConfig()));
+        return context.mode != Mode.LEADER || context.isQuorumSynced(QuorumVerifier.of(zab.ensembleConfig()));
     }
 
     /** Returns whether this member has found its leader and is still catching up. */
@@ -411,7 +418,7 @@ public final class ServerView {
 
     /** Returns the active configuration, or null for a standalone server. */
     public @Nullable EnsembleConfig ensembleConfig() {
-        return zab.isStandalone() ? null : zab.ensembleConfig();
+        return context.isStandalone() ? null : zab.ensembleConfig();
     }
 
     /**
@@ -444,7 +451,7 @@ public final class ServerView {
 
     /** Returns the statistics of an ensemble member, which are all 0 for a standalone server. */
     public MemberStats member() {
-        return zab.isStandalone() ? MemberStats.NONE : context.memberCounters.view(zab, context.nowNanos);
+        return context.isStandalone() ? MemberStats.NONE : context.memberCounters.view(zab, context.nowNanos);
     }
 
     /** Returns the other members of the ensemble, ordered by server ID. A standalone server has none. */
@@ -484,17 +491,17 @@ public final class ServerView {
 
     /** Returns the follower that can take over as leader with the least delay, or -1 if there is none. */
     public long bestFollower() {
-        return zab.bestFollower();
+        return zab.status().bestFollower();
     }
 
     /** Returns whether this member has a quorum connection to a peer that accepts relayed admin commands. */
     public boolean relaysAdminCommands(long peer) {
-        return zab.relaysAdminCommands(peer);
+        return zab.status().sidePeers().contains(peer);
     }
 
-    /** Returns whether the connection to one of this member's learners is congested. */
+    /** Returns whether the connection to a peer that {@link #relaysAdminCommands} is congested. */
     public boolean isCongested(long peer) {
-        return zab.isCongested(peer);
+        return !zab.hasRoomForSideMessage(peer);
     }
 
     /** Returns the member from which this one receives transactions, or -1 if there is none. */

@@ -268,10 +268,10 @@ final class SessionManager {
             session = context.sessions.open(id, pending.request.timeoutMillis(), context.nowNanos);
         }
         if (session != null && !session.local()) {
-            moveTo(context.zab.self(), session, pending.request.timeoutMillis());
+            moveTo(context.self(), session, pending.request.timeoutMillis());
         }
         awaitingRevalidation.add(pending);
-        context.zab.forward(pending.request);
+        context.forward(pending.request);
     }
 
     private boolean mayHaveObservers() {
@@ -298,7 +298,7 @@ final class SessionManager {
             }
             moveTo(pending.observer, session, timeoutMillis);
         }
-        context.zab.reply(pending.observer, reply);
+        context.zab.send(pending.observer, reply);
     }
 
     /** Returns the sessions that have been active on this learner since the last call. */
@@ -330,7 +330,7 @@ final class SessionManager {
         // as long as an old connection may be open. Under an Apache ZooKeeper leader, only activity on the owner renews
         // it. With such a leader, a rejected write does not make the client reconnect, so an owner that was wrongly
         // recorded for a delayed connection attempt would otherwise block the client's writes forever.
-        boolean anyLearnerRenews = context.isLeading() || context.zab.followsBaton();
+        boolean anyLearnerRenews = context.isLeading() || context.zab.status().followsBaton();
         for (SessionTouch touch : touches) {
             Session<ClientConnection> session = context.sessions.find(touch.sessionId());
             if (session != null && (anyLearnerRenews || session.owner() == learner)) {
@@ -427,7 +427,7 @@ final class SessionManager {
         if (context.isLeading()) {
             context.sessions
                     .open(id, connection.timeoutMillis, context.nowNanos)
-                    .setOwner(context.zab.self());
+                    .setOwner(context.self());
         }
         proposer.beginSession(id, connection.timeoutMillis, connection);
     }
@@ -507,7 +507,7 @@ final class SessionManager {
     private void attach(ClientConnection connection, Session<ClientConnection> session) {
         session.attach(connection);
         session.setLastClient(connection.channel.peer().toString());
-        session.setOwner(context.zab.self());
+        session.setOwner(context.self());
         connection.session = session;
         connection.state = ClientConnection.State.READY;
         Boolean readOnly = connection.readOnlyFlag == null ? null : Boolean.valueOf(context.isReadOnly());

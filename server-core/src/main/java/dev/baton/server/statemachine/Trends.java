@@ -1,9 +1,8 @@
 package dev.baton.server.statemachine;
 
-import dev.baton.server.zab.PeerMessage;
-import dev.baton.server.zab.PeerMessage.Sample;
-import dev.baton.server.zab.PeerMessage.StateChange;
-import dev.baton.server.zab.PeerMessage.StateChange.State;
+import dev.baton.server.statemachine.SideMessage.Sample;
+import dev.baton.server.statemachine.SideMessage.StateChange;
+import dev.baton.server.statemachine.SideMessage.StateChange.State;
 import dev.baton.server.zab.RoleChange;
 import dev.baton.server.zab.ZabMachine;
 import dev.baton.server.zab.election.PeerState;
@@ -92,10 +91,10 @@ public final class Trends {
         long millis = (context.nowNanos - (last == null ? context.startNanos : sampledNanos)) / NANOS_PER_MILLI;
         sampledNanos = context.nowNanos;
         SortedMap<Long, Long> lags = new TreeMap<>();
-        zab.learners().forEach(learner -> lags.put(learner.id(), learner.lagCount()));
+        zab.status().learners().forEach(learner -> lags.put(learner.id(), learner.lagCount()));
         lags.keySet().removeIf(learner -> !isMember(learner));
         Sample sample = new Sample(
-                zab.self(),
+                context.self(),
                 sampleTime(context.wallMillis),
                 Math.round((reads.count() + writes.count()) * (double) INTERVAL_MILLIS / Math.max(1, millis)),
                 reads.count() == 0 ? Sample.NONE : reads.p99(),
@@ -106,7 +105,7 @@ public final class Trends {
         last = sample;
         members.keySet().removeIf(member -> !isMember(member));
         if (add(sample)) {
-            pass(sample, zab.self());
+            pass(sample, context.self());
         }
     }
 
@@ -123,7 +122,7 @@ public final class Trends {
         informed.clear();
         if (next != state) {
             state = next;
-            add(new StateChange(zab.self(), context.wallMillis, next, role.leader()));
+            add(new StateChange(context.self(), context.wallMillis, next, role.leader()));
         }
     }
 
@@ -143,7 +142,7 @@ public final class Trends {
 
     /** Sends the existing history to a peer, once per connection. */
     void inform(long peer) {
-        if (informed.contains(peer) || !zab.takesTrends(peer)) {
+        if (informed.contains(peer) || !zab.hasRoomForSideMessage(peer)) {
             return;
         }
         informed.add(peer);
@@ -152,8 +151,8 @@ public final class Trends {
             // as lost only because it was itself cut off by a partition.
             member.changes().stream()
                     .filter(change -> change.state() != State.LOST && change.state() != State.RETURNED)
-                    .forEach(change -> zab.sendTrend(peer, change));
-            member.samples().forEach(sample -> zab.sendTrend(peer, sample));
+                    .forEach(change -> context.offer(peer, change));
+            member.samples().forEach(sample -> context.offer(peer, sample));
         }
     }
 
@@ -163,16 +162,16 @@ public final class Trends {
     }
 
     /** Stores and forwards a peer's sample or state change, unless it is already known. */
-    void received(long from, PeerMessage entry) {
+    void received(long from, SideMessage entry) {
         if (entry instanceof Sample sample ? add(sample) : add((StateChange) entry)) {
             pass(entry, from);
         }
     }
 
-    private void pass(PeerMessage entry, long except) {
+    private void pass(SideMessage entry, long except) {
         for (long peer : informed) {
             if (peer != except) {
-                zab.sendTrend(peer, entry);
+                context.offer(peer, entry);
             }
         }
     }
@@ -213,7 +212,7 @@ public final class Trends {
     }
 
     private boolean isMember(long id) {
-        return id == zab.self() || zab.ensembleConfig().members().containsKey(id);
+        return id == context.self() || zab.ensembleConfig().members().containsKey(id);
     }
 
     private boolean isRecent(Sample sample) {

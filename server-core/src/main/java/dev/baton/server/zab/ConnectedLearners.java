@@ -1,6 +1,5 @@
 package dev.baton.server.zab;
 
-import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.zab.identity.EnsembleId;
 import dev.baton.server.zab.identity.HistoryEnd;
 import dev.baton.server.zab.log.Zxid;
@@ -11,7 +10,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The learners that are connected to the leader or to an observer master, ordered by server ID. */
@@ -78,39 +76,6 @@ final class ConnectedLearners {
         return byId.values().stream().filter(LearnerProgress::isSynced).toList();
     }
 
-    int countVoters() {
-        return count(this::isActiveVoter);
-    }
-
-    int countServingVoters() {
-        return count(learner -> isActiveVoter(learner) && isServing(learner));
-    }
-
-    int countNonVoters() {
-        return count(learner -> !isActiveVoter(learner));
-    }
-
-    int countServingObservers() {
-        return count(learner -> learner.observer && isServing(learner));
-    }
-
-    /** Returns the number of serving followers that are not voters yet. */
-    int countServingNonVotingFollowers() {
-        return count(learner -> !learner.observer && !isActiveVoter(learner) && isServing(learner));
-    }
-
-    private int count(Predicate<LearnerProgress> condition) {
-        return (int) byId.values().stream().filter(condition).count();
-    }
-
-    private boolean isActiveVoter(LearnerProgress learner) {
-        return !learner.observer && context.active().isVoter(learner.id);
-    }
-
-    private static boolean isServing(LearnerProgress learner) {
-        return learner.stage == LearnerProgress.Stage.SERVING;
-    }
-
     /** Returns whether member {@code id} is connected as a follower rather than an observer. */
     boolean isVoting(long id) {
         LearnerProgress learner = byId.get(id);
@@ -120,15 +85,6 @@ final class ConnectedLearners {
     /** Returns whether this member and the connected voters form a quorum. */
     boolean isQuorum() {
         return context.quorum().isQuorum(sid -> sid == context.self() || isVoting(sid));
-    }
-
-    /** Returns whether this member and its serving followers form a quorum of {@code next}. */
-    boolean isServedQuorum(QuorumVerifier next) {
-        return next.isQuorum(sid -> {
-            LearnerProgress learner = byId.get(sid);
-            return sid == context.self()
-                    || learner != null && !learner.observer && learner.stage == LearnerProgress.Stage.SERVING;
-        });
     }
 
     /**

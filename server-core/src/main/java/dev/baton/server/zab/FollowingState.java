@@ -167,13 +167,9 @@ final class FollowingState implements RoleState {
         return master;
     }
 
-    boolean relaysAdminCommands() {
-        return exchanges(PeerFeatures.ADMIN_RELAY);
-    }
-
-    /** Returns whether this learner is serving, and both ends of its connection support a feature. */
-    boolean exchanges(int feature) {
-        return stage == Stage.SERVING && PeerFeatures.has(leaderFeatures, feature);
+    /** Returns whether this learner is serving, and both ends of its connection support side messages. */
+    boolean takesSideMessages() {
+        return stage == Stage.SERVING && PeerFeatures.has(leaderFeatures, PeerFeatures.SIDE_MESSAGES);
     }
 
     boolean followsBaton() {
@@ -408,11 +404,7 @@ final class FollowingState implements RoleState {
             context.leave(TransitionReason.PROTOCOL_VIOLATION);
         }
         limitBuffer(nowNanos);
-        return switch (message.kind()) {
-            case REVALIDATED, SAMPLE, STATE_CHANGE, DIGESTS, HEALTH -> allowed;
-            case ADMIN_CALL, ADMIN_REPLY -> allowed;
-            default -> false;
-        };
+        return allowed && (message instanceof PeerMessage.Revalidated || message instanceof PeerMessage.Side);
     }
 
     private boolean onLeaderInfo(PeerMessage.LeaderInfo info) {
@@ -743,11 +735,8 @@ final class FollowingState implements RoleState {
                 }
                 yield true;
             }
-            case ADMIN_CALL, ADMIN_REPLY -> relaysAdminCommands();
             case REVALIDATED, NEW_LEADER, UP_TO_DATE -> true;
-            case SAMPLE, STATE_CHANGE -> exchanges(PeerFeatures.TRENDS);
-            case HEALTH -> exchanges(PeerFeatures.HEALTH);
-            case DIGESTS -> PeerFeatures.has(leaderFeatures, PeerFeatures.DIGESTS);
+            case SIDE -> takesSideMessages();
             default -> false;
         };
     }
@@ -873,11 +862,9 @@ final class FollowingState implements RoleState {
         }
     }
 
-    /** Forwards a message to the leader if this member is serving, and drops it otherwise. */
-    void forward(PeerMessage message) {
-        if (stage == Stage.SERVING) {
-            context.send(master, message);
-        }
+    /** Returns whether the server may send a message to the leader or observer master now. */
+    boolean canForward(PeerMessage message) {
+        return message instanceof PeerMessage.Side ? takesSideMessages() : stage == Stage.SERVING;
     }
 
     /** Records active sessions, to be reported in the next reply to a ping. */

@@ -208,11 +208,8 @@ final class LeadingState implements RoleState {
             case ACK -> onAck(nowNanos, learner, ((PeerMessage.Ack) message).zxid());
             case PONG -> readIndex.onPong(learner);
             case REQUEST, REVALIDATE -> learner.isSynced();
-            case ADMIN_CALL, ADMIN_REPLY -> learner.relaysAdminCommands();
-            case SAMPLE, STATE_CHANGE -> learner.exchanges(PeerFeatures.TRENDS);
-            case HEALTH -> learner.exchanges(PeerFeatures.HEALTH);
             case PROGRESS -> onProgress(nowNanos, learner);
-            case DIGESTS -> learner.exchangesDigests();
+            case SIDE -> learner.takesSideMessages();
             default -> false;
         };
         if (!allowed) {
@@ -228,10 +225,9 @@ final class LeadingState implements RoleState {
     /** Returns whether a valid message from a learner must be passed on to the server. */
     static boolean isForServer(PeerMessage message) {
         return switch (message.kind()) {
-            case ADMIN_CALL, ADMIN_REPLY -> true;
             case REQUEST -> !((PeerMessage.Request) message).isSync();
             case PONG -> !((PeerMessage.Pong) message).touched().isEmpty();
-            case REVALIDATE, SAMPLE, STATE_CHANGE, DIGESTS, HEALTH -> true;
+            case REVALIDATE, SIDE -> true;
             default -> false;
         };
     }

@@ -156,6 +156,7 @@ final class LearnerProgress {
         boolean serving = stage == Stage.SERVING;
         return new LearnerStatus(
                 id,
+                observer,
                 serving,
                 serving && answeredAt <= pingedAt ? nowNanos - pingedAt : 0,
                 history.countBetween(observer ? sent : acked, history.last()),
@@ -170,17 +171,9 @@ final class LearnerProgress {
         return stage.compareTo(Stage.SYNCED) >= 0;
     }
 
-    boolean relaysAdminCommands() {
-        return exchanges(PeerFeatures.ADMIN_RELAY);
-    }
-
-    /** Returns whether the learner is serving, and both ends of its connection support a feature. */
-    boolean exchanges(int feature) {
-        return stage == Stage.SERVING && PeerFeatures.has(features, feature);
-    }
-
-    boolean exchangesDigests() {
-        return exchanges(PeerFeatures.DIGESTS);
+    /** Returns whether the learner is serving, and both ends of its connection support side messages. */
+    boolean takesSideMessages() {
+        return stage == Stage.SERVING && PeerFeatures.has(features, PeerFeatures.SIDE_MESSAGES);
     }
 
     /** Returns whether the transfer of the history has begun, and the learner has not acknowledged it yet. */

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of a connected learner, as the leader shows it to operators.
  *
+ * @param observer whether the learner connected as an observer, and so acknowledges no proposals
  * @param serving whether the leader has brought the learner up to date
  * @param silentNanos the age of the oldest unanswered ping, or 0 if there is none
  * @param lagCount the number of transactions that the learner has not acknowledged; for an observer, those not yet sent
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record LearnerStatus(
         long id,
+        boolean observer,
         boolean serving,
         long silentNanos,
         long lagCount,

@@ -120,7 +120,7 @@ final class LearnerStream {
             if (!established) {
                 context.log.releaseUncommitted();
             }
-            context.snapshotRequests.add(learner.id);
+            context.ready.requestSnapshot(learner.id);
         } else {
             learner.streamedUpTo = context.log.windowFloor();
             context.ready.add(new PeerCommand.StreamLog(learner.id, plan.from(), context.log.windowFloor()));

@@ -54,12 +54,9 @@ final class ObserverMaster {
         boolean allowed = switch (message.kind()) {
             case ACK_EPOCH -> onAckEpoch(observer, (PeerMessage.AckEpoch) message);
             case ACK -> onNewLeaderAck(nowNanos, observer, ((PeerMessage.Ack) message).zxid());
-            case ADMIN_CALL, ADMIN_REPLY -> observer.relaysAdminCommands();
             case PONG, REQUEST, REVALIDATE -> observer.isSynced();
-            case SAMPLE, STATE_CHANGE -> observer.exchanges(PeerFeatures.TRENDS);
-            case HEALTH -> observer.exchanges(PeerFeatures.HEALTH);
             case PROGRESS -> true;
-            case DIGESTS -> observer.exchangesDigests();
+            case SIDE -> observer.takesSideMessages();
             default -> false;
         };
         if (!allowed) {

@@ -38,8 +38,8 @@ public final class PeerFeatures {
      */
     public static final int HISTORY_REPORTS = 32;
 
-    /** The member exchanges {@link PeerMessage.Sample} and {@link PeerMessage.StateChange} while it serves. */
-    public static final int TRENDS = 64;
+    /** The member exchanges {@link PeerMessage.Side} messages while it serves. */
+    public static final int SIDE_MESSAGES = 64;
 
     /** The learner can resume its connection on another socket. Only the transport uses this feature. */
     public static final int RESUMABLE = 256;
@@ -50,20 +50,11 @@ public final class PeerFeatures {
      */
     public static final int PROGRESS = 1024;
 
-    /** The member exchanges {@link PeerMessage.Digests} while it serves. */
-    public static final int DIGESTS = 2048;
-
     /**
      * The sender of a LearnerInfo is requesting a {@link SafetyCopy} instead of following. This is a request rather
      * than a capability, so it is not part of {@link #ALL}.
      */
     public static final int SAFETY_COPY = 4096;
-
-    /** The member exchanges {@link PeerMessage.AdminCall} and {@link PeerMessage.AdminReply} while it serves. */
-    public static final int ADMIN_RELAY = 8192;
-
-    /** The member exchanges {@link PeerMessage.Health} while it serves. */
-    public static final int HEALTH = 16384;
 
     /** All features that this version supports. */
     public static final int ALL = CUMULATIVE
@@ -72,12 +63,9 @@ public final class PeerFeatures {
             | MEMBER_LISTS
             | NAMED_LEADER
             | HISTORY_REPORTS
-            | TRENDS
-            | ADMIN_RELAY
+            | SIDE_MESSAGES
             | RESUMABLE
-            | PROGRESS
-            | DIGESTS
-            | HEALTH;
+            | PROGRESS;
 
     private PeerFeatures() {}
 

@@ -7,7 +7,6 @@ import dev.baton.server.zab.log.LogEntry;
 import dev.baton.server.zab.log.Zxid;
 import java.util.Arrays;
 import java.util.List;
-import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,13 +39,8 @@ public sealed interface PeerMessage {
         SYNC,
         REVALIDATE,
         REVALIDATED,
-        ADMIN_CALL,
-        ADMIN_REPLY,
-        SAMPLE,
-        STATE_CHANGE,
         PROGRESS,
-        DIGESTS,
-        HEALTH
+        SIDE
     }
 
     /** Returns the type of this message. */
@@ -334,104 +328,6 @@ public sealed interface PeerMessage {
         }
     }
 
-    /**
-     * Both directions, with {@link PeerFeatures#ADMIN_RELAY}: an operator's command. The member that received it from
-     * the operator has already checked the permissions.
-     *
-     * @param id the call's ID, unique for its sender
-     * @param member the member that is to execute the command
-     * @param command the name and the URL-encoded parameters, for example {@code move_leader?to=3}
-     */
-    record AdminCall(long id, long member, String command) implements PeerMessage {
-        @Override
-        public Kind kind() {
-            return Kind.ADMIN_CALL;
-        }
-    }
-
-    /**
-     * The response to an {@link AdminCall}.
-     *
-     * @param status an HTTP status code
-     * @param body a gzipped JSON object if the status is 200, otherwise an error message in UTF-8
-     */
-    record AdminReply(long id, int status, byte[] body) implements PeerMessage {
-        @Override
-        public Kind kind() {
-            return Kind.ADMIN_REPLY;
-        }
-
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof AdminReply that
-                    && id == that.id
-                    && status == that.status
-                    && Arrays.equals(body, that.body);
-        }
-
-        @Override
-        public int hashCode() {
-            return Long.hashCode(id);
-        }
-
-        @Override
-        public String toString() {
-            return "AdminReply[id=" + id + ", status=" + status + ", bytes=" + body.length + "]";
-        }
-    }
-
-    /**
-     * Both directions, with {@link PeerFeatures#TRENDS}: a member's metrics for one interval.
-     *
-     * @param wallMillis the end of the interval, by that member's clock
-     * @param requestCount the number of requests that it answered
-     * @param readMicros the 99th percentile of its read latency, or {@link #NONE}; likewise for writes and fsyncs
-     * @param lags the number of transactions by which each of its learners lags
-     */
-    record Sample(
-            long member,
-            long wallMillis,
-            long requestCount,
-            long readMicros,
-            long writeMicros,
-            long syncMicros,
-            int connectionCount,
-            SortedMap<Long, Long> lags)
-            implements PeerMessage {
-        /** The percentile value for an interval with no such operations. */
-        public static final long NONE = -1;
-
-        @Override
-        public Kind kind() {
-            return Kind.SAMPLE;
-        }
-    }
-
-    /**
-     * Both directions, with {@link PeerFeatures#TRENDS}: a member has changed state.
-     *
-     * @param leader the leader of that member, or {@link RoleChange#NO_LEADER}
-     */
-    record StateChange(long member, long wallMillis, State state, long leader) implements PeerMessage {
-        /**
-         * The member states. Their order is part of the protocol. All but the last two are reported by a member about
-         * itself.
-         */
-        public enum State {
-            ELECTION,
-            SYNCHRONIZATION,
-            FOLLOWING,
-            LEADING,
-            LOST,
-            RETURNED
-        }
-
-        @Override
-        public Kind kind() {
-            return Kind.STATE_CHANGE;
-        }
-    }
-
     /** Learner to leader, with {@link PeerFeatures#PROGRESS}: the learner is still receiving or loading entries. */
     record Progress() implements PeerMessage {
         @Override
@@ -441,28 +337,28 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * Both directions, with {@link PeerFeatures#DIGESTS}: the digests of data trees at one zxid. The leader sends those
-     * that it knows, and a learner replies with its own once it has applied that zxid.
-     *
-     * @param digests the digest of each member
+     * Both directions, with {@link PeerFeatures#SIDE_MESSAGES}: bytes from one server to another, which the ZAB core
+     * carries but does not interpret.
      */
-    record Digests(long zxid, SortedMap<Long, Long> digests) implements PeerMessage {
+    record Side(byte[] payload) implements PeerMessage {
         @Override
         public Kind kind() {
-            return Kind.DIGESTS;
+            return Kind.SIDE;
         }
-    }
 
-    /**
-     * Both directions, with {@link PeerFeatures#HEALTH}: the state of members, for operators. A learner reports on itself
-     * and its observers, and its leader or observer master reports on all members. Each message replaces the last one.
-     *
-     * @param states the encoded presence and conditions of each member
-     */
-    record Health(SortedMap<Long, Long> states) implements PeerMessage {
         @Override
-        public Kind kind() {
-            return Kind.HEALTH;
+        public boolean equals(Object other) {
+            return other instanceof Side that && Arrays.equals(payload, that.payload);
+        }
+
+        @Override
+        public int hashCode() {
+            return Arrays.hashCode(payload);
+        }
+
+        @Override
+        public String toString() {
+            return "Side[bytes=" + payload.length + "]";
         }
     }
 }

@@ -14,7 +14,8 @@ final class ReadIndexTracker {
      * @param learner the learner connection that the request came from, or null for a local client. Learners match
      *     replies to requests by order, so the leader must never reply on a later connection from the same learner
      */
-    record PendingSync(ZabContext context, @Nullable LearnerProgress learner, PeerMessage.Request request) implements LeaderPolicy.Sync {
+    record PendingSync(ZabContext context, @Nullable LearnerProgress learner, PeerMessage.Request request)
+            implements LeaderPolicy.Sync {
         @Override
         public boolean isLocal() {
             return learner == null;

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The storage and network work produced by one turn of the event loop. The caller processes the three lists in order
- * and then calls {@link #clear()}.
+ * and then calls {@link #clear()}. Snapshot requests and closed connections are for the server instead, which polls them
+ * after each event.
  *
  * <p>LEADERINFO, ACKEPOCH and the ACK of NEWLEADER promise an epoch, so each is held back until a given storage
  * operation is durable. The ACK of a proposal is not held here, since a follower creates it only after the fsync. Other
@@ -24,6 +25,8 @@ public abstract class Ready {
     private final List<EnsembleConfigChange> ensembleChanges = new ArrayList<>();
     private final List<PeerCommand> peerCommands = new ArrayList<>();
     private final ArrayDeque<Held> held = new ArrayDeque<>();
+    private final ArrayDeque<Long> snapshotRequests = new ArrayDeque<>();
+    private final ArrayDeque<PeerCommand.Disconnect> disconnects = new ArrayDeque<>();
     private long durableToken;
 
     /** Returns the storage operations, in the order in which they must be submitted. */
@@ -42,6 +45,19 @@ public abstract class Ready {
     /** Returns the commands for connections to other members, in order. */
     public List<PeerCommand> peerCommands() {
         return Collections.unmodifiableList(peerCommands);
+    }
+
+    /**
+     * Polls for a learner that needs a snapshot of the tree. {@link ZabMachine#transferEnded} must follow, unless the
+     * learner disconnects.
+     */
+    public @Nullable Long pollSnapshotRequest() {
+        return snapshotRequests.poll();
+    }
+
+    /** Polls for a quorum connection that this member has closed. */
+    public PeerCommand.@Nullable Disconnect pollDisconnect() {
+        return disconnects.poll();
     }
 
     /** Returns whether there is no work to carry out. */
@@ -68,6 +84,17 @@ public abstract class Ready {
 
     void add(EnsembleConfigChange change) {
         ensembleChanges.add(change);
+    }
+
+    void requestSnapshot(long learner) {
+        snapshotRequests.add(learner);
+    }
+
+    /** Closes a quorum connection, and lets the server know. */
+    void disconnect(PeerCommand.Disconnect command) {
+        forget(command.peer());
+        add(command);
+        disconnects.add(command);
     }
 
     /** Queues a message to be sent once all storage operations up to {@code token} are durable. */

@@ -69,7 +69,7 @@ final class SafetyCopy {
                     from,
                     new PeerMessage.LeaderInfo(
                             Zxid.NONE, PeerMessage.LearnerInfo.PROTOCOL_VERSION, FEATURES, context.guard.id()));
-            context.snapshotRequests.add(from);
+            context.ready.requestSnapshot(from);
         } else {
             receivers.remove(from);
             context.disconnect(from, TransitionReason.NOT_LEADING);

@@ -1,11 +1,11 @@
 package dev.baton.server.zab;
 
-import java.util.function.Consumer;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.zab.election.ElectionSettings;
 import dev.baton.server.zab.log.Zxid;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -224,7 +224,19 @@ public record ZabConfig(
     private ZabConfig with(Consumer<Copy> change) {
         Copy copy = new Copy();
         change.accept(copy);
-        return new ZabConfig(self, copy.ensembleConfig, copy.timing, copy.election, copy.window, copy.features, copy.counterMax, copy.reconfiguration, copy.newEnsembleId, copy.isStandalone, copy.observerMasterPort, copy.leaderPolicy);
+        return new ZabConfig(
+                self,
+                copy.ensembleConfig,
+                copy.timing,
+                copy.election,
+                copy.window,
+                copy.features,
+                copy.counterMax,
+                copy.reconfiguration,
+                copy.newEnsembleId,
+                copy.isStandalone,
+                copy.observerMasterPort,
+                copy.leaderPolicy);
     }
 
     /** A mutable copy of the components, so that each {@code with} method names only the one that it changes. */
@@ -235,7 +247,10 @@ public record ZabConfig(
         WindowLimits window = window();
         int features = features();
         long counterMax = counterMax();
-        @Nullable Reconfiguration reconfiguration = reconfiguration();
+
+        @Nullable
+        Reconfiguration reconfiguration = reconfiguration();
+
         long newEnsembleId = newEnsembleId();
         boolean isStandalone = isStandalone();
         int observerMasterPort = observerMasterPort();

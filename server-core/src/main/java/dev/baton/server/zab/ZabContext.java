@@ -80,9 +80,7 @@ final class ZabContext {
      */
     private long overtakenLeader = NOBODY;
 
-    // The server drains these result queues after each event, so they stay short.
-    final ArrayDeque<Long> snapshotRequests = new ArrayDeque<>();
-    final ArrayDeque<PeerCommand.Disconnect> disconnects = new ArrayDeque<>();
+    /** The server drains this queue after each event, so it stays short. */
     final ArrayDeque<RoleChange> roleChanges = new ArrayDeque<>();
 
     /** The syncs that a quorum has confirmed, in request order. */
@@ -525,10 +523,7 @@ final class ZabContext {
 
     /** Closes the quorum connection to a peer, or cancels the attempt to open it. */
     void close(long peer, TransitionReason reason) {
-        PeerCommand.Disconnect command = new PeerCommand.Disconnect(peer, reason);
-        ready.forget(peer);
-        ready.add(command);
-        disconnects.add(command);
+        ready.disconnect(new PeerCommand.Disconnect(peer, reason));
     }
 
     void role(PeerState role, ZabPhase phase, long leader, long epoch, TransitionReason reason) {

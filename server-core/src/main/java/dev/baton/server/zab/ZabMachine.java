@@ -1,7 +1,6 @@
 package dev.baton.server.zab;
 
 import dev.baton.server.ensemble.EnsembleConfig;
-import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.zab.election.Election;
 import dev.baton.server.zab.election.ElectionResult;
 import dev.baton.server.zab.election.HistoryReport;
@@ -11,6 +10,7 @@ import dev.baton.server.zab.election.Vote;
 import dev.baton.server.zab.log.InvariantViolationException;
 import dev.baton.server.zab.log.LogEntry;
 import dev.baton.server.zab.log.Zxid;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>Only one thread at a time may use this object.
  *   <li>This class never calls the server. While {@link #takeProgress()} returns true, the server drains the results
- *       with the {@code poll} methods, in the order in which they are declared.
+ *       with the {@code poll} methods of {@link Ready} and then of this class, in the order in which they are declared.
  *   <li>A single storage thread executes the {@link StorageOp}s in order. After a crash, none of them may be visible
  *       without all earlier ones.
  *   <li>The caller invokes {@link #deadline()} once {@link #nextDeadlineNanos()} has passed. Extra calls are harmless.
@@ -173,7 +173,7 @@ public final class ZabMachine {
      * this member.
      *
      * @return whether the server must act on the message. This is the case for forwarded writes, session revalidations
-     *     and their replies, sessions in a {@link PeerMessage.Pong}, metric samples, state changes and digests
+     *     and their replies, sessions in a {@link PeerMessage.Pong}, and side messages
      */
     public boolean received(long peer, PeerMessage message) {
         boolean forServer = false;
@@ -274,82 +274,38 @@ public final class ZabMachine {
         settle();
     }
 
-    /** Sends a message to the leader, or drops it if this member is not a serving learner. */
-    public void forward(PeerMessage message) {
-        if (role instanceof FollowingState following) {
-            following.forward(message);
+    /**
+     * Sends a message from the server to the {@link #master()} or to a learner. It is dropped unless the learner's end
+     * of the connection is synchronized, and a side message also unless the peer is one of the
+     * {@link ZabStatus#sidePeers}.
+     *
+     * @return whether the message was sent
+     */
+    public boolean send(long peer, PeerMessage message) {
+        boolean open;
+        if (role instanceof FollowingState following && following.master() == peer) {
+            open = following.canForward(message);
+        } else {
+            LearnerProgress learner = learner(peer);
+            open = learner != null
+                    && (message instanceof PeerMessage.Side ? learner.takesSideMessages() : learner.isSynced());
         }
-    }
-
-    /** Sends a message to a learner, or drops it if that learner is not synchronized with this member. */
-    public void reply(long learner, PeerMessage message) {
-        ConnectedLearners all = connectedLearners();
-        LearnerProgress found = all == null ? null : all.find(learner);
-        if (found != null && found.isSynced()) {
-            context.send(learner, message);
+        if (open) {
+            context.send(peer, message);
         }
-    }
-
-    /** Sends a metrics sample or a state change to a peer. Drops it unless {@link #takesTrends} is true. */
-    public void sendTrend(long peer, PeerMessage entry) {
-        if (takesTrends(peer)) {
-            context.send(peer, entry);
-        }
-    }
-
-    /** Returns whether a peer has announced {@link PeerFeatures#TRENDS}, is serving, and is not congested. */
-    public boolean takesTrends(long peer) {
-        return canSend(peer, PeerFeatures.TRENDS);
-    }
-
-    /** Sends a health report to a peer. Returns false if the peer does not support it, or cannot accept it now. */
-    public boolean sendHealth(long peer, PeerMessage.Health report) {
-        if (!canSend(peer, PeerFeatures.HEALTH)) {
-            return false;
-        }
-        context.send(peer, report);
-        return true;
+        return open;
     }
 
     /**
-     * Returns whether this member is following a Baton server, that is, one that has announced any
-     * {@link PeerFeatures}.
+     * Returns whether a side message can be sent to a peer without adding to a congested connection. {@link #send}
+     * ignores congestion, because only the server knows which messages can wait.
      */
-    public boolean followsBaton() {
-        return role instanceof FollowingState following && following.followsBaton();
-    }
-
-    private boolean canSend(long peer, int feature) {
+    public boolean hasRoomForSideMessage(long peer) {
         if (role instanceof FollowingState following && following.master() == peer) {
-            return following.exchanges(feature);
+            return following.takesSideMessages();
         }
-        ConnectedLearners all = connectedLearners();
-        LearnerProgress found = all == null ? null : all.find(peer);
-        return found != null && found.exchanges(feature) && !found.congested;
-    }
-
-    /** Sends an admin command or its reply to a peer. Drops it unless {@link #relaysAdminCommands} is true. */
-    public void sendAdminMessage(long peer, PeerMessage message) {
-        if (relaysAdminCommands(peer)) {
-            context.send(peer, message);
-        }
-    }
-
-    /** Returns whether a peer is connected, is serving, and has announced {@link PeerFeatures#ADMIN_RELAY}. */
-    public boolean relaysAdminCommands(long peer) {
-        if (role instanceof FollowingState following && following.master() == peer) {
-            return following.relaysAdminCommands();
-        }
-        ConnectedLearners all = connectedLearners();
-        LearnerProgress found = all == null ? null : all.find(peer);
-        return found != null && found.relaysAdminCommands();
-    }
-
-    /** Returns whether a peer is a learner of this member whose connection is congested. */
-    public boolean isCongested(long peer) {
-        ConnectedLearners all = connectedLearners();
-        LearnerProgress found = all == null ? null : all.find(peer);
-        return found != null && found.congested;
+        LearnerProgress learner = learner(peer);
+        return learner != null && learner.takesSideMessages() && !learner.congested;
     }
 
     /** Records sessions that were active on this learner. They are reported to the leader in the next ping reply. */
@@ -369,33 +325,14 @@ public final class ZabMachine {
         settle();
     }
 
-    /** Returns the serving learners of this member that have announced {@link PeerFeatures#DIGESTS}. */
-    public List<Long> learnersWithDigests() {
-        ConnectedLearners all = connectedLearners();
-        return all == null
-                ? List.of()
-                : all.all().stream()
-                        .filter(LearnerProgress::exchangesDigests)
-                        .map(learner -> learner.id)
-                        .toList();
-    }
-
     /**
      * Leaves the current role because this member's data differs from a quorum's. The member does not vote until it has
      * installed a snapshot from a leader. It keeps its log until then, so it never has less than it acknowledged.
+     *
+     * @param repair whether to ask the next leader for that snapshot, rather than stay out of the ensemble
      */
-    public void repairDivergedData() {
-        context.staysOut = false;
-        leaveWithDivergedData();
-    }
-
-    /** Like {@link #repairDivergedData()}, but stays out of the ensemble instead of repairing the data. */
-    public void stayOutWithDivergedData() {
-        context.staysOut = true;
-        leaveWithDivergedData();
-    }
-
-    private void leaveWithDivergedData() {
+    public void leaveWithDivergedData(boolean repair) {
+        context.staysOut = !repair;
         context.setDiverged(true);
         context.leave(TransitionReason.DATA_DIFFERS);
         settle();
@@ -415,7 +352,8 @@ public final class ZabMachine {
      * Replaces all data of a standalone server with the snapshot that the storage has received, which has a later zxid.
      */
     public void restore(long zxid) {
-        InvariantViolationException.unless(isStandalone(), () -> "only a standalone server can restore a snapshot");
+        InvariantViolationException.unless(
+                context.config.isStandalone(), () -> "only a standalone server can restore a snapshot");
         servingLeader().restore(zxid);
         settle();
     }
@@ -427,19 +365,6 @@ public final class ZabMachine {
         boolean taken = progress;
         progress = false;
         return taken;
-    }
-
-    /**
-     * Polls for a learner that needs a snapshot of the tree. {@link #transferEnded} must follow, unless the learner
-     * disconnects.
-     */
-    public @Nullable Long pollSnapshotRequest() {
-        return context.snapshotRequests.poll();
-    }
-
-    /** Polls for a quorum connection that this member has closed. */
-    public PeerCommand.@Nullable Disconnect pollDisconnect() {
-        return context.disconnects.poll();
     }
 
     /**
@@ -470,14 +395,40 @@ public final class ZabMachine {
 
     // ---- queries ----
 
-    /** Returns this member's server ID. */
-    public long self() {
-        return context.self();
-    }
-
-    /** Returns whether this is a standalone server. */
-    public boolean isStandalone() {
-        return context.config.isStandalone();
+    /**
+     * Returns this member's state. This allocates, so the few values that the server needs for each request or each
+     * turn of the event loop have their own methods.
+     */
+    public ZabStatus status() {
+        List<Long> sidePeers = new ArrayList<>();
+        if (role instanceof FollowingState following && following.takesSideMessages()) {
+            sidePeers.add(following.master());
+        }
+        List<LearnerStatus> learners = new ArrayList<>();
+        ConnectedLearners connected = connectedLearners();
+        for (LearnerProgress learner : connected == null ? List.<LearnerProgress>of() : connected.all()) {
+            learners.add(learner.status(context.log.history(), now()));
+            if (learner.takesSideMessages()) {
+                sidePeers.add(learner.id);
+            }
+        }
+        return new ZabStatus(
+                context.acceptedEpoch(),
+                context.config.isStandalone() ? Zxid.epoch(context.log.last()) : context.currentEpoch(),
+                context.log.committed(),
+                context.quorum(),
+                context.pending() != null,
+                context.diverged,
+                context.isStorageIdle() ? 0 : now() - context.storageWaitingSince(),
+                context.waits.current(role instanceof LookingState),
+                role instanceof FollowingState following && following.followsBaton(),
+                sidePeers,
+                learners,
+                context.snapshotSyncCount,
+                context.logSyncCount,
+                role instanceof LeadingState leading ? leading.pendingSyncCount() : 0,
+                role instanceof LeadingState leading && leading.move().isRunning(),
+                isServingLeader() ? servingLeader().move().bestFollower(now()) : ZabContext.NOBODY);
     }
 
     /** Returns whether this member leads and accepts proposals. */
@@ -495,63 +446,13 @@ public final class ZabMachine {
         return context.nextZxid();
     }
 
-    /** Returns the token of the last storage operation that builds a new tree, or 0 if there was none. */
-    public long requestedTreeToken() {
-        return context.treeToken;
-    }
-
     /**
-     * Returns whether the server should drop its tree to free heap for a snapshot that the storage is about to load.
+     * Returns the token of the last storage operation that builds a new tree, or 0 if there was none. Returns
+     * {@link Long#MAX_VALUE} while the storage is loading a snapshot whose installation has no token yet. Until the
+     * server has the tree with this token, it should drop its old one to free heap.
      */
-    public boolean isTreeDropped() {
-        return context.treeDropped;
-    }
-
-    /** Returns whether this member has diverged from a quorum and has not installed a snapshot since. */
-    public boolean isDiverged() {
-        return context.diverged;
-    }
-
-    /** Returns the effective quorum. During a reconfiguration, it covers both configurations. */
-    public QuorumVerifier quorum() {
-        return context.quorum();
-    }
-
-    /** Returns how many learners this member has synchronized with a snapshot. */
-    public long snapshotSyncCount() {
-        return context.snapshotSyncCount;
-    }
-
-    /** Returns how many learners this member has synchronized from the log. */
-    public long logSyncCount() {
-        return context.logSyncCount;
-    }
-
-    /** Returns the number of voters that are connected to this leader. */
-    public int followerCount() {
-        return role instanceof LeadingState leading ? leading.learners().countVoters() : 0;
-    }
-
-    /** Returns the number of voters that this leader serves. */
-    public int syncedFollowerCount() {
-        return role instanceof LeadingState leading ? leading.learners().countServingVoters() : 0;
-    }
-
-    /** Returns the number of non-voting learners that are connected to this leader. */
-    public int observerCount() {
-        return role instanceof LeadingState leading ? leading.learners().countNonVoters() : 0;
-    }
-
-    /** Returns the number of observers that this member serves. */
-    public int syncedObserverCount() {
-        ConnectedLearners all = connectedLearners();
-        return all == null ? 0 : all.countServingObservers();
-    }
-
-    /** Returns the number of learners served by this member that joined as followers but do not vote. */
-    public int syncedNonVotingFollowerCount() {
-        ConnectedLearners all = connectedLearners();
-        return all == null ? 0 : all.countServingNonVotingFollowers();
+    public long requestedTreeToken() {
+        return context.treeDropped ? Long.MAX_VALUE : context.treeToken;
     }
 
     /** Returns the member from which this learner receives transactions, or -1 if this member is not a learner. */
@@ -559,44 +460,14 @@ public final class ZabMachine {
         return role instanceof FollowingState following ? following.master() : ZabContext.NOBODY;
     }
 
-    /** Returns the learners that are connected to this leader or observer master, ordered by server ID. */
-    public List<LearnerStatus> learners() {
-        ConnectedLearners all = connectedLearners();
-        return all != null
-                ? all.all().stream()
-                        .map(learner -> learner.status(context.log.history(), now()))
-                        .toList()
-                : List.of();
-    }
-
-    /** Returns the number of syncs waiting for a quorum to confirm that this member is still the leader. */
-    public int pendingSyncCount() {
-        return role instanceof LeadingState leading ? leading.pendingSyncCount() : 0;
-    }
-
     /** Returns the active configuration, as far as this member knows. */
     public EnsembleConfig ensembleConfig() {
         return context.active();
     }
 
-    /** Returns whether a new configuration has been proposed and is not yet known to be committed. */
-    public boolean isReconfiguring() {
-        return context.pending() != null;
-    }
-
-    /** Returns whether this leader and its serving followers form a quorum of {@code next}. */
-    public boolean isQuorumSynced(QuorumVerifier next) {
-        return role instanceof LeadingState leading && leading.learners().isServedQuorum(next);
-    }
-
-    /** Returns whether this leader is transferring leadership to another member. */
-    public boolean isLeaderMoving() {
-        return role instanceof LeadingState leading && leading.move().isRunning();
-    }
-
     /** Returns why this member cannot transfer leadership to the given member now, or null if it can. */
     public @Nullable String moveRefusal(long member) {
-        if (isStandalone()) {
+        if (context.config.isStandalone()) {
             return "A standalone server has no other members.";
         }
         return isServingLeader()
@@ -604,29 +475,9 @@ public final class ZabMachine {
                 : "This member is not the leader, or it cannot accept writes now.";
     }
 
-    /** Returns the follower that can take over as leader with the least delay, or -1 if there is none. */
-    public long bestFollower() {
-        return isServingLeader() ? servingLeader().move().bestFollower(now()) : ZabContext.NOBODY;
-    }
-
-    /** Returns what this member is waiting for in order to protect data, or null if it is not waiting deliberately. */
-    public @Nullable Wait waiting() {
-        return context.waits.current(role instanceof LookingState);
-    }
-
-    /** Returns how long the storage has had pending work without completing any, or 0 if it is idle. */
-    public long storageStalledNanos(long nowNanos) {
-        return context.isStorageIdle() ? 0 : nowNanos - context.storageWaitingSince();
-    }
-
     /** Returns the last zxid in the log, committed or not. */
     public long lastZxid() {
         return context.log.last();
-    }
-
-    /** Returns the last zxid that this member knows to be committed. */
-    public long committedZxid() {
-        return context.log.committed();
     }
 
     /** Returns the last zxid on this member's disk. */
@@ -637,15 +488,6 @@ public final class ZabMachine {
     /** Returns the last zxid applied to the tree. */
     public long appliedZxid() {
         return context.log.applied();
-    }
-
-    public long acceptedEpoch() {
-        return context.acceptedEpoch();
-    }
-
-    /** Returns the epoch of the history. For a standalone server, this is the epoch of its last transaction. */
-    public long currentEpoch() {
-        return isStandalone() ? Zxid.epoch(context.log.last()) : context.currentEpoch();
     }
 
     /** Throws an exception if an invariant does not hold. The check is fast enough for production. */
@@ -684,6 +526,11 @@ public final class ZabMachine {
         }
         ObserverMaster master = observerMaster();
         return master == null ? null : master.observers();
+    }
+
+    private @Nullable LearnerProgress learner(long peer) {
+        ConnectedLearners all = connectedLearners();
+        return all == null ? null : all.find(peer);
     }
 
     private LeadingState servingLeader() {

@@ -105,7 +105,15 @@ public final class HostileRecords {
         if (type == PeerMessage.Request.class && random.nextInt(4) > 0) {
             return type.cast(forwarded(any(OpRequest.class)));
         }
+        if (type == PeerMessage.Side.class) {
+            byte[] payload = any(SideMessage.class).encode().payload();
+            return type.cast(new PeerMessage.Side(random.nextInt(4) == 0 ? corrupted(payload) : payload));
+        }
         if (type.isSealed()) {
+            // Side messages have several types of their own, which should each be as likely as any other message.
+            if (type == PeerMessage.class && random.nextInt(6) == 0) {
+                return type.cast(any(PeerMessage.Side.class));
+            }
             Class<?>[] subtypes = type.getPermittedSubclasses();
             return type.cast(any(subtypes[random.nextInt(subtypes.length)]));
         }

@@ -40,7 +40,7 @@ class IncompleteVoterTest {
     }
 
     private static List<Long> awaited(ZabProbe probe) {
-        Wait wait = probe.zab.waiting();
+        Wait wait = probe.zab.status().waiting();
         return wait == null ? List.of() : List.copyOf(wait.members());
     }
 

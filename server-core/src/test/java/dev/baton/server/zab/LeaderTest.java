@@ -292,7 +292,7 @@ class LeaderTest {
         assertThat(probe.take()).containsExactly("disconnect 1 PROTOCOL_VIOLATION");
         probe.from(2, new PeerMessage.Ack(E2));
         assertThat(probe.take()).startsWith("disconnect 2 PROTOCOL_VIOLATION");
-        assertThat(probe.zab.committedZxid()).isZero();
+        assertThat(probe.zab.status().committedZxid()).isZero();
     }
 
     /**
@@ -569,12 +569,14 @@ class LeaderTest {
         assertThat(probe.zab.appliedZxid()).as("the member received no commit").isEqualTo(E1 + 1);
         probe.elected(2).forget().promises(2, 3, 2, E2 + 5);
         assertThat(probe.take()).containsSubsequence("apply 0x300000001", "snapshot to 2");
-        assertThat(probe.zab.committedZxid()).as("no quorum has it yet").isLessThan(tail);
+        assertThat(probe.zab.status().committedZxid())
+                .as("no quorum has it yet")
+                .isLessThan(tail);
         probe.step(zab -> zab.transferEnded(2, tail, true));
         assertThat(probe.take()).containsExactly("to 2: NEWLEADER 0x400000000");
         probe.persistAll().from(2, new PeerMessage.Ack(Zxid.start(4)));
         assertThat(probe.take()).containsExactly("LEADING BROADCAST PROGRESS", "to 2: UPTODATE");
-        assertThat(probe.zab.committedZxid()).isEqualTo(tail);
+        assertThat(probe.zab.status().committedZxid()).isEqualTo(tail);
     }
 
     @Test

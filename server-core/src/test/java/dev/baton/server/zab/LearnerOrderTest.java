@@ -126,7 +126,7 @@ class LearnerOrderTest {
         assertThat(probe.zab.appliedZxid())
                 .as("%s, NEWLEADER at %s", order, newLeaderAt)
                 .isEqualTo(E2 + 2);
-        assertThat(probe.zab.committedZxid()).isEqualTo(E2 + 2);
+        assertThat(probe.zab.status().committedZxid()).isEqualTo(E2 + 2);
     }
 
     /** Builds all orders in which each commit comes after its proposal. */
@@ -361,7 +361,10 @@ class LearnerOrderTest {
     @Test
     void aDivergedMemberGivesNoPromiseShowsNoHistoryAndRefusesADiff() {
         ZabProbe probe = new ZabProbe(1, 3, ZabProbe.state(1, 1, Zxid.of(1, 1))).serveUnder(3, 2);
-        probe.step(core -> core.repairDivergedData()).settle(3, 3).linkUp(3).forget();
+        probe.step(core -> core.leaveWithDivergedData(/* repair= */ true))
+                .settle(3, 3)
+                .linkUp(3)
+                .forget();
 
         probe.from(3, new PeerMessage.LeaderInfo(Zxid.start(3), 0x10000, PeerFeatures.NONE));
         assertThat(probe.take()).anyMatch(output -> output.startsWith("to 3: ACKEPOCH -1 0x0"));

@@ -126,7 +126,7 @@ class ReconfigurationTest {
 
     /** Makes members 1 and 2 elect the probe and adopt its history. */
     private static void establish(ZabProbe probe, long round) {
-        long epoch = probe.zab.currentEpoch();
+        long epoch = probe.zab.status().currentEpoch();
         probe.persistAll().elected(round).pass(500 * ZabProbe.MILLI);
         probe.linkUp(1).from(1, probe.info(1, epoch));
         probe.linkUp(2).from(2, probe.info(2, epoch)).persistAll();
@@ -269,7 +269,7 @@ class ReconfigurationTest {
         assertThat(probe.take())
                 .startsWith("configure 1,2,3/@1 pending 3,4,5/@100000001", "#3 persist 0x100000001")
                 .contains("to 1: PROPOSAL 0x100000001", "to 4: PROPOSAL 0x100000001");
-        assertThat(probe.zab.isReconfiguring()).isTrue();
+        assertThat(probe.zab.status().isReconfiguring()).isTrue();
         probe.persistAll().from(1, new PeerMessage.Ack(E1 + 1)).from(2, new PeerMessage.Ack(E1 + 1));
         assertThat(probe.take()).as("all old voters, and one of the new").isEmpty();
         probe.from(5, new PeerMessage.Ack(E1 + 1));
@@ -279,7 +279,7 @@ class ReconfigurationTest {
                         "to 1: CommitAndActivate[zxid=4294967297, designatedLeader=3]",
                         "to 5: CommitAndActivate[zxid=4294967297, designatedLeader=3]",
                         "apply 0x100000001");
-        assertThat(probe.zab.isReconfiguring()).isFalse();
+        assertThat(probe.zab.status().isReconfiguring()).isFalse();
     }
 
     /** Removed members still receive and acknowledge everything, but their acknowledgements no longer count. */
@@ -477,7 +477,7 @@ class ReconfigurationTest {
                 .persistAll();
         probe.forget().from(3, new PeerMessage.Trunc(E1 + 1));
         assertThat(probe.take()).contains("configure 1,2,3/@1");
-        assertThat(probe.zab.isReconfiguring()).isFalse();
+        assertThat(probe.zab.status().isReconfiguring()).isFalse();
     }
 
     /**

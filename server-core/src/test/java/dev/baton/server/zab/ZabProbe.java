@@ -75,7 +75,7 @@ final class ZabProbe {
         for (LogEntry entry = zab.pollEntry(); entry != null; entry = zab.pollEntry()) {
             outputs.add("apply " + Zxid.format(entry.zxid()));
         }
-        for (Long learner = zab.pollSnapshotRequest(); learner != null; learner = zab.pollSnapshotRequest()) {
+        for (Long learner = ready.pollSnapshotRequest(); learner != null; learner = ready.pollSnapshotRequest()) {
             outputs.add("snapshot to " + learner);
         }
         for (PeerMessage.Request sync = zab.pollSync(); sync != null; sync = zab.pollSync()) {
@@ -167,7 +167,7 @@ final class ZabProbe {
 
     /** Makes all other voters elect this member in the given round. */
     ZabProbe elected(long round) {
-        Vote vote = new Vote(self, zab.lastZxid(), round, zab.currentEpoch());
+        Vote vote = new Vote(self, zab.lastZxid(), round, zab.status().currentEpoch());
         for (long voter = 1; voter <= voters; voter++) {
             if (voter != self) {
                 from(voter, new PeerMessage.Election(new Notification(PeerState.LOOKING, vote, "")));
@@ -197,8 +197,8 @@ final class ZabProbe {
 
     /** Makes this member the serving leader of these learners, which have the same history. */
     ZabProbe serving(long... learners) {
-        long accepted = zab.acceptedEpoch();
-        long current = zab.currentEpoch();
+        long accepted = zab.status().acceptedEpoch();
+        long current = zab.status().currentEpoch();
         long last = zab.lastZxid();
         elected();
         for (long learner : learners) {
@@ -206,7 +206,7 @@ final class ZabProbe {
         }
         persistAll();
         for (long learner : learners) {
-            from(learner, new PeerMessage.Ack(Zxid.start(zab.currentEpoch())));
+            from(learner, new PeerMessage.Ack(Zxid.start(zab.status().currentEpoch())));
         }
         persistAll();
         assertThat(zab.isServingLeader()).isTrue();

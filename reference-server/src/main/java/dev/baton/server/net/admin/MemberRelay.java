@@ -4,9 +4,9 @@ import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.statemachine.Server;
 import dev.baton.server.statemachine.ServerEvents;
 import dev.baton.server.statemachine.ServerView;
-import dev.baton.server.zab.PeerMessage;
-import dev.baton.server.zab.PeerMessage.AdminCall;
-import dev.baton.server.zab.PeerMessage.AdminReply;
+import dev.baton.server.statemachine.SideMessage;
+import dev.baton.server.statemachine.SideMessage.AdminCall;
+import dev.baton.server.statemachine.SideMessage.AdminReply;
 import dev.baton.server.zab.TransitionReason;
 import dev.baton.server.zab.ZabPhase;
 import dev.baton.server.zab.election.PeerState;
@@ -174,7 +174,7 @@ public final class MemberRelay implements ServerEvents {
         return master;
     }
 
-    private void send(long peer, PeerMessage message) {
+    private void send(long peer, SideMessage message) {
         server.accept(machine -> machine.sendAdminMessage(peer, message));
     }
 

@@ -25,13 +25,8 @@ enum PacketType {
     INFORM_AND_ACTIVATE(19),
     // The following types are Baton extensions. Their codes leave room for types that later versions of Apache
     // ZooKeeper may add.
-    ADMIN_CALL(1010),
-    ADMIN_REPLY(1011),
-    SAMPLE(1001),
-    STATE_CHANGE(1002),
-    PROGRESS(1003),
-    DIGESTS(1004),
-    HEALTH(1005);
+    SIDE(1001),
+    PROGRESS(1003);
 
     private static final PacketType[] ALL = values();
 

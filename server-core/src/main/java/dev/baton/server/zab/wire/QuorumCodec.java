@@ -12,8 +12,6 @@ import dev.baton.wire.io.WireWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +26,6 @@ public final class QuorumCodec {
     private static final long NO_ZXID = -1;
     private static final int TOUCH_BYTES = Long.BYTES + Integer.BYTES;
     private static final int REVALIDATED_BYTES = Long.BYTES + 1;
-    private static final List<PeerMessage.StateChange.State> STATES = List.of(PeerMessage.StateChange.State.values());
 
     /**
      * Marks the beginning of Baton's feature bits. Other bytes after a handshake record belong to other
@@ -66,13 +63,8 @@ public final class QuorumCodec {
             case SYNC -> withoutData(PacketType.SYNC, 0, out);
             case REVALIDATE -> revalidate((PeerMessage.Revalidate) message, out);
             case REVALIDATED -> revalidated((PeerMessage.Revalidated) message, out);
-            case ADMIN_CALL -> adminCall((PeerMessage.AdminCall) message, out);
-            case ADMIN_REPLY -> adminReply((PeerMessage.AdminReply) message, out);
-            case SAMPLE -> sample((PeerMessage.Sample) message, out);
-            case STATE_CHANGE -> stateChange((PeerMessage.StateChange) message, out);
             case PROGRESS -> withoutData(PacketType.PROGRESS, NO_ZXID, out);
-            case DIGESTS -> digests((PeerMessage.Digests) message, out);
-            case HEALTH -> health((PeerMessage.Health) message, out);
+            case SIDE -> withData(PacketType.SIDE, NO_ZXID, ((PeerMessage.Side) message).payload(), out);
         }
     }
 
@@ -114,13 +106,8 @@ public final class QuorumCodec {
             case LEADER_INFO -> readLeaderInfo(zxid, reader(type, data));
             case ACK_EPOCH -> new PeerMessage.AckEpoch(reader(type, data).readInt(), zxid);
             case INFORM_AND_ACTIVATE -> readInformAndActivate(zxid, reader(type, data));
-            case ADMIN_CALL -> readAdminCall(reader(type, data));
-            case ADMIN_REPLY -> readAdminReply(reader(type, data));
-            case SAMPLE -> readSample(reader(type, data));
-            case STATE_CHANGE -> readStateChange(reader(type, data));
             case PROGRESS -> new PeerMessage.Progress();
-            case DIGESTS -> new PeerMessage.Digests(zxid, readByMember(reader(type, data)));
-            case HEALTH -> new PeerMessage.Health(readByMember(reader(type, data)));
+            case SIDE -> new PeerMessage.Side(need(type, data));
         };
     }
 
@@ -148,16 +135,18 @@ public final class QuorumCodec {
         out.writeInt(-1);
     }
 
-    private static void withoutData(PacketType type, long zxid, WireWriter out) {
+    private static void withData(PacketType type, long zxid, byte @Nullable [] data, WireWriter out) {
         begin(type, zxid, out);
-        out.writeBuffer(null);
+        out.writeBuffer(data);
         noIdentities(out);
     }
 
+    private static void withoutData(PacketType type, long zxid, WireWriter out) {
+        withData(type, zxid, null, out);
+    }
+
     private static void entry(PacketType type, LogEntry entry, WireWriter out) {
-        begin(type, entry.zxid(), out);
-        out.writeBuffer(entry.bytes());
-        noIdentities(out);
+        withData(type, entry.zxid(), entry.bytes(), out);
     }
 
     private static void learnerInfo(PeerMessage.LearnerInfo info, WireWriter out) {
@@ -230,9 +219,7 @@ public final class QuorumCodec {
     }
 
     private static void newLeader(PeerMessage.NewLeader message, WireWriter out) {
-        begin(PacketType.NEW_LEADER, message.zxid(), out);
-        out.writeBuffer(message.config().getBytes(StandardCharsets.UTF_8));
-        noIdentities(out);
+        withData(PacketType.NEW_LEADER, message.zxid(), message.config().getBytes(StandardCharsets.UTF_8), out);
     }
 
     private static void commitAndActivate(PeerMessage.CommitAndActivate message, WireWriter out) {
@@ -321,113 +308,5 @@ public final class QuorumCodec {
         return in.remaining() == REVALIDATED_BYTES
                 ? new PeerMessage.Revalidated(in.readLong(), in.readBoolean())
                 : new PeerMessage.Revalidate(in.readLong(), in.readInt());
-    }
-
-    private static void adminCall(PeerMessage.AdminCall call, WireWriter out) {
-        byte[] command = call.command().getBytes(StandardCharsets.UTF_8);
-        begin(PacketType.ADMIN_CALL, NO_ZXID, out);
-        int mark = out.beginFrame();
-        out.writeLong(call.id());
-        out.writeLong(call.member());
-        out.writeBytes(command, 0, command.length);
-        out.endFrame(mark);
-        noIdentities(out);
-    }
-
-    private static PeerMessage readAdminCall(WireReader in) {
-        return new PeerMessage.AdminCall(in.readLong(), in.readLong(), text(in.readBytes(in.remaining())));
-    }
-
-    private static void adminReply(PeerMessage.AdminReply reply, WireWriter out) {
-        begin(PacketType.ADMIN_REPLY, NO_ZXID, out);
-        int mark = out.beginFrame();
-        out.writeLong(reply.id());
-        out.writeInt(reply.status());
-        out.writeBytes(reply.body(), 0, reply.body().length);
-        out.endFrame(mark);
-        noIdentities(out);
-    }
-
-    private static PeerMessage readAdminReply(WireReader in) {
-        return new PeerMessage.AdminReply(in.readLong(), in.readInt(), in.readBytes(in.remaining()));
-    }
-
-    private static void sample(PeerMessage.Sample sample, WireWriter out) {
-        begin(PacketType.SAMPLE, NO_ZXID, out);
-        int mark = out.beginFrame();
-        out.writeLong(sample.member());
-        out.writeLong(sample.wallMillis());
-        out.writeLong(sample.requestCount());
-        out.writeLong(sample.readMicros());
-        out.writeLong(sample.writeMicros());
-        out.writeLong(sample.syncMicros());
-        out.writeInt(sample.connectionCount());
-        writeByMember(sample.lags(), out);
-        out.endFrame(mark);
-        noIdentities(out);
-    }
-
-    private static PeerMessage readSample(WireReader in) {
-        return new PeerMessage.Sample(
-                in.readLong(),
-                in.readLong(),
-                in.readLong(),
-                in.readLong(),
-                in.readLong(),
-                in.readLong(),
-                in.readInt(),
-                readByMember(in));
-    }
-
-    private static SortedMap<Long, Long> readByMember(WireReader in) {
-        SortedMap<Long, Long> values = new TreeMap<>();
-        while (in.remaining() > 0) {
-            values.put(in.readLong(), in.readLong());
-        }
-        return values;
-    }
-
-    private static void writeByMember(SortedMap<Long, Long> values, WireWriter out) {
-        values.forEach((member, value) -> {
-            out.writeLong(member);
-            out.writeLong(value);
-        });
-    }
-
-    private static void digests(PeerMessage.Digests message, WireWriter out) {
-        begin(PacketType.DIGESTS, message.zxid(), out);
-        int mark = out.beginFrame();
-        writeByMember(message.digests(), out);
-        out.endFrame(mark);
-        noIdentities(out);
-    }
-
-    private static void health(PeerMessage.Health message, WireWriter out) {
-        begin(PacketType.HEALTH, NO_ZXID, out);
-        int mark = out.beginFrame();
-        writeByMember(message.states(), out);
-        out.endFrame(mark);
-        noIdentities(out);
-    }
-
-    private static void stateChange(PeerMessage.StateChange change, WireWriter out) {
-        begin(PacketType.STATE_CHANGE, NO_ZXID, out);
-        int mark = out.beginFrame();
-        out.writeLong(change.member());
-        out.writeLong(change.wallMillis());
-        out.writeInt(STATES.indexOf(change.state()));
-        out.writeLong(change.leader());
-        out.endFrame(mark);
-        noIdentities(out);
-    }
-
-    private static PeerMessage readStateChange(WireReader in) {
-        long member = in.readLong();
-        long wallMillis = in.readLong();
-        int state = in.readInt();
-        if (state < 0 || state >= STATES.size()) {
-            throw new MalformedRecordException("STATE_CHANGE with unknown state " + state);
-        }
-        return new PeerMessage.StateChange(member, wallMillis, STATES.get(state), in.readLong());
     }
 }

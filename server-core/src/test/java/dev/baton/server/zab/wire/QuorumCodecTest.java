@@ -26,19 +26,15 @@ class QuorumCodecTest {
     private static final long EPOCH_2 = 0x2_0000_0000L;
 
     @Test
-    void relayedAdminCommandsRoundTrip() {
-        assertRoundTrip(new PeerMessage.AdminCall(-7, 3, "move_leader?to=2"));
-        assertRoundTrip(new PeerMessage.AdminReply(-7, 200, new byte[] {1, 2}));
-        assertRoundTrip(new PeerMessage.AdminReply(8, 503, new byte[0]));
+    void sideMessagesRoundTrip() {
+        assertRoundTrip(new PeerMessage.Side(new byte[] {1, 2}));
+        assertRoundTrip(new PeerMessage.Side(new byte[0]));
     }
 
     @Test
     void featuresTravelBehindTheHandshakeRecords() {
         assertRoundTrip(new PeerMessage.LearnerInfo(false, EPOCH_2, 3, 0x10000, 7, PeerFeatures.CUMULATIVE));
         assertRoundTrip(new PeerMessage.LeaderInfo(EPOCH_2, 0x10000, PeerFeatures.CUMULATIVE));
-        assertRoundTrip(new PeerMessage.Sample(1, 2, 3, 4, 5, 6, 7, new TreeMap<>(Map.of(8L, 9L))));
-        assertRoundTrip(new PeerMessage.Health(new TreeMap<>(Map.of(1L, 0x181L, 2L, 4L))));
-        assertRoundTrip(new PeerMessage.StateChange(1, 2, PeerMessage.StateChange.State.RETURNED, 3));
     }
 
     @Test

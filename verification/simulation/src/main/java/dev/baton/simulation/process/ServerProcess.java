@@ -14,7 +14,7 @@ import dev.baton.server.net.peer.PeerSecurity;
 import dev.baton.server.net.peer.PeerSettings;
 import dev.baton.server.statemachine.Server;
 import dev.baton.server.statemachine.ServerConfig;
-import dev.baton.server.zab.PeerMessage;
+import dev.baton.server.statemachine.SideMessage;
 import dev.baton.server.zab.ZabConfig;
 import dev.baton.simulation.context.SeededRandom;
 import dev.baton.simulation.context.SimContext;
@@ -114,7 +114,7 @@ final class ServerProcess {
                         List.of(new Endpoint("", Network.QUORUM_PORT)));
         ports.thenRun(() -> {
                     driver.start();
-                    driver.sampleRegularly(() -> PeerMessage.Sample.NONE);
+                    driver.sampleRegularly(() -> SideMessage.Sample.NONE);
                     if (peers != null) {
                         peers.start();
                         if (observerMasterPort != 0) {

@@ -113,7 +113,7 @@ final class CatchUpPhase {
             if (reportsProgress(victim) && !victim.isLeader() && othersAreQuorum(victim)) {
                 catchUpSlowly(victim);
             }
-        } else if (members.stream().allMatch(member -> has(member, PeerFeatures.DIGESTS))
+        } else if (members.stream().allMatch(member -> has(member, PeerFeatures.SIDE_MESSAGES))
                 && !history.quorum().isQuorum(sid -> sid == victim.address())) {
             diverge(victim);
         }

@@ -1,6 +1,5 @@
 package dev.baton.simulation.run;
 
-import dev.baton.simulation.process.ApacheLeaderPolicy;
 import dev.baton.client.session.Chroot;
 import dev.baton.client.session.HostPort;
 import dev.baton.client.session.SessionConfig;
@@ -21,6 +20,7 @@ import dev.baton.simulation.context.SeededRandom;
 import dev.baton.simulation.context.SimContext;
 import dev.baton.simulation.net.Network;
 import dev.baton.simulation.operator.MemberPlan;
+import dev.baton.simulation.process.ApacheLeaderPolicy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -127,7 +127,8 @@ public record SimOptions(
         boolean mixed = random.oneIn(MIXED_ONE_IN);
         return options.withNodes(node -> mixed && random.oneIn(2)
                 ? node
-                : node.withEnsemble(Objects.requireNonNull(node.ensemble()).withLeaderPolicy(ApacheLeaderPolicy.INSTANCE)));
+                : node.withEnsemble(
+                        Objects.requireNonNull(node.ensemble()).withLeaderPolicy(ApacheLeaderPolicy.INSTANCE)));
     }
 
     private static SimOptions drawEnsemble(long seed, Mode mode) {

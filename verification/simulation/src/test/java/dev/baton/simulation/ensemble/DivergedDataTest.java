@@ -259,7 +259,7 @@ class DivergedDataTest {
 
     @Test
     void aMemberWithoutDigestsIsNoMismatchAndNoWitness() {
-        start(3, 0, zab -> zab.self() == 1 ? zab.withFeatures(PeerFeatures.ALL & ~PeerFeatures.DIGESTS) : zab);
+        start(3, 0, zab -> zab.self() == 1 ? zab.withFeatures(PeerFeatures.ALL & ~PeerFeatures.SIDE_MESSAGES) : zab);
         ensemble.run(5 * Ensemble.TICK);
         assertThat(ensemble.servers()).allMatch(member -> member.view().dataProblem() == null);
 
@@ -271,7 +271,7 @@ class DivergedDataTest {
 
     @Test
     void underALeaderWithoutComparisonsAFollowerReportsTheDifferenceAtTheNextWrite() {
-        start(3, 0, zab -> zab.self() == 3 ? zab.withFeatures(PeerFeatures.ALL & ~PeerFeatures.DIGESTS) : zab);
+        start(3, 0, zab -> zab.self() == 3 ? zab.withFeatures(PeerFeatures.ALL & ~PeerFeatures.SIDE_MESSAGES) : zab);
         SimServer damaged = restartDamaged(1);
         ensemble.awaitAllServing();
         ensemble.ok(ensemble.open(ensemble.leader()), WRITE);

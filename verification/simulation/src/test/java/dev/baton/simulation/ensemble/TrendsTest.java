@@ -4,12 +4,13 @@ import static dev.baton.simulation.ensemble.Ensemble.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.server.statemachine.ServerConfig;
+import dev.baton.server.statemachine.SideMessage;
+import dev.baton.server.statemachine.SideMessage.Sample;
+import dev.baton.server.statemachine.SideMessage.StateChange;
+import dev.baton.server.statemachine.SideMessage.StateChange.State;
 import dev.baton.server.statemachine.Trends;
 import dev.baton.server.zab.PeerFeatures;
 import dev.baton.server.zab.PeerMessage;
-import dev.baton.server.zab.PeerMessage.Sample;
-import dev.baton.server.zab.PeerMessage.StateChange;
-import dev.baton.server.zab.PeerMessage.StateChange.State;
 import dev.baton.server.zab.ZabConfig;
 import dev.baton.simulation.net.Network;
 import dev.baton.simulation.process.SimServer;
@@ -102,7 +103,9 @@ class TrendsTest {
                 0,
                 config -> with(
                         config,
-                        zab -> zab.self() == plain ? zab.withFeatures(PeerFeatures.ALL & ~PeerFeatures.TRENDS) : zab));
+                        zab -> zab.self() == plain
+                                ? zab.withFeatures(PeerFeatures.ALL & ~PeerFeatures.SIDE_MESSAGES)
+                                : zab));
         awaitSamples(ensemble, 2);
         assertThat(ensemble.member(plain).view().trends().view())
                 .singleElement()
@@ -121,13 +124,13 @@ class TrendsTest {
         Sample own = Objects.requireNonNull(leader.view().trends().last());
         for (long i = -400; i < 400; i++) {
             long time = own.wallMillis() + i * Trends.INTERVAL_MILLIS;
-            List<PeerMessage> entries = List.of(
+            List<SideMessage> entries = List.of(
                     new Sample(own.member(), time, -1, -7, Long.MAX_VALUE, 0, -1, new TreeMap<>()),
                     new Sample(1000 + i, own.wallMillis(), 0, 0, 0, 0, 0, new TreeMap<>()),
                     new Sample(sender, Long.MIN_VALUE + i, 0, 0, 0, 0, 0, new TreeMap<>()),
                     new StateChange(sender, time, State.ELECTION, i),
                     new StateChange(1000 + i, time, State.LOST, i));
-            leader.step(server -> entries.forEach(entry -> server.received(sender, entry)));
+            leader.step(server -> entries.forEach(entry -> server.received(sender, entry.encode())));
         }
         ensemble.run(SECOND);
         assertThat(seen(leader, leader).samples()).hasSize(Trends.SAMPLE_COUNT).contains(own);
@@ -135,5 +138,16 @@ class TrendsTest {
                 .hasSize(3)
                 .allMatch(member -> member.changes().size() <= 64);
         assertThat(leader.isLeader()).isTrue();
+    }
+
+    @Test
+    void aMalformedSideMessageClosesOnlyItsConnection() {
+        Ensemble ensemble = Ensemble.started(1, 3, 0);
+        SimServer leader = ensemble.leader();
+        long sender = ensemble.follower().address();
+        leader.step(server -> server.received(sender, new PeerMessage.Side(new byte[] {0, 0, 0, 1})));
+        assertThat(leader.isLeader()).isTrue();
+        assertThat(leader.view().relaysAdminCommands(sender)).isFalse();
+        assertThat(leader.stats().syncedFollowerCount()).isEqualTo(1);
     }
 }

@@ -94,7 +94,7 @@ class VerdictTest {
 
     @Test
     void withoutReportsFromTheLeaderAFollowerKnowsNothingAboutTheOthers() {
-        Ensemble ensemble = started(3, 0, zab -> zab.withFeatures(PeerFeatures.ALL & ~PeerFeatures.HEALTH));
+        Ensemble ensemble = started(3, 0, zab -> zab.withFeatures(PeerFeatures.ALL & ~PeerFeatures.SIDE_MESSAGES));
         SimServer follower = ensemble.follower(0);
         SimServer other = ensemble.follower(1);
 
