@@ -491,7 +491,7 @@ public final class ServerView {
 
     /** Returns the follower that can take over as leader with the least delay, or -1 if there is none. */
     public long bestFollower() {
-        return zab.status().bestFollower();
+        return zab.bestFollower();
     }
 
     /** Returns whether this member has a quorum connection to a peer that accepts relayed admin commands. */

@@ -191,7 +191,7 @@ public final class ZabMachine {
         return forServer;
     }
 
-    /** Closes the quorum connection to a peer that has sent an invalid transaction. */
+    /** Closes the quorum connection to a peer that has sent an invalid transaction or side message. */
     public void refuse(long peer, String violation) {
         if (context.connectedPeers.contains(peer)) {
             context.guard.report(
@@ -427,8 +427,7 @@ public final class ZabMachine {
                 context.snapshotSyncCount,
                 context.logSyncCount,
                 role instanceof LeadingState leading ? leading.pendingSyncCount() : 0,
-                role instanceof LeadingState leading && leading.move().isRunning(),
-                isServingLeader() ? servingLeader().move().bestFollower(now()) : ZabContext.NOBODY);
+                role instanceof LeadingState leading && leading.move().isRunning());
     }
 
     /** Returns whether this member leads and accepts proposals. */
@@ -473,6 +472,11 @@ public final class ZabMachine {
         return isServingLeader()
                 ? servingLeader().move().refusal(member, now())
                 : "This member is not the leader, or it cannot accept writes now.";
+    }
+
+    /** Returns the follower that can take over as leader with the least delay, or -1 if there is none. */
+    public long bestFollower() {
+        return isServingLeader() ? servingLeader().move().bestFollower(now()) : ZabContext.NOBODY;
     }
 
     /** Returns the last zxid in the log, committed or not. */

@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  * @param logSyncCount how many learners this member has synchronized from the log
  * @param pendingSyncCount the number of syncs waiting for a quorum to confirm that this member is still the leader
  * @param isLeaderMoving whether this leader is transferring leadership to another member
- * @param bestFollower the follower that can take over from this leader with the least delay, or -1 if there is none
  */
 public record ZabStatus(
         long acceptedEpoch,
@@ -39,8 +38,7 @@ public record ZabStatus(
         long snapshotSyncCount,
         long logSyncCount,
         int pendingSyncCount,
-        boolean isLeaderMoving,
-        long bestFollower) {
+        boolean isLeaderMoving) {
     /** Returns the number of learners that meet a condition. */
     public int countLearners(Predicate<LearnerStatus> condition) {
         return (int) learners.stream().filter(condition).count();

@@ -90,21 +90,21 @@ class LeaderMoveTest {
         moving(probe.forget(), 2);
         assertThat(probe.take()).containsExactly("not moved to 2: Member 2 is not in sync yet.");
         assertThat(probe.zab.isServingLeader()).isTrue();
-        assertThat(probe.zab.status().bestFollower()).isEqualTo(1);
+        assertThat(probe.zab.bestFollower()).isEqualTo(1);
     }
 
     @Test
     void aServerOfApacheZooKeeperIsNoNextLeader() {
         ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty()).serving(1, 2);
         assertThat(probe.zab.moveRefusal(1)).contains("Apache ZooKeeper");
-        assertThat(probe.zab.status().bestFollower()).isEqualTo(-1);
+        assertThat(probe.zab.bestFollower()).isEqualTo(-1);
     }
 
     @Test
     void theBestFollowerHasMostTransactions() {
         ZabProbe probe = leader().propose(2).persistAll();
         probe.from(1, new PeerMessage.Ack(E1 + 1)).from(2, new PeerMessage.Ack(E1 + 2));
-        assertThat(probe.zab.status().bestFollower()).isEqualTo(2);
+        assertThat(probe.zab.bestFollower()).isEqualTo(2);
     }
 
     private static ZabProbe follower(long self) {

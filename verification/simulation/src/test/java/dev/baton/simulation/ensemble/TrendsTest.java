@@ -144,10 +144,20 @@ class TrendsTest {
     void aMalformedSideMessageClosesOnlyItsConnection() {
         Ensemble ensemble = Ensemble.started(1, 3, 0);
         SimServer leader = ensemble.leader();
-        long sender = ensemble.follower().address();
-        leader.step(server -> server.received(sender, new PeerMessage.Side(new byte[] {0, 0, 0, 1})));
+        HostileMember hostile = ensemble.takeOver(ensemble.follower(), heard -> {});
+        ensemble.run(SECOND);
+        hostile.connect(leader, Network.QUORUM_PORT);
+        int version = PeerMessage.LearnerInfo.PROTOCOL_VERSION;
+        PeerMessage introduction =
+                new PeerMessage.LearnerInfo(false, 0, hostile.address(), version, 0, PeerFeatures.ALL);
+        PeerMessage truncatedSample = new PeerMessage.Side(new byte[] {0, 0, 0, 1});
+        hostile.send(leader, Network.QUORUM_PORT, HostileMember.encode(introduction));
+        hostile.send(leader, Network.QUORUM_PORT, HostileMember.encode(truncatedSample));
+        ensemble.run(100 * Ensemble.MILLI);
+        assertThat(ensemble.events(leader, "ensembleProblem["))
+                .anyMatch(event -> event.contains("its side message cannot be read"));
+        assertThat(hostile.isConnected(leader, Network.QUORUM_PORT)).isFalse();
         assertThat(leader.isLeader()).isTrue();
-        assertThat(leader.view().relaysAdminCommands(sender)).isFalse();
         assertThat(leader.stats().syncedFollowerCount()).isEqualTo(1);
     }
 }
