@@ -167,13 +167,9 @@ final class FollowingState implements RoleState {
         return master;
     }
 
-    boolean relaysAdminCommands() {
-        return exchanges(PeerFeatures.ADMIN_RELAY);
-    }
-
-    /** Returns whether this learner is serving, and both ends of its connection support a feature. */
-    boolean exchanges(int feature) {
-        return stage == Stage.SERVING && PeerFeatures.has(leaderFeatures, feature);
+    /** Returns whether this learner is serving, and both ends of its connection support side messages. */
+    boolean takesSideMessages() {
+        return stage == Stage.SERVING && PeerFeatures.has(leaderFeatures, PeerFeatures.SIDE_MESSAGES);
     }
 
     boolean followsBaton() {
@@ -370,7 +366,7 @@ final class FollowingState implements RoleState {
             if (pendingSyncs.size() + sender.syncsOwed.size() < SYNCS_MAX) {
                 // A SYNC reply does not identify its request, so keep the observers' syncs and the local clients' syncs
                 // in one queue, in order.
-                pendingSyncs.add(new PendingSync(sender, request));
+                pendingSyncs.add(new PendingSync(context, sender, request));
                 context.send(master, request);
             } else {
                 serving.drop(from, TransitionReason.TOO_MANY_WRITES);
@@ -408,11 +404,7 @@ final class FollowingState implements RoleState {
             context.leave(TransitionReason.PROTOCOL_VIOLATION);
         }
         limitBuffer(nowNanos);
-        return switch (message.kind()) {
-            case REVALIDATED, SAMPLE, STATE_CHANGE, DIGESTS, HEALTH -> allowed;
-            case ADMIN_CALL, ADMIN_REPLY -> allowed;
-            default -> false;
-        };
+        return allowed && (message instanceof PeerMessage.Revalidated || message instanceof PeerMessage.Side);
     }
 
     private boolean onLeaderInfo(PeerMessage.LeaderInfo info) {
@@ -749,11 +741,8 @@ final class FollowingState implements RoleState {
                 }
                 yield true;
             }
-            case ADMIN_CALL, ADMIN_REPLY -> relaysAdminCommands();
             case REVALIDATED, NEW_LEADER, UP_TO_DATE -> true;
-            case SAMPLE, STATE_CHANGE -> exchanges(PeerFeatures.TRENDS);
-            case HEALTH -> exchanges(PeerFeatures.HEALTH);
-            case DIGESTS -> PeerFeatures.has(leaderFeatures, PeerFeatures.DIGESTS);
+            case SIDE -> takesSideMessages();
             default -> false;
         };
     }
@@ -828,12 +817,7 @@ final class FollowingState implements RoleState {
         }
         // All of the leader's commits precede the SYNC reply in the stream, so the sync is complete once the entries
         // committed so far are applied.
-        LearnerProgress sender = sync.learner();
-        if (sender == null) {
-            context.answerSync(sync.request(), context.log.committed());
-        } else {
-            sender.syncsOwed.add(context.log.committed());
-        }
+        sync.answerAt(context.log.committed());
         return true;
     }
 
@@ -879,16 +863,14 @@ final class FollowingState implements RoleState {
     /** Asks the leader to confirm the sync of a local client. */
     void sync(PeerMessage.Request request) {
         if (stage == Stage.SERVING) {
-            pendingSyncs.add(new PendingSync(null, request));
+            pendingSyncs.add(new PendingSync(context, null, request));
             context.send(master, request);
         }
     }
 
-    /** Forwards a message to the leader if this member is serving, and drops it otherwise. */
-    void forward(PeerMessage message) {
-        if (stage == Stage.SERVING) {
-            context.send(master, message);
-        }
+    /** Returns whether the server may send a message to the leader or observer master now. */
+    boolean canForward(PeerMessage message) {
+        return message instanceof PeerMessage.Side ? takesSideMessages() : stage == Stage.SERVING;
     }
 
     /** Records active sessions, to be reported in the next reply to a ping. */
