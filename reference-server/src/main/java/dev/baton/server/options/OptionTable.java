@@ -66,15 +66,14 @@ public final class OptionTable {
             "initLimit",
             OptionType.ints(1, 100_000, "ticks"),
             10,
-            "Ensembles: how long a member may take to find the leader, and how long it may go"
-                    + " without progress while it synchronizes. A newly elected leader waits at most"
-                    + " 30 seconds for a quorum to accept it.");
+            "Ensembles: how long joining a leader may go without progress if either member runs Apache ZooKeeper."
+                    + " A new ensemble also waits this long for missing members, but at most 30 seconds.");
     public static final ServerOption<Integer> SYNC_LIMIT = row(
             "syncLimit",
             OptionType.ints(1, 100_000, "ticks"),
             5,
             "Ensembles: how long the leader and another member may go without hearing from each"
-                    + " other, and how long an acknowledgment may take.");
+                    + " other, how long an acknowledgment may take, and how long joining a leader may go without progress.");
 
     public static final ServerOption<Integer> SILENCE_LIMIT = row(
             "silenceLimit",
@@ -212,8 +211,7 @@ public final class OptionTable {
             OptionType.secrets(16, " that is the same on all members"),
             "",
             "Ensembles of Baton servers only: secret from which the members derive session"
-                    + " passwords. It also makes elections faster: they finish as soon as all reachable"
-                    + " members agree. If it is empty, the members use Apache ZooKeeper's formula, which any"
+                    + " passwords. If it is empty, the members use Apache ZooKeeper's formula, which any"
                     + " client can compute.");
     public static final ServerOption<String> SESSION_SECRET_PATH = property(
             "sessionSecretPath",

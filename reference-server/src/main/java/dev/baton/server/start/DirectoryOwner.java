@@ -13,6 +13,7 @@ import dev.baton.server.statemachine.ServerConfig;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.storage.StorageException;
 import dev.baton.server.zab.ZabConfig;
+import dev.baton.server.zab.election.ElectionSettings;
 import dev.baton.server.zab.identity.EnsembleId;
 import dev.baton.server.zab.identity.EnsembleRecord;
 import dev.baton.server.zab.identity.HistoryEnd;
@@ -139,7 +140,8 @@ public final class DirectoryOwner {
         ZabConfig member = config.ensemble();
         return member == null
                 ? config
-                : config.withEnsemble(member.withElection(member.election().neverBeginningEmpty()));
+                : config.withEnsemble(
+                        member.withElection(member.election().withEmptyStart(ElectionSettings.EmptyStart.NEVER)));
     }
 
     /**

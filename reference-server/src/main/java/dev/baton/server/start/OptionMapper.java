@@ -205,8 +205,7 @@ public final class OptionMapper {
         if (ChartMembership.applies(options)) {
             config = config.withElection(config.election().withEmptyStart(ElectionSettings.EmptyStart.ALL_VOTERS));
         }
-        boolean allBaton = !options.get(OptionTable.SESSION_SECRET).isEmpty();
-        return allBaton ? config.withElection(config.election().decidingWhenReachableAgree()) : config;
+        return config;
     }
 
     /**

@@ -4,6 +4,7 @@ import dev.baton.server.ensemble.EnsembleConfig;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongPredicate;
 import java.util.function.LongUnaryOperator;
 
@@ -34,6 +35,13 @@ public sealed interface QuorumVerifier permits MajorityQuorum, HierarchicalQuoru
 
     /** Returns all voters, ascending. Voters with weight zero take part, but their votes do not count. */
     SortedSet<Long> voters();
+
+    /** Returns the voters that meet a condition, ascending. */
+    default SortedSet<Long> voters(LongPredicate condition) {
+        SortedSet<Long> found = new TreeSet<>(voters());
+        found.removeIf(voter -> !condition.test(voter));
+        return found;
+    }
 
     /** Returns the weight of a voter, or 0 for a member that cannot be elected or is not a voter. */
     long weight(long serverId);

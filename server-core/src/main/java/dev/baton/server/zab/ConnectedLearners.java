@@ -54,8 +54,8 @@ final class ConnectedLearners {
         String cause = reason == null
                 ? "the connection was closed; see also the log of member " + learner.id
                 : switch (reason) {
-                    case LEARNER_SILENT, NO_QUORUM_CAME ->
-                        "it made no progress for " + (learner.isSyncing() ? "initLimit" : "syncLimit");
+                    case LEARNER_SILENT ->
+                        "it made no progress for " + (learner.reportsProgress() ? "syncLimit" : "initLimit");
                     case QUORUM_SILENT -> "this leader has not heard from a quorum for syncLimit";
                     case FELL_BEHIND -> "clients are writing faster than it can receive the transactions";
                     case SYNC_FAILED -> "this member could not complete the snapshot or read its log";

@@ -237,7 +237,7 @@ final class EnsembleGuard {
         failedAttempts = leader == backoffLeader ? Math.min(failedAttempts + 1, RETRY_DOUBLINGS_MAX) : 0;
         backoffLeader = leader;
         long backoffNanos =
-                failedAttempts == 0 ? 0 : Math.min(RETRY_NANOS_MIN << failedAttempts, context.config.initLimitNanos());
+                failedAttempts == 0 ? 0 : Math.min(RETRY_NANOS_MIN << failedAttempts, context.config.syncLimitNanos());
         backoffUntil = context.nowNanos() + backoffNanos;
     }
 

@@ -2,8 +2,8 @@ package dev.baton.server.zab;
 
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.zab.discovery.EpochAgreement;
-import dev.baton.server.zab.election.Hold;
 import dev.baton.server.zab.election.ReportedHistories;
+import dev.baton.server.zab.election.WaitReason;
 import dev.baton.server.zab.identity.EnsembleId;
 import dev.baton.server.zab.log.Zxid;
 import java.util.function.LongPredicate;
@@ -154,11 +154,11 @@ final class EpochDiscovery {
      * member may reveal its data loss only afterwards, and a voter can fail after voting.
      */
     @Nullable
-    Hold hold() {
+    WaitReason waitReason() {
         ReportedHistories histories = context.election.histories();
         LongPredicate supporters = epoch == 0 ? agreement::isConnected : agreement::hasPromised;
         return context.quorum().isQuorum(supporters) && !histories.suffice(supporters)
-                ? new Hold(Hold.Cause.LOST_DATA, histories.missingFrom(supporters))
+                ? new WaitReason(WaitReason.Cause.LOST_DATA, histories.missingFrom(supporters))
                 : null;
     }
 }

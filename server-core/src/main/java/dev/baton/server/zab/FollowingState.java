@@ -48,15 +48,6 @@ final class FollowingState implements RoleState {
     /** The maximum number of pending syncs. Beyond it, an observer that sends another sync is disconnected. */
     private static final int SYNCS_MAX = 100_000;
 
-    /**
-     * The initial interval between checks that the elected member still intends to lead; see {@link #probeLeader}. It
-     * is well above Apache ZooKeeper's finalize wait of 200 ms, which restarts on every notification, so that the
-     * checks cannot keep an Apache ZooKeeper member from finishing its election.
-     */
-    private static final long PROBE_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
-
-    private static final long PROBE_NANOS_MAX = TimeUnit.SECONDS.toNanos(4);
-
     private final ZabContext context;
     private final TransitionReason entryReason;
     private final long leader;
@@ -99,29 +90,12 @@ final class FollowingState implements RoleState {
      */
     private long caughtUpAt;
 
-    /**
-     * The number of attempts to connect to the leader so far. It is set to the maximum once an attempt succeeds, to
-     * prevent further retries.
-     */
+    /** The number of attempts to connect to the leader so far. */
     private int attempts;
 
     private long connectUntil;
     private long retryAt = Election.NEVER;
     private long timeoutAt;
-
-    /**
-     * The earliest time for the next check that the elected member, which has not accepted this follower yet, still
-     * intends to lead.
-     */
-    private long probeAt;
-
-    private long probeIntervalNanos = PROBE_NANOS_MIN;
-
-    /**
-     * Whether the leader (or observer master) has opened a new election connection and has sent nothing on the quorum
-     * connection since, which suggests that it has restarted.
-     */
-    private boolean masterReconnected;
 
     /** When synchronization started, and when the next {@link PeerMessage.Progress} is due. */
     private long syncSince;
@@ -184,8 +158,7 @@ final class FollowingState implements RoleState {
     @Override
     public void enter(long nowNanos) {
         context.role(role(), ZabPhase.DISCOVERY, leader, 0, entryReason);
-        connectUntil = nowNanos + context.config.initLimitNanos();
-        probeAt = nowNanos + probeIntervalNanos;
+        connectUntil = nowNanos + silenceTimeoutNanos();
         // Give up on an unresponsive observer master early, since another follower can take its place.
         timeoutAt = master == leader ? connectUntil : nowNanos + context.config.tickNanos();
         connect();
@@ -217,10 +190,7 @@ final class FollowingState implements RoleState {
     private void reportAbandoned(TransitionReason reason) {
         String cause = switch (reason) {
             case LEADER_SILENT ->
-                masterReconnected
-                        ? "nothing was received within syncLimit, and member " + master + " seems to have restarted"
-                        : "nothing was received within " + (stage == Stage.SYNCED ? "syncLimit" : "initLimit") + " ("
-                                + TimeUnit.NANOSECONDS.toMillis(silenceTimeoutNanos()) + " ms)";
+                "nothing was received for " + TimeUnit.NANOSECONDS.toMillis(silenceTimeoutNanos()) + " ms";
             case LEADER_LOST -> "the connection was closed; see also the log of member " + master;
             case STORAGE_BEHIND -> "this member's disk made no progress for syncLimit";
             default -> reason.toString();
@@ -241,8 +211,7 @@ final class FollowingState implements RoleState {
             return;
         }
         stage = Stage.INTRODUCED;
-        attempts = ZabConfig.CONNECT_ATTEMPTS;
-        timeoutAt = nowNanos + context.config.initLimitNanos();
+        timeoutAt = nowNanos + silenceTimeoutNanos();
         context.send(
                 master,
                 new PeerMessage.LearnerInfo(
@@ -270,7 +239,7 @@ final class FollowingState implements RoleState {
         } else if (master == leader && mayAcceptLater(nowNanos)) {
             stage = Stage.CONNECTING;
             retryAt = nowNanos + ZabConfig.CONNECT_RETRY_NANOS;
-            probeLeader(nowNanos);
+            timeoutAt = connectUntil;
         } else {
             // Back off before trying this leader again. The next election is likely to have the same result.
             if (stage != Stage.SERVING) {
@@ -287,57 +256,34 @@ final class FollowingState implements RoleState {
      * election meanwhile.
      */
     private boolean mayAcceptLater(long nowNanos) {
-        boolean awaited = nowNanos < connectUntil && context.election.isAboutToLead(leader);
+        boolean opensLate =
+                nowNanos < connectUntil && context.election.isApache(leader) && context.election.isReachable(leader);
         return switch (stage) {
-            case CONNECTING -> awaited || attempts < ZabConfig.CONNECT_ATTEMPTS;
-            case INTRODUCED -> awaited;
+            case CONNECTING -> opensLate || attempts < ZabConfig.CONNECT_ATTEMPTS;
+            case INTRODUCED -> opensLate;
             case PROMISED, SYNCING, SYNCED, SERVING -> false;
         };
     }
 
     /**
-     * Checks with backoff that the elected member still intends to lead. It may have joined an established leader
-     * or be waiting for a stalled disk, and would then refuse this member until {@code initLimit}.
-     */
-    private void probeLeader(long nowNanos) {
-        if (nowNanos >= probeAt && context.election.isAboutToLead(leader)) {
-            probeIntervalNanos = Math.min(2 * probeIntervalNanos, PROBE_NANOS_MAX);
-            probeAt = nowNanos + probeIntervalNanos;
-            context.election.resendVoteTo(leader);
-        }
-    }
-
-    /**
-     * Stops trying to follow an elected member that is not going to lead, because it has given up or now votes for a
-     * better candidate. That member keeps accepting connections during an election, so this one would otherwise wait
-     * for it until {@code initLimit} expires.
+     * Leaves an elected member that has since voted for a better candidate or begun another election. It keeps early
+     * learners waiting while it looks, and may need this member's vote.
      */
     @Override
     public void onLookingPeer(long nowNanos, long peer, Vote vote) {
         boolean accepted = stage != Stage.CONNECTING && stage != Stage.INTRODUCED;
-        if (peer == leader && !accepted && context.election.isSupersededBy(vote)) {
+        if (peer == leader && !accepted && vote.supersedes(context.election.vote())) {
             context.leave(TransitionReason.LEADER_LOST);
-        }
-    }
-
-    /**
-     * Shortens the timeout when the leader opens a new election connection, because it has probably restarted. A host
-     * that loses power does not close its connections, so this member would otherwise wait for {@code initLimit}, which
-     * can be hours. Any byte from the leader restores the full timeout.
-     */
-    void onElectionConnection(long nowNanos, long peer) {
-        if (peer == master && stage != Stage.CONNECTING && stage != Stage.SERVING && timeoutAt != Election.NEVER) {
-            masterReconnected = true;
-            timeoutAt = Math.min(timeoutAt, nowNanos + context.config.syncLimitNanos());
         }
     }
 
     private long silenceTimeoutNanos() {
         return switch (stage) {
+            case CONNECTING, SYNCED -> context.config.syncLimitNanos();
+            case INTRODUCED -> context.config.handshakeLimitNanos(context.election.isApache(master));
+            case PROMISED, SYNCING ->
+                context.config.handshakeLimitNanos(!PeerFeatures.has(leaderFeatures, PeerFeatures.PROGRESS));
             case SERVING -> context.config.silenceLimitNanos();
-            // Use the longer syncLimit at this stage, because the leader sends no regular pings yet.
-            case SYNCED -> context.config.syncLimitNanos();
-            case CONNECTING, INTRODUCED, PROMISED, SYNCING -> context.config.initLimitNanos();
         };
     }
 
@@ -377,7 +323,6 @@ final class FollowingState implements RoleState {
 
     /** Resets the timeout after data has arrived from the leader. */
     void onHeard(long nowNanos) {
-        masterReconnected = false;
         if (timeoutAt != Election.NEVER) {
             timeoutAt = nowNanos + silenceTimeoutNanos();
         }
@@ -390,7 +335,6 @@ final class FollowingState implements RoleState {
             context.leave(TransitionReason.LEADER_LOST);
             return false;
         }
-        onHeard(nowNanos);
         boolean allowed = switch (stage) {
             case CONNECTING -> false;
             case INTRODUCED -> message instanceof PeerMessage.LeaderInfo info && onLeaderInfo(info);
@@ -403,6 +347,8 @@ final class FollowingState implements RoleState {
                     + "; the local log ends at " + Zxid.format(context.log.last()));
             context.leave(TransitionReason.PROTOCOL_VIOLATION);
         }
+        // Only now, because the timeout depends on the stage that the message has led to.
+        onHeard(nowNanos);
         limitBuffer(nowNanos);
         return allowed && (message instanceof PeerMessage.Revalidated || message instanceof PeerMessage.Side);
     }
@@ -885,8 +831,7 @@ final class FollowingState implements RoleState {
      */
     void onSnapshotProgress(long nowNanos, long peer, boolean complete) {
         if (snapshotAwaited && peer == master) {
-            masterReconnected = false;
-            timeoutAt = complete ? Election.NEVER : nowNanos + context.config.initLimitNanos();
+            timeoutAt = complete ? Election.NEVER : nowNanos + silenceTimeoutNanos();
             // Drop the old tree to make room: the storage validates the snapshot by loading it, and the heap may not
             // fit two trees. This is safe only if all writes have completed, because the old tree is rebuilt from disk
             // if validation fails.
@@ -902,7 +847,7 @@ final class FollowingState implements RoleState {
         if (!snapshotAwaited || peer != master) {
             return;
         }
-        timeoutAt = nowNanos + context.config.initLimitNanos();
+        timeoutAt = nowNanos + silenceTimeoutNanos();
         snapshotAwaited = false;
         context.installSnapshot(zxid);
         if (newLeaderReceived) {
@@ -926,7 +871,8 @@ final class FollowingState implements RoleState {
             context.send(master, new PeerMessage.Progress());
         }
         if (nowNanos >= timeoutAt) {
-            context.leaveSilent(master);
+            context.election.markSilent(master);
+            context.leave(TransitionReason.LEADER_SILENT);
         } else if (nowNanos >= retryAt) {
             connect();
         } else if (observerMaster != null) {

@@ -5,9 +5,8 @@ import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.zab.broadcast.AckTracker;
 import dev.baton.server.zab.discovery.EpochAgreement;
 import dev.baton.server.zab.election.Election;
-import dev.baton.server.zab.election.Hold;
 import dev.baton.server.zab.election.PeerState;
-import dev.baton.server.zab.election.Vote;
+import dev.baton.server.zab.election.WaitReason;
 import dev.baton.server.zab.identity.HistoryEnd;
 import dev.baton.server.zab.log.InvariantViolationException;
 import dev.baton.server.zab.log.LogEntry;
@@ -119,12 +118,17 @@ final class LeadingState implements RoleState {
             return;
         }
         context.role(PeerState.LEADING, ZabPhase.DISCOVERY, context.self(), 0, entryReason);
-        timeoutAt = nowNanos + context.config.discoveryLimitNanos();
+        extendDiscovery(nowNanos);
         List<PeerMessage.LearnerInfo> waiting = new ArrayList<>(context.earlyLearners.values());
         context.earlyLearners.clear();
         waiting.forEach(info -> onLearnerInfo(nowNanos, info));
         // Try to choose the epoch now, since a sole voter has no learner whose arrival would trigger that.
         epochDiscovery.choose();
+    }
+
+    /** Gives the voters time for the next step of discovery. They may have joined another leader without telling this one. */
+    private void extendDiscovery(long nowNanos) {
+        timeoutAt = nowNanos + context.config.discoveryLimitNanos(context.isMixed());
     }
 
     @Override
@@ -176,21 +180,6 @@ final class LeadingState implements RoleState {
         forget(peer, reason);
     }
 
-    /**
-     * Shortens this leader's timeout if a voter starts voting for someone else before the epoch is chosen. A quorum may
-     * be electing another member, and waiting for the full timeout would delay everyone (ZOOKEEPER-3109). If members
-     * have lost data, this applies throughout discovery, since the leader may then need a promise from every voter.
-     */
-    @Override
-    public void onLookingPeer(long nowNanos, long peer, Vote vote) {
-        boolean needsMore = epoch() == 0
-                || phase == ZabPhase.DISCOVERY
-                        && !context.election.histories().votersWithLostData().isEmpty();
-        if (needsMore && context.isVoter(peer) && !context.election.agrees(peer)) {
-            timeoutAt = Math.min(timeoutAt, nowNanos + context.config.tickNanos());
-        }
-    }
-
     @Override
     public boolean onMessage(long nowNanos, long from, PeerMessage message) {
         LearnerProgress learner = learners.find(from);
@@ -208,7 +197,7 @@ final class LeadingState implements RoleState {
             case ACK -> onAck(nowNanos, learner, ((PeerMessage.Ack) message).zxid());
             case PONG -> readIndex.onPong(learner);
             case REQUEST, REVALIDATE -> learner.isSynced();
-            case PROGRESS -> onProgress(nowNanos, learner);
+            case PROGRESS -> true;
             case SIDE -> learner.takesSideMessages();
             default -> false;
         };
@@ -282,15 +271,20 @@ final class LeadingState implements RoleState {
             }
         } else {
             // A quorum has already promised the epoch, so a late learner is synchronized immediately.
-            synchronize(learner, nowNanos);
+            stream().begin(learner, nowNanos);
         }
         return true;
     }
 
-    /** Returns why this leader is holding back its epoch even though it has a quorum, or null if it is not. */
+    /** Returns why this leader does not serve although it has a quorum of learners, or null if nothing holds it back. */
     @Nullable
-    Hold hold() {
-        return phase == ZabPhase.DISCOVERY ? epochDiscovery.hold() : null;
+    WaitReason waitReason() {
+        if (phase != ZabPhase.SYNCHRONIZATION) {
+            return phase == ZabPhase.DISCOVERY ? epochDiscovery.waitReason() : null;
+        }
+        SortedSet<Long> syncing =
+                context.quorum().voters(voter -> learners.isVoting(voter) && !syncedVoters.contains(voter));
+        return syncing.isEmpty() ? null : new WaitReason(WaitReason.Cause.TRANSFER, syncing);
     }
 
     private LearnerStream stream() {
@@ -336,20 +330,14 @@ final class LeadingState implements RoleState {
         context.guard.save();
         currentEpochToken = context.setEpochs(context.acceptedEpoch(), epoch());
         stream = new LearnerStream(context, epoch());
-        timeoutAt = nowNanos + context.config.initLimitNanos();
+        // From now on, each learner has its own timeout.
+        timeoutAt = Election.NEVER;
+        pingAt = nowNanos + context.config.pingNanos();
         context.role(PeerState.LEADING, phase, context.self(), epoch(), TransitionReason.PROGRESS);
-        learners.all().forEach(learner -> synchronize(learner, nowNanos));
-    }
-
-    /**
-     * Starts synchronizing a learner that has acknowledged the epoch. A learner that cannot be elected must wait until
-     * this leader's epoch is durable. Otherwise a crash of the leader could leave that learner ahead of every candidate
-     * and unable to support any of them, which could block a membership change.
-     */
-    private void synchronize(LearnerProgress learner, long nowNanos) {
-        if (learner.stage == LearnerProgress.Stage.EPOCH_ACKED
-                && (context.active().isVoter(learner.id) || context.isDurable(currentEpochToken))) {
-            stream().begin(learner, nowNanos);
+        for (LearnerProgress learner : learners.all()) {
+            if (learner.stage == LearnerProgress.Stage.EPOCH_ACKED) {
+                stream().begin(learner, nowNanos);
+            }
         }
     }
 
@@ -366,7 +354,6 @@ final class LeadingState implements RoleState {
         context.guard.established(epoch());
         context.established(context.self(), epoch());
         context.role(PeerState.LEADING, phase, context.self(), epoch(), TransitionReason.PROGRESS);
-        timeoutAt = Election.NEVER;
         pingAt = nowNanos + context.config.pingNanos();
         EnsembleConfig pending = context.pending();
         if (pending != null) {
@@ -525,8 +512,8 @@ final class LeadingState implements RoleState {
     @Override
     public void onPersisted(long nowNanos) {
         epochDiscovery.onPersisted();
-        if (phase == ZabPhase.SYNCHRONIZATION) {
-            learners.all().forEach(learner -> synchronize(learner, nowNanos));
+        if (phase == ZabPhase.DISCOVERY) {
+            extendDiscovery(nowNanos);
         }
         advance(nowNanos);
     }
@@ -581,40 +568,9 @@ final class LeadingState implements RoleState {
     void onCongestion(long nowNanos, long peer, boolean congested) {
         LearnerProgress learner = learners.find(peer);
         if (learner != null) {
-            learner.congested = congested;
-            onDrained(nowNanos, learner);
+            learner.setCongested(congested, nowNanos);
         }
         advance(nowNanos);
-    }
-
-    /**
-     * Treats a connection that has drained as progress. A learner that does not send PROGRESS gives no other sign of
-     * life during synchronization.
-     */
-    private void onDrained(long nowNanos, LearnerProgress learner) {
-        if (!learner.congested) {
-            onProgress(nowNanos, learner);
-        }
-    }
-
-    private boolean onProgress(long nowNanos, LearnerProgress learner) {
-        if (learner.isSyncing()) {
-            learner.heardAt = nowNanos;
-            extendSyncTimeout(learner);
-        }
-        return true;
-    }
-
-    /** Extends the timeout for reaching a quorum, which may depend on a learner that is still receiving the history. */
-    private void extendSyncTimeout(LearnerProgress learner) {
-        if (phase != ZabPhase.SYNCHRONIZATION || learner.observer) {
-            return;
-        }
-        timeoutAt = Math.max(timeoutAt, learner.disconnectAt(context.config));
-        // Ping the learners that are already synchronized, since they give up if they hear nothing within syncLimit. If
-        // they left, this leader would lose its quorum and the slow learner's transfer would start over. No reply is
-        // expected, because learners don't answer pings before UPTODATE.
-        learners.synced().forEach(waiting -> context.send(waiting.id, new PeerMessage.Ping(context.log.last())));
     }
 
     /**
@@ -628,7 +584,6 @@ final class LeadingState implements RoleState {
         }
         if (ok) {
             stream().onLoaded(learner, zxid, nowNanos);
-            extendSyncTimeout(learner);
         } else {
             stream().onLoadFailed(learner);
         }
@@ -649,7 +604,7 @@ final class LeadingState implements RoleState {
             leaveWithoutQuorum(TransitionReason.NO_QUORUM_CAME);
         } else if (move.onDeadline(nowNanos)) {
             leaveWithoutQuorum(TransitionReason.LEADER_MOVED);
-        } else if (phase == ZabPhase.BROADCAST) {
+        } else if (stream != null) {
             learners.overdue(nowNanos).forEach(learner -> drop(learner.id, TransitionReason.LEARNER_SILENT));
             // A PROGRESS message keeps the learner from timing out, but does not count as a sign that this leader still
             // has its quorum.
@@ -658,14 +613,24 @@ final class LeadingState implements RoleState {
                 leaveWithoutQuorum(TransitionReason.QUORUM_SILENT);
             } else if (nowNanos >= pingAt) {
                 pingAt = nowNanos + context.config.pingNanos();
-                readIndex.ping();
-                learners.reportHistories(epoch());
-                learners.all().forEach(learner -> learner.pinged(nowNanos));
-                beginReadRound();
+                ping(nowNanos);
             }
             advance(nowNanos);
         } else {
             advance(nowNanos);
+        }
+    }
+
+    private void ping(long nowNanos) {
+        if (phase == ZabPhase.BROADCAST) {
+            readIndex.ping();
+            learners.reportHistories(epoch());
+            learners.all().forEach(learner -> learner.pinged(nowNanos));
+            beginReadRound();
+        } else {
+            // Keep the synchronized learners from giving up while a slower one receives the history. They do not answer
+            // pings before UPTODATE.
+            learners.synced().forEach(waiting -> context.send(waiting.id, new PeerMessage.Ping(context.log.last())));
         }
     }
 
@@ -674,9 +639,7 @@ final class LeadingState implements RoleState {
         if (learners.haveMore()) {
             return Long.MIN_VALUE;
         }
-        return phase == ZabPhase.BROADCAST
-                ? Math.min(Math.min(pingAt, move.deadlineNanos()), learners.deadlineNanos())
-                : timeoutAt;
+        return stream == null ? timeoutAt : Math.min(Math.min(pingAt, move.deadlineNanos()), learners.deadlineNanos());
     }
 
     @Override

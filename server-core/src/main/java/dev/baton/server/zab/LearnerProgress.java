@@ -72,7 +72,7 @@ final class LearnerProgress {
     /** The last zxid of the log segment that was most recently requested from disk for this learner. */
     long streamedUpTo = Zxid.NONE;
 
-    /** The duration of the transfer. The learner is allowed the same time again to write and load the data. */
+    /** The duration of the transfer. A learner that reports no progress gets the same time again to load the data. */
     long transferNanos;
 
     long heardAt;
@@ -140,6 +140,14 @@ final class LearnerProgress {
         return progressAt > answeredAt;
     }
 
+    void setCongested(boolean now, long nowNanos) {
+        congested = now;
+        if (!congested && isSyncing()) {
+            // A drained connection is the only sign of life from a learner that does not report its progress.
+            heardAt = nowNanos;
+        }
+    }
+
     /** Records that a periodic ping was sent to the learner. */
     void pinged(long nowNanos) {
         if (answeredAt > pingedAt) {
@@ -181,6 +189,11 @@ final class LearnerProgress {
         return sync != null && !isSynced();
     }
 
+    /** Returns whether the learner shows signs of life during a transfer. Apache ZooKeeper does not. */
+    boolean reportsProgress() {
+        return PeerFeatures.has(features, PeerFeatures.PROGRESS);
+    }
+
     boolean newLeaderSent() {
         return stage.compareTo(Stage.NEWLEADER_SENT) >= 0;
     }
@@ -191,8 +204,15 @@ final class LearnerProgress {
 
     /** Returns when the learner will be disconnected unless it shows progress. */
     long disconnectAt(ZabConfig config) {
+        if (stage == Stage.SYNCED) {
+            // The learner has done its part, and waits until the leader has a quorum.
+            return Long.MAX_VALUE;
+        }
         if (stage != Stage.SERVING) {
-            return 1 + heardAt + transferNanos + config.initLimitNanos();
+            return 1
+                    + heardAt
+                    + config.handshakeLimitNanos(!reportsProgress())
+                    + (reportsProgress() ? 0 : transferNanos);
         }
         // Count PROGRESS messages as a sign of life. UPTODATE is queued behind all the entries that were proposed
         // during the transfer, and the learner cannot acknowledge those entries until UPTODATE arrives.

@@ -70,6 +70,7 @@ final class LearnerStream {
             plan = SyncPlan.snapshot();
         }
         learner.transferSince = nowNanos;
+        learner.heardAt = nowNanos;
         learner.sync = plan.action();
         learner.missingCount = context.log.history().countBetween(learner.lastZxid, context.log.last());
         if (plan.source() == Source.SNAPSHOT) {
@@ -96,7 +97,7 @@ final class LearnerStream {
     private boolean prefersSnapshot(LearnerProgress learner, SyncPlan plan) {
         long bytes = context.log.history().bytesBetween(plan.from(), committed());
         return bytes > Math.max(context.snapshotBytes, context.config.window().smallDiffBytes())
-                || bytes > LOG_BYTES_MAX && !PeerFeatures.has(learner.features, PeerFeatures.PROGRESS)
+                || bytes > LOG_BYTES_MAX && !learner.reportsProgress()
                 || plan.source() == Source.LOG && plan.from() < context.unreadableUpTo;
     }
 

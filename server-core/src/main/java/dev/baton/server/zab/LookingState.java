@@ -45,12 +45,10 @@ final class LookingState implements RoleState {
         if (reason == TransitionReason.QUORUM_SILENT) {
             // This member stepped down because it heard nothing from its followers. If it can send but not receive, it
             // could win the election and never find out, so it doesn't stand as a candidate yet.
-            context.election.startWithoutVote(nowNanos, context.log.last(), context.currentEpoch());
+            context.election.startWithoutVote(nowNanos, context.history());
         } else {
-            context.election.start(nowNanos, context.log.last(), context.currentEpoch());
+            context.election.start(nowNanos, context.history());
         }
-        // Don't wait for the vote of the leader that went silent, even though its connection may still look open.
-        context.takeSilentLeader().ifPresent(leader -> context.election.markSilent(nowNanos, leader));
     }
 
     @Override
@@ -75,8 +73,7 @@ final class LookingState implements RoleState {
             copy.onRequest(from);
         } else if (message instanceof PeerMessage.LearnerInfo info && info.sid() == from) {
             if (waitingForStorage || context.staysOut) {
-                // Turn the learner away. This member is not a candidate, so the learner would wait for it in vain until
-                // initLimit expired.
+                // Turn the learner away. This member is not a candidate, so the learner would wait for it in vain.
                 context.disconnect(from, TransitionReason.NOT_LEADING);
             } else {
                 context.earlyLearners.put(from, info);

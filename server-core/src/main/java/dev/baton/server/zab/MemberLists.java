@@ -27,12 +27,17 @@ import org.jspecify.annotations.Nullable;
  * <p>This class does nothing if the members change through transactions, or cannot change at all.
  */
 final class MemberLists {
+    private static final String MIXED_CHANGE = " While the ensemble has Apache ZooKeeper members, changing the members"
+            + " through the files is not supported and can stall elections. Finish the migration first, or use reconfig.";
+
+    private final long self;
     private final EnsembleConfig file;
     private final boolean byTransactions;
     private final @Nullable Reconfiguration reconfiguration;
 
     MemberLists(ZabConfig config) {
         Reconfiguration all = config.reconfiguration();
+        self = config.self();
         file = config.ensembleConfig();
         byTransactions = all != null && !all.isByFiles();
         reconfiguration = all != null && all.isByFiles() ? all : null;
@@ -124,11 +129,16 @@ final class MemberLists {
     }
 
     /**
-     * Adds two member lists to a vote: the one from this member's file, which Apache ZooKeeper also sends, and the
-     * active one.
+     * Adds the member lists to a vote. With static membership, these are the one from this member's file, which Apache
+     * ZooKeeper also sends, and the active one. Otherwise the vote has the active list, which may lack this member.
      */
-    Notification withLists(Notification vote, EnsembleConfig active) {
-        return reconfiguration == null ? vote : vote.withLists(file.text(), active.version() == 0 ? "" : active.text());
+    Notification withLists(Notification vote, EnsembleConfig active, @Nullable EnsembleConfig pending) {
+        if (reconfiguration != null) {
+            return vote.withLists(file.text(), active.version() == 0 ? "" : active.text());
+        }
+        return active.members().containsKey(self)
+                ? vote
+                : vote.withOwnList((pending != null && pending.members().containsKey(self) ? pending : file).text());
     }
 
     /** Returns the member list to send to a learner. A learner that does not store lists gets the one from the file. */
@@ -156,16 +166,19 @@ final class MemberLists {
     /**
      * Warns if another member's file lists different voters. Observers are not compared, because they need not appear
      * in the other members' lists; {@code baton backup follow} relies on that.
+     *
+     * @param mixed whether any voter is known to run Apache ZooKeeper
      */
-    void compare(long peer, String text, EnsembleGuard guard) {
+    void compare(long peer, String text, boolean mixed, EnsembleGuard guard) {
         EnsembleConfig other = parse(text);
         if (other != null && !haveSameVoters(other, file)) {
             guard.report(
                     Severity.WARN,
-                    "lists " + peer,
+                    "lists " + peer + " " + mixed,
                     "members disagree on the membership: this member's file has " + describe(file) + ", that of member "
                             + peer + " has " + describe(other)
-                            + ". Give all members the same server entries, and restart them one by one.");
+                            + ". Give all members the same server entries, and restart them one by one."
+                            + (mixed ? MIXED_CHANGE : ""));
         }
     }
 

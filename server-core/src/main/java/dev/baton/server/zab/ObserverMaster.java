@@ -144,12 +144,7 @@ final class ObserverMaster {
     void onCongestion(long nowNanos, long peer, boolean congested) {
         LearnerProgress observer = observers.find(peer);
         if (observer != null) {
-            observer.congested = congested;
-            if (observer.isSyncing() && !congested) {
-                // Treat a connection that has drained as progress. An observer that does not send PROGRESS messages
-                // gives no other sign of life during synchronization.
-                observer.heardAt = nowNanos;
-            }
+            observer.setCongested(congested, nowNanos);
         }
         advance(nowNanos);
     }

@@ -23,7 +23,7 @@ sealed interface RoleState permits LookingState, FollowingState, LeadingState {
     boolean onMessage(long nowNanos, long from, PeerMessage message);
 
     /** Handles a vote from another member that is looking for a leader. */
-    void onLookingPeer(long nowNanos, long peer, Vote vote);
+    default void onLookingPeer(long nowNanos, long peer, Vote vote) {}
 
     /** Handles completed storage operations. {@link ZabContext} is already up to date. */
     void onPersisted(long nowNanos);

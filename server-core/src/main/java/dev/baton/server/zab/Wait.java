@@ -3,7 +3,7 @@ package dev.baton.server.zab;
 import java.util.SortedSet;
 
 /**
- * Describes why a member is deliberately not serving yet, in order to protect data.
+ * Describes why a member is deliberately not serving yet: to protect data, or because a transfer is in progress.
  *
  * @param members the other members that it is waiting for, or that it refuses to join
  * @param text one line that tells the operator whom the member is waiting for, for how long, and how to end the wait.

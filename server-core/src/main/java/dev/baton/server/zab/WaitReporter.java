@@ -1,8 +1,8 @@
 package dev.baton.server.zab;
 
 import dev.baton.server.zab.election.Election;
-import dev.baton.server.zab.election.Hold;
 import dev.baton.server.zab.election.ReportedHistories;
+import dev.baton.server.zab.election.WaitReason;
 import dev.baton.server.zab.identity.EnsembleId;
 import dev.baton.server.zab.log.Zxid;
 import java.util.Collection;
@@ -13,7 +13,7 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the operator about data loss, and about any delay in electing a leader that serves to protect data: whom this
+ * Tells the operator about data loss, and about any deliberate delay in establishing a leader: whom this
  * member is waiting for, for how long, and how to end the wait. The log and the status output show the same text. The
  * protocol does not depend on this class.
  */
@@ -48,7 +48,7 @@ final class WaitReporter {
     private long refusedLeader = ZabContext.NOBODY;
 
     private String refusedEnsemble = "";
-    private @Nullable Hold hold;
+    private @Nullable WaitReason reason;
 
     /** When this member first started waiting after it last served. Failed elections in between do not reset it. */
     private long since = NOT_WAITING;
@@ -66,15 +66,16 @@ final class WaitReporter {
     // ---- events ----
 
     /** Records why this member is currently not electing a leader. The reason is null if nothing holds it back. */
-    void onHold(@Nullable Hold now) {
-        hold = now;
+    void onWait(@Nullable WaitReason now) {
+        reason = now;
         reportAt = Election.NEVER;
         if (now == null) {
             situation = "";
             return;
         }
         beginWait();
-        String next = "wait " + now + " " + absent(now.awaited()) + " " + foreign;
+        boolean hasAdvice = now.cause() != WaitReason.Cause.TRANSFER;
+        String next = "wait " + now + (hasAdvice ? " " + absent(now.awaited()) + " " + foreign : "");
         if (!next.equals(situation)) {
             situation = next;
             situationSince = context.nowNanos();
@@ -83,7 +84,7 @@ final class WaitReporter {
         // waits are normal.
         reportAt = situationSince + context.config.startWaitNanos();
         if (context.nowNanos() >= reportAt) {
-            context.guard.report(Severity.WARN, situation, "this member " + describe(now));
+            context.guard.report(hasAdvice ? Severity.WARN : Severity.INFO, situation, "this member " + describe(now));
             reportAt = context.nowNanos() + EnsembleGuard.LOG_INTERVAL_NANOS;
         }
     }
@@ -94,7 +95,7 @@ final class WaitReporter {
         }
     }
 
-    /** Returns when {@link #onHold} will next have something to log. */
+    /** Returns when {@link #onWait} will next have something to log. */
     long deadlineNanos() {
         return reportAt;
     }
@@ -206,8 +207,8 @@ final class WaitReporter {
         if (refusedLeader != ZabContext.NOBODY) {
             return new Wait(new TreeSet<>(List.of(refusedLeader)), describeRefusal());
         }
-        if (hold != null && context.nowNanos() >= since + context.config.startWaitNanos()) {
-            return new Wait(hold.awaited(), describe(hold));
+        if (reason != null && context.nowNanos() >= since + context.config.startWaitNanos()) {
+            return new Wait(reason.awaited(), describe(reason));
         }
         if (looking && !foreign.isEmpty()) {
             return new Wait(
@@ -235,11 +236,11 @@ final class WaitReporter {
         return context.isVoter(context.self());
     }
 
-    private String describe(Hold held) {
-        SortedSet<Long> awaited = held.awaited();
+    private String describe(WaitReason wait) {
+        SortedSet<Long> awaited = wait.awaited();
         String waited = "has waited " + waitedSeconds() + " s for " + (awaited.isEmpty() ? "data" : name(awaited));
         String unlimited = waited + ", and there is no time limit. ";
-        return switch (held.cause()) {
+        return switch (wait.cause()) {
             case UNHEARD ->
                 waited + ", which may have data. It waits at most " + context.config.emptyStartWaitNanos() / SECOND
                         + " s after its start, and then starts a new ensemble without data. To stop waiting"
@@ -259,6 +260,9 @@ final class WaitReporter {
                 unlimited
                         + "The membership is changing, so an election needs a quorum of both the old and the new list. "
                         + advice(awaited);
+            case TRANSFER ->
+                waited + " to receive its history. It has been elected, and serves once a quorum has that history."
+                        + " There is no time limit while the transfer makes progress.";
             case MUST_NOT_BEGIN_EMPTY ->
                 unlimited + "The members that are present have no data, and db.autocreate=false. Start a member that"
                         + " has the data, or check whether the disks are mounted. To begin with an empty database,"

@@ -95,8 +95,9 @@ public record ZabConfig(
      * The protocol timeouts.
      *
      * @param tickNanos the unit of the limits. The leader pings at least every half tick
-     * @param initLimitTicks how long connecting and synchronizing may go without progress
-     * @param syncLimitTicks how long a serving learner may take to acknowledge a proposal
+     * @param initLimitTicks how long the handshake with an Apache ZooKeeper member may go without progress
+     * @param syncLimitTicks how long a learner may take to acknowledge a proposal, and how long the handshake between
+     *     Baton members may go without progress
      * @param silenceLimitTicks how long a leader or learner may be silent; at most {@code syncLimitTicks}
      */
     public record Timing(long tickNanos, int initLimitTicks, int syncLimitTicks, int silenceLimitTicks) {
@@ -263,7 +264,7 @@ public record ZabConfig(
         return leaderPolicy.pingNanos(tickNanos());
     }
 
-    long initLimitNanos() {
+    private long initLimitNanos() {
         return timing.tickNanos * timing.initLimitTicks;
     }
 
@@ -297,11 +298,18 @@ public record ZabConfig(
     }
 
     /**
-     * Returns how long an elected leader waits for a quorum to promise its epoch. The timeout matters because the
-     * members that elected it may have joined another leader without telling it. It is {@code initLimit}, but capped,
-     * since no data is transferred in this phase.
+     * Returns how long a leader and a learner wait for each other, without progress, until the learner serves. Apache
+     * ZooKeeper shows no signs of life during a transfer, so it gets the longer {@code initLimit}.
      */
-    long discoveryLimitNanos() {
-        return Math.min(initLimitNanos(), DISCOVERY_NANOS_MAX);
+    long handshakeLimitNanos(boolean withApache) {
+        return withApache ? initLimitNanos() : syncLimitNanos();
+    }
+
+    /**
+     * Returns how long an elected leader waits for the next step toward its epoch. The limit is capped, because no data
+     * is transferred in this phase.
+     */
+    long discoveryLimitNanos(boolean withApache) {
+        return Math.min(handshakeLimitNanos(withApache), Math.max(syncLimitNanos(), DISCOVERY_NANOS_MAX));
     }
 }

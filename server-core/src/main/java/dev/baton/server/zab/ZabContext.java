@@ -15,7 +15,6 @@ import dev.baton.server.zab.log.ReplicaLog;
 import dev.baton.server.zab.log.Zxid;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -109,9 +108,6 @@ final class ZabContext {
     private @Nullable TransitionReason leaving;
     private long successor = NOBODY;
 
-    /** The previous leader, if this member left it because it went silent. The next election does not wait for it. */
-    private OptionalLong silentLeader = OptionalLong.empty();
-
     private EnsembleConfig active;
     private @Nullable EnsembleConfig pending;
     private QuorumVerifier quorum;
@@ -135,11 +131,6 @@ final class ZabContext {
         boolean newDisk = acceptedEpoch == 0 && log.last() == Zxid.NONE;
         election.histories().restore(state.ensemble().reported(), newDisk, lists.areForced());
         ZabConfig.Reconfiguration changes = config.reconfiguration();
-        if (lists.areStatic()) {
-            election.trustLeadersMembership();
-        } else if (changes != null) {
-            election.relayVotes();
-        }
         // A configuration that a leader proposed along with its epoch is not in any log, so restore it from the stored
         // ensemble record. It may already be active on other members.
         EnsembleConfig lastSeen = changes == null
@@ -152,7 +143,7 @@ final class ZabContext {
 
     private void sendVote(long to, Notification notification) {
         EnsembleId own = guard.boundId();
-        Notification vote = lists.withLists(notification, active);
+        Notification vote = lists.withLists(notification, active, pending);
         if (PeerFeatures.has(config.features(), PeerFeatures.HISTORY_REPORTS)) {
             vote = vote.with(new HistoryReport(history(), election.histories().marks()));
         }
@@ -188,6 +179,11 @@ final class ZabContext {
      */
     boolean isObserver() {
         return active.isObserver(self()) && !quorum.isVoter(self());
+    }
+
+    /** Returns whether any voter is known to run Apache ZooKeeper. */
+    boolean isMixed() {
+        return quorum.voters().stream().anyMatch(election::isApache);
     }
 
     /** Returns the active configuration. */
@@ -269,12 +265,6 @@ final class ZabContext {
         // While a change is pending, either configuration may turn out to be the committed one, so require both.
         quorum = lists.withFile(
                 newActive, next, next == null ? present : new JointQuorum(present, QuorumVerifier.of(next)));
-        if (quorum.isVoter(self()) && !newActive.isVoter(self())) {
-            // This member is a voter only in the pending configuration or in its own file, so it cannot be elected. It
-            // must still relay votes, because members that require a quorum of that configuration may be waiting for
-            // its vote.
-            election.relayVotes();
-        }
         election.configure(newActive, quorum);
         ready.add(new EnsembleConfigChange(newActive, next, lists.areStatic()));
     }
@@ -354,7 +344,7 @@ final class ZabContext {
         ready.add(new StorageOp.Append(token, entry.zxid(), entry.bytes()));
     }
 
-    private HistoryEnd history() {
+    HistoryEnd history() {
         return new HistoryEnd(currentEpoch, log.last());
     }
 
@@ -597,21 +587,6 @@ final class ZabContext {
         }
         masterAttempts++;
         return followers.get(Math.floorMod(self() + masterTurns++, followers.size()));
-    }
-
-    /**
-     * Disconnects from a leader that has stopped responding although its connection is still open. The next election
-     * does not wait for that leader.
-     */
-    void leaveSilent(long leader) {
-        silentLeader = OptionalLong.of(leader);
-        leave(TransitionReason.LEADER_SILENT);
-    }
-
-    OptionalLong takeSilentLeader() {
-        OptionalLong taken = silentLeader;
-        silentLeader = OptionalLong.empty();
-        return taken;
     }
 
     boolean isLeaving() {

@@ -1,7 +1,6 @@
 package dev.baton.server.zab;
 
 import dev.baton.server.ensemble.EnsembleConfig;
-import dev.baton.server.zab.election.Election;
 import dev.baton.server.zab.election.ElectionResult;
 import dev.baton.server.zab.election.HistoryReport;
 import dev.baton.server.zab.election.Notification;
@@ -157,10 +156,7 @@ public final class ZabMachine {
     /** Handles a new connection. Each peer has at most one of each type. */
     public void peerUp(long peer, PeerConnectionType type) {
         if (type == PeerConnectionType.ELECTION) {
-            context.election.onReachable(now(), peer);
-            if (role instanceof FollowingState following) {
-                following.onElectionConnection(now(), peer);
-            }
+            context.election.onReachable(peer);
         } else if (context.connectedPeers.add(peer)) {
             role.onPeerUp(now(), peer);
         }
@@ -557,26 +553,17 @@ public final class ZabMachine {
     private void onNotification(long from, Notification notification, long now) {
         if (context.guard.isForeign(notification.ensemble())) {
             boolean leads = notification.state() == PeerState.LEADING;
-            // A notification that only reports the voters' histories carries no vote, so it doesn't mean that the
-            // sender has stopped leading.
-            if (notification.state() != PeerState.OBSERVING
-                    || notification.vote().leader() != Vote.NOBODY) {
+            if (!notification.isReportOnly()) {
                 context.waits.onForeign(from, notification.ensemble(), leads);
             }
             context.election.onForeignNotification(now, from, notification);
             return;
         }
         context.waits.onMember(from, notification.state() == PeerState.LOOKING);
-        context.lists.compare(from, notification.config(), context.guard);
         activateReportedConfig(context.lists.areStatic() ? notification.inForce() : notification.config(), now);
-        ElectionResult held = role instanceof LookingState ? context.election.result() : null;
-        if (held != null && held.leader() == from && notification.state() == PeerState.LOOKING) {
-            // This member was waiting out a backoff before following that leader again, but the leader has stepped
-            // down.
-            changeTo(new LookingState(context, TransitionReason.LEADER_LOST), now);
-        }
         context.recordOwnHistory();
         context.election.onNotification(now, from, notification);
+        context.lists.compare(from, notification.config(), context.isMixed(), context.guard);
         HistoryReport report = notification.report();
         // Log a data loss only if the sender itself reports it. A delayed notification can show less data than its
         // sender has now.
@@ -628,7 +615,7 @@ public final class ZabMachine {
                 // Don't act on the election result yet if it names a leader that this member recently failed to join
                 // and is still backing off from.
                 if (result != null && now >= context.guard.backoffUntil(result.leader())) {
-                    if (result.role() == PeerState.LEADING && Election.isWithoutData(result.vote())) {
+                    if (result.role() == PeerState.LEADING && !result.vote().hasData()) {
                         context.waits.warnIfDataMayExist();
                     }
                     changeTo(roleAfterElection(result), now);
@@ -637,7 +624,8 @@ public final class ZabMachine {
             }
         }
         context.guard.storeMarks();
-        context.waits.onHold(role instanceof LeadingState leading ? leading.hold() : context.election.hold());
+        context.waits.onWait(
+                role instanceof LeadingState leading ? leading.waitReason() : context.election.waitReason());
     }
 
     private RoleState roleUnder(long leader, TransitionReason reason) {
@@ -648,7 +636,7 @@ public final class ZabMachine {
         } else {
             state = context.isObserver() ? PeerState.OBSERVING : PeerState.FOLLOWING;
         }
-        Vote vote = context.election.adoptLeader(state, leader, context.log.last(), context.currentEpoch());
+        Vote vote = context.election.adoptLeader(state, leader, context.history());
         return state == PeerState.LEADING
                 ? new LeadingState(context, entryReason)
                 : new FollowingState(context, new ElectionResult(state, vote), entryReason);

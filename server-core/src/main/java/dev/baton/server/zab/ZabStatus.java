@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param isReconfiguring whether a new configuration has been proposed and is not yet known to be committed
  * @param isDiverged whether this member has diverged from a quorum and has not installed a snapshot since
  * @param storageStalledNanos how long the storage has had pending work without completing any, or 0 if it is idle
- * @param waiting what this member is waiting for in order to protect data, or null if it is not waiting deliberately
+ * @param waiting what this member is deliberately waiting for, or null
  * @param followsBaton whether this member follows a server that has announced any {@link PeerFeatures}
  * @param sidePeers the peers with which this member can exchange {@link PeerMessage.Side} messages now
  * @param learners the learners that are connected to this leader or observer master, ordered by server ID

@@ -3,13 +3,18 @@ package dev.baton.server.zab;
 import static dev.baton.server.zab.ZabProbe.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.baton.server.zab.election.HistoryReport;
 import dev.baton.server.zab.election.Notification;
 import dev.baton.server.zab.election.PeerState;
 import dev.baton.server.zab.election.Vote;
+import dev.baton.server.zab.identity.HistoryEnd;
 import dev.baton.server.zab.log.Zxid;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests how a follower connects to a leader that accepts no learners yet. Apache ZooKeeper opens its port after the
@@ -18,7 +23,6 @@ import org.junit.jupiter.api.Test;
 class ConnectToLeaderTest {
     private static final long LAST = Zxid.start(1) + 1;
     private static final long SECOND = 1_000 * ZabProbe.MILLI;
-    private static final String VOTE = "to 3: LOOKING 3(0x100000001 e1)/r1";
 
     private final ZabProbe probe = new ZabProbe(1, 3, state(1, 1, LAST));
 
@@ -43,7 +47,7 @@ class ConnectToLeaderTest {
         elect();
         for (int attempt = 0; attempt < 20; attempt++) {
             probe.linkDown(3).pass(SECOND / 10);
-            assertThat(probe.take()).filteredOn(line -> !line.equals(VOTE)).containsExactly("connect 3");
+            assertThat(probe.take()).containsExactly("connect 3");
         }
     }
 
@@ -53,15 +57,30 @@ class ConnectToLeaderTest {
         elect();
         for (int attempt = 0; attempt < 20; attempt++) {
             probe.linkUp(3).forget().linkDown(3).pass(SECOND / 10);
-            assertThat(probe.take()).filteredOn(line -> !line.equals(VOTE)).containsExactly("connect 3");
+            assertThat(probe.take()).containsExactly("connect 3");
         }
     }
 
+    /** The elected member may have joined another leader, and then refuses all learners. */
     @Test
-    void givesUpAfterInitLimit() {
+    void givesUpAfterSyncLimit() {
         elect();
-        probe.pass(3 * SECOND).linkUp(3).pass(3 * SECOND).forget().linkDown(3);
-        assertThat(probe.take()).contains("LOOKING ELECTION LEADER_LOST");
+        assertThat(refuseFor(2 * SECOND)).containsOnly("connect 3");
+        assertThat(refuseFor(SECOND)).anyMatch(line -> line.startsWith("LOOKING ELECTION"));
+    }
+
+    /** The limits are 2.5 s and 5 s. An Apache ZooKeeper leader sends nothing until it has a quorum. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void waitsSyncLimitForABatonLeaderAndInitLimitForAnApacheOne(boolean apache) {
+        Notification vote = new Notification(PeerState.LOOKING, new Vote(3, LAST, 1, 1), "");
+        HistoryReport marks = new HistoryReport(new HistoryEnd(1, LAST), new TreeMap<>());
+        probe.from(3, new PeerMessage.Election(apache ? vote : vote.with(marks)))
+                .pass(SECOND / 2);
+
+        probe.linkUp(3).forget().pass(apache ? 4 * SECOND : 2 * SECOND);
+        assertThat(probe.take()).isEmpty();
+        assertThat(probe.pass(SECOND).take()).contains("LOOKING ELECTION LEADER_SILENT");
     }
 
     @Test
@@ -100,25 +119,10 @@ class ConnectToLeaderTest {
     void looksForAnotherLeaderImmediatelyIfTheFirstVoteOfTheMemberIsForAnotherElection() {
         ZabProbe ofFive = new ZabProbe(1, 5, state(1, 1, LAST));
         ofFive.persistAll();
-        ofFive.from(2, looking(1)).from(4, looking(1)).pass(3 * SECOND);
+        ofFive.from(2, looking(1)).from(4, looking(1)).pass(SECOND);
         assertThat(ofFive.take()).endsWith("FOLLOWING DISCOVERY ELECTED", "connect 3");
         ofFive.linkUp(3).forget().from(3, looking(2));
         assertThat(ofFive.take()).contains("LOOKING ELECTION LEADER_LOST");
-    }
-
-    /**
-     * The elected member has joined an established leader instead. It refuses all learners, but reveals why only in
-     * reply to a vote.
-     */
-    @Test
-    void looksForAnotherLeaderIfTheMemberHasJoinedOne() {
-        elect();
-        assertThat(refuseFor(SECOND / 2)).containsOnly("connect 3");
-        assertThat(refuseFor(SECOND)).containsOnlyOnce(VOTE);
-
-        Notification following = new Notification(PeerState.FOLLOWING, new Vote(2, LAST, 1, 2), "");
-        probe.from(3, new PeerMessage.Election(following)).linkUp(3).forget().linkDown(3);
-        assertThat(probe.take()).contains("LOOKING ELECTION LEADER_LOST");
     }
 
     /** Delayed votes can make two members elect each other. Neither of them has violated the protocol. */
@@ -132,13 +136,13 @@ class ConnectToLeaderTest {
     @Test
     void staysWithAnElectedMemberThatConfirmsThatItLeads() {
         elect();
-        refuseFor(2 * SECOND);
+        refuseFor(SECOND);
         probe.from(3, new PeerMessage.Election(new Notification(PeerState.LEADING, new Vote(3, LAST, 1, 1), "")));
         assertThat(refuseFor(SECOND)).contains("connect 3").noneMatch(line -> line.startsWith("LOOKING"));
     }
 
     /**
-     * An elected member whose disk stalls must disconnect its followers. They would otherwise wait until initLimit,
+     * An elected member whose disk stalls must disconnect its followers. They would otherwise wait for it,
      * although they could elect another leader.
      */
     @Test
@@ -151,14 +155,6 @@ class ConnectToLeaderTest {
         assertThat(elected.take()).containsExactly("disconnect 1 NOT_LEADING");
         elected.from(1, looking(1));
         assertThat(elected.take()).containsExactly("to 1: LOOKING none/r1");
-    }
-
-    @Test
-    void looksForAnotherLeaderIfTheMemberHasWithdrawnItsVote() {
-        elect();
-        probe.from(3, new PeerMessage.Election(new Notification(PeerState.LOOKING, Vote.ofNonVoter(1), "")));
-        probe.linkUp(3).forget().linkDown(3);
-        assertThat(probe.take()).contains("LOOKING ELECTION LEADER_LOST");
     }
 
     private List<String> refuseFor(long nanos) {

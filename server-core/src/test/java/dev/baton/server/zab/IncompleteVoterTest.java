@@ -3,6 +3,7 @@ package dev.baton.server.zab;
 import static dev.baton.server.zab.ZabProbe.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.baton.server.zab.election.ElectionSettings;
 import dev.baton.server.zab.election.HistoryReport;
 import dev.baton.server.zab.election.Notification;
 import dev.baton.server.zab.election.PeerState;
@@ -95,8 +96,8 @@ class IncompleteVoterTest {
         assertThat(awaited(probe)).containsExactly(1L);
         assertThat(probe.warnings()).anyMatch(text -> text.contains("s for member 1, and there is no time limit"));
 
-        probe.promises(1, 1, 1, E1 + 1);
-        assertThat(awaited(probe)).isEmpty();
+        probe.promises(1, 1, 1, E1 + 1).from(1, new PeerMessage.Ack(Zxid.start(2)));
+        assertThat(awaited(probe.persistAll())).isEmpty();
     }
 
     /**
@@ -250,7 +251,7 @@ class IncompleteVoterTest {
                 3,
                 3,
                 PersistentZabState.empty(),
-                config -> config.withElection(config.election().neverBeginningEmpty()));
+                config -> config.withElection(config.election().withEmptyStart(ElectionSettings.EmptyStart.NEVER)));
         assertThat(probe.elected().pass(60_000 * ZabProbe.MILLI).take())
                 .noneMatch(order -> order.startsWith("LEADING"));
         assertThat(probe.warnings()).anyMatch(text -> text.contains("create the file 'initialize'"));

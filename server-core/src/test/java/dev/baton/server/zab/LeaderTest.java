@@ -5,15 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.baton.server.ensemble.TestConfigs;
+import dev.baton.server.zab.election.HistoryReport;
 import dev.baton.server.zab.election.Notification;
 import dev.baton.server.zab.election.PeerState;
 import dev.baton.server.zab.election.Vote;
+import dev.baton.server.zab.identity.HistoryEnd;
 import dev.baton.server.zab.log.InvariantViolationException;
 import dev.baton.server.zab.log.LogEntry;
 import dev.baton.server.zab.log.ReplicaLog;
 import dev.baton.server.zab.log.Zxid;
 import dev.baton.server.zab.log.ZxidRanges;
 import java.util.List;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** Tests what a leader does, and what it must not do too early. */
@@ -295,15 +298,14 @@ class LeaderTest {
         assertThat(probe.zab.status().committedZxid()).isZero();
     }
 
-    /**
-     * ZOOKEEPER-3109: the voters have changed their votes, so no learner connects. The leader gives up before its usual
-     * timeout.
-     */
+    /** ZOOKEEPER-3109: the voters have changed their votes, so no learner connects. */
     @Test
-    void zk3109_aLeaderWithoutLearnersGivesUpSoon() {
-        ZabProbe probe = new ZabProbe(3, 3, state(1, 1, E1 + 1)).elected().forget();
-        probe.from(1, new PeerMessage.Election(new Notification(PeerState.LOOKING, new Vote(1, E1 + 1, 1, 1), "")));
-        probe.forget().pass(499 * ZabProbe.MILLI);
+    void zk3109_aLeaderWithoutLearnersGivesUpAfterSyncLimit() {
+        Notification vote = new Notification(PeerState.LOOKING, new Vote(3, E1 + 1, 1, 1), "")
+                .with(new HistoryReport(new HistoryEnd(1, E1 + 1), new TreeMap<>()));
+        ZabProbe probe = new ZabProbe(3, 3, state(1, 1, E1 + 1));
+        probe.from(1, new PeerMessage.Election(vote)).from(2, new PeerMessage.Election(vote));
+        probe.forget().pass(2_499 * ZabProbe.MILLI);
         assertThat(probe.take()).isEmpty();
         probe.pass(2 * ZabProbe.MILLI);
         assertThat(probe.take()).startsWith("LOOKING ELECTION NO_QUORUM_CAME");
@@ -350,6 +352,23 @@ class LeaderTest {
         probe.elected(2).promises(2, 1, 1, E1 + 1).persistAll().pass(600_000 * ZabProbe.MILLI);
         probe.from(2, new PeerMessage.Ack(Zxid.start(3)));
         assertThat(probe.zab.isServingLeader()).isTrue();
+    }
+
+    /** Member 1 is the only other voter, and is slow to load the history. A tick is 500 ms. */
+    @Test
+    void aLeaderWaitsForATransferThatMakesProgressAndSaysSo() {
+        ZabProbe probe = new ZabProbe(3, 3, state(1, 1, E1 + 1)).withLearnerFeatures(PeerFeatures.ALL);
+        probe.elected().promises(1, 1, 1, 0).persistAll().forget();
+
+        for (int tick = 0; tick < 30; tick++) {
+            probe.pass(500 * ZabProbe.MILLI).from(1, new PeerMessage.Progress());
+        }
+        assertThat(probe.take()).isEmpty();
+        assertThat(probe.zab.status().waiting().text()).contains("for member 1 to receive its history");
+        assertThat(probe.notices()).singleElement().asString().contains("for member 1 to receive its history");
+
+        probe.pass(2_600 * ZabProbe.MILLI);
+        assertThat(probe.take()).contains("disconnect 1 LEARNER_SILENT", "LOOKING ELECTION QUORUM_SILENT");
     }
 
     /** On a busy machine, learners can take longer than a tick to connect. */

@@ -11,16 +11,19 @@ import dev.baton.server.txn.TxnHeader;
 import dev.baton.server.txn.TxnType;
 import dev.baton.server.zab.ZabConfig.Reconfiguration;
 import dev.baton.server.zab.ZabConfig.Reconfiguration.Source;
+import dev.baton.server.zab.election.HistoryReport;
 import dev.baton.server.zab.election.Notification;
 import dev.baton.server.zab.election.PeerState;
 import dev.baton.server.zab.election.Vote;
 import dev.baton.server.zab.identity.EnsembleId;
 import dev.baton.server.zab.identity.EnsembleRecord;
+import dev.baton.server.zab.identity.HistoryEnd;
 import dev.baton.server.zab.log.LogEntry;
 import dev.baton.server.zab.log.Zxid;
 import dev.baton.server.zab.log.ZxidRanges;
 import dev.baton.wire.io.WireWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -165,31 +168,6 @@ class ReconfigurationTest {
         assertThat(probe.zab.isServingLeader()).isTrue();
     }
 
-    /**
-     * If the leader crashed and only member 4 had stored the new epoch, no election could succeed again. Member 4
-     * cannot be elected yet, and any other leader would need member 4 for its quorum but would reject it for having a
-     * later epoch.
-     */
-    @Test
-    void aNewVoterGetsTheEpochOnlyOnceTheLeaderHasItOnDisk() {
-        ZabProbe probe = interrupted("3,4/", Source.FILES, "3,4/");
-        Vote vote = new Vote(3, 0, 1, 2);
-        probe.persistAll().elected();
-        probe.from(4, new PeerMessage.Election(new Notification(PeerState.LOOKING, vote, "")));
-        probe.from(1, new PeerMessage.Election(new Notification(PeerState.LOOKING, vote, "")));
-        probe.pass(500 * ZabProbe.MILLI);
-        probe.linkUp(1).from(1, probe.info(1, 2));
-        probe.linkUp(4).from(4, new PeerMessage.LearnerInfo(false, E2, 4, 0x10000, 0, PeerFeatures.NONE));
-        PeerMessage.AckEpoch promise = new PeerMessage.AckEpoch(2, 0);
-
-        probe.persistAll().from(1, promise).from(4, promise);
-        assertThat(probe.take())
-                .anyMatch(output -> output.startsWith("to 1: NEWLEADER"))
-                .noneMatch(output -> output.startsWith("to 4: NEWLEADER"));
-
-        assertThat(probe.persistAll().take()).anyMatch(output -> output.startsWith("to 4: NEWLEADER"));
-    }
-
     /** Returns member 1 in an election. It has stored the voters 1, 2 and 3, and has this list in its file. */
     private static ZabProbe restartedWith(String file) {
         EnsembleRecord stored = EnsembleRecord.NONE.withConfigs(TestConfigs.of("1,2,3/", E1), null);
@@ -200,57 +178,34 @@ class ReconfigurationTest {
                 .persistAll();
     }
 
-    /** Connects an Apache ZooKeeper member with this list in its file, and has it vote for itself. */
-    private static void apacheMemberStands(ZabProbe probe, long member, String file) {
-        Notification vote = new Notification(PeerState.LOOKING, new Vote(member, 0, 1, 1), text(file, 0));
-        probe.step(zab -> zab.peerUp(member, PeerConnectionType.ELECTION))
-                .from(member, new PeerMessage.Election(vote))
-                .pass(500 * ZabProbe.MILLI);
+    @Test
+    void aChangeThroughFilesIsReportedAsUnsupportedInAMixedEnsemble() {
+        Notification oldFile = new Notification(PeerState.LOOKING, new Vote(2, 0, 1, 1), text("1,2,3/", 0));
+        Notification ofBaton = oldFile.with(new HistoryReport(new HistoryEnd(1, 0), new TreeMap<>()));
+
+        assertThat(restartedWith("1,2,4/")
+                        .from(2, new PeerMessage.Election(ofBaton))
+                        .warnings())
+                .singleElement()
+                .asString()
+                .contains("members disagree")
+                .doesNotContain("not supported");
+        assertThat(restartedWith("1,2,4/")
+                        .from(2, new PeerMessage.Election(oldFile))
+                        .warnings())
+                .anyMatch(warning -> warning.contains("not supported"));
     }
 
-    /** Member 4 replaces member 3. Member 2 still has the old file, so it ignores all votes for member 4. */
+    /** Members 1 and 4 are a quorum of the new list only. */
     @Test
-    void aNewApacheMemberGetsNoVoteIfTooFewActiveVotersKnowIt() {
+    void anApacheMemberOfTheNewListIsNotFollowedWithoutAQuorumOfTheOldOne() {
         ZabProbe probe = restartedWith("1,2,4/");
+        Vote vote = new Vote(4, 0, 1, 1);
 
-        apacheMemberStands(probe, 4, "1,2,4/");
-        apacheMemberStands(probe, 2, "1,2,3/");
+        probe.from(4, new PeerMessage.Election(new Notification(PeerState.LOOKING, vote, text("1,2,4/", 0))));
+        probe.from(4, new PeerMessage.Election(new Notification(PeerState.LEADING, vote, text("1,2,4/", 0))));
 
-        assertThat(probe.take()).contains("connect 2");
-    }
-
-    /** With member 3 down, no majority of the new list exists without member 5, which votes only for itself. */
-    @Test
-    void aNewApacheMemberIsElectedOnceAQuorumOfActiveVotersKnowsIt() {
-        String five = "1,2,3,4,5/";
-        ZabProbe probe = restartedWith(five);
-
-        apacheMemberStands(probe, 5, five);
-        apacheMemberStands(probe, 2, five);
-        assertThat(probe.take()).anyMatch(output -> output.startsWith("to 2:") && output.contains("LOOKING 5("));
-
-        probe.from(2, new PeerMessage.Election(new Notification(PeerState.LOOKING, new Vote(5, 0, 1, 1), "")))
-                .pass(500 * ZabProbe.MILLI);
-
-        assertThat(probe.take()).contains("connect 5");
-    }
-
-    /**
-     * Members 1 and 4 are a quorum of the new member list only. If member 4, an Apache ZooKeeper server, saw member 1's
-     * vote, it would start leading and wait for member 1 until {@code initLimit}, ignoring member 2 meanwhile.
-     */
-    @Test
-    void anApacheMemberSeesNoVoteUntilAQuorumOfBothListsIsLooking() {
-        ZabProbe probe = restartedWith("1,2,4/");
-
-        apacheMemberStands(probe, 4, "1,2,4/");
-        assertThat(probe.take())
-                .filteredOn(output -> output.startsWith("to 4:"))
-                .isNotEmpty()
-                .allMatch(output -> output.contains("LOOKING none"));
-
-        apacheMemberStands(probe, 2, "1,2,4/");
-        assertThat(probe.take()).anyMatch(output -> output.startsWith("to 4:") && output.contains("LOOKING 4("));
+        assertThat(probe.pass(10_000 * ZabProbe.MILLI).take()).doesNotContain("connect 4");
     }
 
     /** The new members 4 and 5 were lost during the change, so the operator returns to the previous list. */
@@ -562,17 +517,13 @@ class ReconfigurationTest {
 
     /**
      * This member does not know yet that a later configuration makes it a voter, but the members that do know are
-     * waiting for its vote. It must stay in one election round. If it adopted the round of every vote that it received,
-     * two voters that cannot reach each other would cause an endless stream of messages.
+     * waiting for its vote. It must pass one on even if their round is earlier than its own.
      */
     @Test
-    void aMemberWithoutAVotePassesOnTheBestVoteInOneRound() {
+    void aMemberWithoutAVotePassesOnTheBestVote() {
         ZabProbe probe = probe(5, TestConfigs.of("1,2,3/", OLD), null, PersistentZabState.empty());
-        probe.pass(500 * ZabProbe.MILLI);
-        probe.from(1, new PeerMessage.Election(new Notification(PeerState.LOOKING, new Vote(3, 9, 4, 1), "")));
-        assertThat(probe.take()).contains("to 1: LOOKING 3(0x9 e1)/r4", "to 2: LOOKING 3(0x9 e1)/r4");
-        probe.from(2, new PeerMessage.Election(new Notification(PeerState.LOOKING, new Vote(2, 8, 2, 1), "")));
-        assertThat(probe.take()).isEmpty();
+        probe.from(1, new PeerMessage.Election(new Notification(PeerState.LOOKING, new Vote(3, 9, 0, 0), "")));
+        assertThat(probe.take()).contains("to 1: LOOKING 3(0x9 e0)/r1", "to 2: LOOKING 3(0x9 e0)/r1");
     }
 
     /**

@@ -30,6 +30,7 @@ final class ZabProbe {
     private final List<String> outputs = new ArrayList<>();
     private final List<StorageOp> storageOps = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
+    private final List<String> notices = new ArrayList<>();
     private long now;
     private int learnerFeatures = PeerFeatures.NONE;
 
@@ -242,6 +243,11 @@ final class ZabProbe {
         return warnings;
     }
 
+    /** Returns all informational messages for the operator. */
+    List<String> notices() {
+        return notices;
+    }
+
     /** Returns what this member has last stored about its ensemble. */
     EnsembleRecord storedEnsemble() {
         return storageOps.stream()
@@ -312,6 +318,8 @@ final class ZabProbe {
         protected void reportProblem(Severity severity, String text) {
             if (severity == Severity.WARN) {
                 warnings.add(text);
+            } else if (severity == Severity.INFO) {
+                notices.add(text);
             }
         }
 

@@ -150,6 +150,11 @@ final class ElectionPort extends PeerPort {
         return peer == null || peer.connection == null ? null : peer.connection.peerAddress();
     }
 
+    String advertisedList(long serverId) {
+        Peer peer = peers.get(serverId);
+        return peer == null ? "" : peer.advertisedList;
+    }
+
     /** Connects to members that were added to the list. The addresses of known members do not change. */
     void addMembers() {
         for (long serverId : listedPeers()) {
@@ -414,6 +419,9 @@ final class ElectionPort extends PeerPort {
         List<Address> otherAddresses = List.of();
 
         private boolean otherIsNext;
+
+        /** The member list with the peer's own entry, from its last vote. */
+        String advertisedList = "";
 
         /**
          * The IP address from which the peer last asked this member to connect back. Only the next attempt dials it,
@@ -685,6 +693,9 @@ final class ElectionPort extends PeerPort {
             }
             hasVoted = true;
             retryMillis = RETRY_MILLIS_MIN;
+            if (!vote.isReportOnly()) {
+                advertisedList = vote.listWithSender();
+            }
             network.heard(serverId, vote);
             network.report(server -> server.received(serverId, new PeerMessage.Election(vote)));
         }

@@ -304,6 +304,11 @@ public final class PeerNetwork implements PeerConnections {
         }
     }
 
+    /** Returns the member list in which a peer has last advertised its own address, or an empty string. */
+    String advertisedList(long peer) {
+        return election.advertisedList(peer);
+    }
+
     /** Returns the remote address of the election connection to a member, or null if there is none. */
     @Nullable
     InetAddress connectedAddress(long peer) {

@@ -118,11 +118,14 @@ final class QuorumPort extends PeerPort {
         disconnect(leader);
         PeerSettings settings = network.settings();
         this.observerPort = observerPort;
-        List<Address> addresses = List.of();
+        List<Address> addresses;
         if (settings.isPeer(leader)) {
             List<Address> other = otherAddresses.getOrDefault(leader, List.of());
             triesOther = !other.isEmpty() && !triesOther;
             addresses = triesOther ? other : settings.member(leader).addresses();
+        } else {
+            // A voter has proposed this leader, which belongs to a list that has not reached this member yet.
+            addresses = addressesIn(network.advertisedList(leader), leader);
         }
         dial(
                 leader,

@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.LongPredicate;
 
 /**
@@ -24,7 +23,7 @@ import java.util.function.LongPredicate;
  * </ol>
  *
  * <p>A mark covers only what survives a crash: an epoch on the voter's disk, and transactions that are both committed
- * and on that disk. A voter that has lost data takes part in elections like any other; only {@link #suffice} treats it
+ * and on that disk. A voter that has lost data takes part in elections like any other; only {@link ElectionPolicy} treats it
  * differently.
  */
 public final class ReportedHistories {
@@ -33,9 +32,6 @@ public final class ReportedHistories {
 
     /** The histories that voters have reported since this member last stopped leading or following. */
     private final SortedMap<Long, HistoryEnd> currentHistories = new TreeMap<>();
-
-    /** The members that report the voters' high-water marks in their notifications. Apache ZooKeeper members do not. */
-    private final SortedSet<Long> reporters = new TreeSet<>();
 
     private QuorumVerifier quorum;
     private boolean forced;
@@ -82,48 +78,31 @@ public final class ReportedHistories {
         return now != null && now.compareTo(mark(voter)) < 0;
     }
 
-    /**
-     * Returns whether the votes or promises of these voters are enough to establish a leader.
-     *
-     * <p>Every acknowledged write was stored on a quorum, so a quorum that has lost nothing still has it. Otherwise the
-     * write may survive on any single voter. No voter supports a candidate whose history is behind its own, so a
-     * candidate supported by all voters has the latest remaining history.
-     */
+    /** Returns whether the promises of these voters are enough to establish a leader. */
     public boolean suffice(LongPredicate supporters) {
-        return quorum.isQuorum(supporters) && (forced || isIntactQuorum(supporters) || includeAllVoters(supporters));
-    }
-
-    private boolean isIntactQuorum(LongPredicate supporters) {
-        return quorum.isQuorum(voter -> supporters.test(voter) && !hasLostData(voter));
+        return quorum.isQuorum(supporters)
+                && (forced || ElectionPolicy.haveAllWrites(quorum, quorum.voters(supporters), votersWithLostData()));
     }
 
     boolean includeAllVoters(LongPredicate supporters) {
         return missingFrom(supporters).isEmpty();
     }
 
-    /**
-     * Returns the voters that are not among the given supporters of a candidate. Voters with zero weight are left out:
-     * no commit depends on them, and they could not be elected even with the latest history.
-     */
+    /** Returns the voters with any weight that are not among the given supporters of a candidate. */
     public SortedSet<Long> missingFrom(LongPredicate supporters) {
-        return voters(voter -> quorum.weight(voter) != 0 && !supporters.test(voter));
+        return ElectionPolicy.missing(quorum, quorum.voters(supporters));
     }
 
     /** Returns whether a leader with these supporters may lack writes that the ensemble has acknowledged. */
     public boolean mayLackWrites(LongPredicate supporters) {
         // A write can be missing only if the absent voters and those that lost data could have formed its quorum.
-        return !isIntactQuorum(supporters) && quorum.isQuorum(voter -> !supporters.test(voter) || hasLostData(voter));
+        return !quorum.isQuorum(voter -> supporters.test(voter) && !hasLostData(voter))
+                && quorum.isQuorum(voter -> !supporters.test(voter) || hasLostData(voter));
     }
 
     /** Returns the voters that report an earlier history than they are known to have had. */
     public SortedSet<Long> votersWithLostData() {
-        return voters(this::hasLostData);
-    }
-
-    private SortedSet<Long> voters(LongPredicate condition) {
-        SortedSet<Long> found = new TreeSet<>(quorum.voters());
-        found.removeIf(voter -> !condition.test(voter));
-        return found;
+        return quorum.voters(this::hasLostData);
     }
 
     boolean isForced() {
@@ -251,10 +230,8 @@ public final class ReportedHistories {
     void onNotification(long from, Notification notification) {
         HistoryReport report = notification.report();
         if (report == null) {
-            reporters.remove(from);
             infer(from, notification.state(), notification.vote());
         } else {
-            reporters.add(from);
             report.reported().forEach((voter, mark) -> merge(from, voter, mark));
             recordHistory(from, report.present());
         }
@@ -264,7 +241,7 @@ public final class ReportedHistories {
      * Infers a voter's history from its vote, for members that do not report their history, such as Apache ZooKeeper's.
      */
     private void infer(long from, PeerState state, Vote vote) {
-        if (vote.leader() == Vote.NOBODY) {
+        if (!vote.hasCandidate()) {
             return;
         }
         HistoryEnd candidate = new HistoryEnd(vote.peerEpoch(), vote.zxid());
@@ -288,10 +265,5 @@ public final class ReportedHistories {
             // it did, and treat it as having lost data.
             raise(self, new HistoryEnd(vote.peerEpoch(), 0));
         }
-    }
-
-    /** Returns the members that report the voters' high-water marks in their notifications. */
-    SortedSet<Long> reporters() {
-        return reporters;
     }
 }

@@ -19,15 +19,29 @@ public record Vote(long leader, long zxid, long round, long peerEpoch) {
         return new Vote(NOBODY, NOBODY, round, NOBODY);
     }
 
-    /**
-     * Returns whether this vote has the later history, comparing the epoch and then the zxid. The higher server ID
-     * breaks a tie. Rounds are ignored.
-     */
+    /** Returns whether this vote names a member. */
+    public boolean hasCandidate() {
+        return leader != NOBODY;
+    }
+
+    /** Returns whether the candidate has a transaction or was ever part of an ensemble. */
+    public boolean hasData() {
+        return zxid > Zxid.NONE || peerEpoch > 0;
+    }
+
+    /** Returns whether this vote has the later history, comparing the epoch and then the zxid. */
+    public boolean isAheadOf(Vote other) {
+        return peerEpoch != other.peerEpoch ? peerEpoch > other.peerEpoch : zxid > other.zxid;
+    }
+
+    /** Returns whether this vote has the later history, or the same one and the higher server ID. Rounds are ignored. */
     public boolean beats(Vote other) {
-        if (peerEpoch != other.peerEpoch) {
-            return peerEpoch > other.peerEpoch;
-        }
-        return zxid != other.zxid ? zxid > other.zxid : leader > other.leader;
+        return isAheadOf(other) || !other.isAheadOf(this) && leader > other.leader;
+    }
+
+    /** Returns whether a member that has cast {@code other} can only have cast this vote afterwards. */
+    public boolean supersedes(Vote other) {
+        return round == other.round ? leader != other.leader && beats(other) : round > other.round;
     }
 
     public Vote inRound(long newRound) {

@@ -25,9 +25,8 @@ class ElectionTest {
      */
     @Test
     void aVoterThatHasMissedTheBetterVoteGetsItAtOnce() {
-        ElectionTranscript.play(2, 3, ElectionSettings.DEFAULTS.decidingWhenReachableAgree(), """
+        ElectionTranscript.playAmongBaton(2, 3, """
                 0 reach 1
-                    to 1: LOOKING none/r0
                 0 start 0x100000005 e1
                     to 1: LOOKING 2(0x100000005 e1)/r1
                     to 3: LOOKING 2(0x100000005 e1)/r1
@@ -69,8 +68,8 @@ class ElectionTest {
     }
 
     @Test
-    void withTheShortcutOnlyReachableVotersAreWaitedFor() {
-        ElectionTranscript.play(3, 3, ElectionSettings.DEFAULTS.decidingWhenReachableAgree(), """
+    void batonMembersWaitOnlyForReachableVoters() {
+        ElectionTranscript.playAmongBaton(3, 3, """
                 0 start 0x100000005 e1
                     to 1: LOOKING 3(0x100000005 e1)/r1
                     to 2: LOOKING 3(0x100000005 e1)/r1
@@ -89,10 +88,9 @@ class ElectionTest {
      * reachable voters agreed, it would decide too early every time and force yet another election.
      */
     @Test
-    void afterAFailedElectionTheShortcutIsNotUsedUntilALeaderIsEstablished() {
-        ElectionTranscript.play(1, 3, ElectionSettings.DEFAULTS.decidingWhenReachableAgree(), """
+    void afterAFailedElectionMembersWaitForUnreachableVotersToo() {
+        ElectionTranscript.playAmongBaton(1, 3, """
                 0 reach 2
-                    to 2: LOOKING none/r0
                 0 start 0x100000005 e1
                     to 2: LOOKING 1(0x100000005 e1)/r1
                     to 3: LOOKING 1(0x100000005 e1)/r1
@@ -133,7 +131,6 @@ class ElectionTest {
                 300 from 1: LOOKING 1(0x100000004 e1)/r1
                     to 1: LOOKING 3(0x100000005 e1)/r1
                     to 2: LOOKING 3(0x100000005 e1)/r1
-                    to 1: LOOKING 3(0x100000005 e1)/r1
                 310 from 2: LOOKING 3(0x100000005 e1)/r1
                 510 deadline
                     decides LEADING 3
@@ -141,16 +138,12 @@ class ElectionTest {
     }
 
     @Test
-    void withTheShortcutMembersDoNotWaitForSilentVotersOrVotersWithoutACandidate() {
-        ElectionTranscript.play(2, 5, ElectionSettings.DEFAULTS.decidingWhenReachableAgree(), """
+    void batonMembersDoNotWaitForSilentVotersOrVotersWithoutACandidate() {
+        ElectionTranscript.playAmongBaton(2, 5, """
                 0 reach 1
-                    to 1: LOOKING none/r0
                 0 reach 3
-                    to 3: LOOKING none/r0
                 0 reach 4
-                    to 4: LOOKING none/r0
                 0 reach 5
-                    to 5: LOOKING none/r0
                 1 start 0x100000005 e1
                     to 1: LOOKING 2(0x100000005 e1)/r1
                     to 3: LOOKING 2(0x100000005 e1)/r1
@@ -160,13 +153,14 @@ class ElectionTest {
                 10 from 1: LOOKING 2(0x100000005 e1)/r1
                 20 from 3: LOOKING 2(0x100000005 e1)/r1
                 30 from 4: LOOKING none/r1
+                    to 4: LOOKING 2(0x100000005 e1)/r1
                     decides LEADING 2
                 """);
     }
 
     @Test
     void whoSpeaksAgainIsWaitedForAgain() {
-        ElectionTranscript.play(2, 3, ElectionSettings.DEFAULTS.decidingWhenReachableAgree(), """
+        ElectionTranscript.playAmongBaton(2, 3, """
                 0 start 0x100000005 e1
                     to 1: LOOKING 2(0x100000005 e1)/r1
                     to 3: LOOKING 2(0x100000005 e1)/r1
@@ -281,9 +275,9 @@ class ElectionTest {
                     to 2: LOOKING none/r1
                     to 3: LOOKING none/r1
                 10 from 3: LOOKING 3(0x100000009 e1)/r1
-                    to 1: LOOKING none/r1
-                    to 2: LOOKING none/r1
-                    to 3: LOOKING none/r1
+                    to 1: LOOKING 3(0x100000009 e1)/r1
+                    to 2: LOOKING 3(0x100000009 e1)/r1
+                    to 3: LOOKING 3(0x100000009 e1)/r1
                 20 from 1: LOOKING 3(0x100000009 e1)/r1
                 220 deadline
                     decides OBSERVING 3
@@ -298,6 +292,53 @@ class ElectionTest {
                     to 3: LOOKING 1(0x0 e0)/r1
                 10 from 9: LOOKING none/r3
                     to 9: LOOKING 1(0x0 e0)/r1
+                """);
+    }
+
+    /** Member 9 does not list this member either, and so answers each of its notifications. */
+    @Test
+    void anImmediateRepetitionGetsNoAnswer() {
+        ElectionTranscript.playAmongBaton(1, 3, """
+                0 start 0x0 e0
+                    to 2: LOOKING 1(0x0 e0)/r1
+                    to 3: LOOKING 1(0x0 e0)/r1
+                10 from 9: LOOKING 9(0x0 e0)/r3
+                    to 9: LOOKING 1(0x0 e0)/r1
+                11 from 9: LOOKING 9(0x0 e0)/r3
+                12 from 9: LOOKING 9(0x0 e0)/r4
+                    to 9: LOOKING 1(0x0 e0)/r1
+                150 from 9: LOOKING 9(0x0 e0)/r4
+                    to 9: LOOKING 1(0x0 e0)/r1
+                """);
+    }
+
+    /** Member 4 votes in a list that member 2 has logged and this member has not. */
+    @Test
+    void aVoterCanProposeACandidateThatThisMemberDoesNotList() {
+        ElectionTranscript.playAmongBaton(1, 3, """
+                0 start 0x100000005 e1
+                    to 2: LOOKING 1(0x100000005 e1)/r1
+                    to 3: LOOKING 1(0x100000005 e1)/r1
+                10 from 2: LOOKING 4(0x100000007 e1)/r1
+                    to 2: LOOKING 4(0x100000007 e1)/r1
+                    to 3: LOOKING 4(0x100000007 e1)/r1
+                    decides FOLLOWING 4
+                """);
+    }
+
+    @Test
+    void aNonVoterStandsOnlyWhenAQuorumAgreesOnACandidateBehindIt() {
+        ElectionTranscript.playAmongBaton(4, 3, """
+                0 start 0x100000007 e1
+                    to 1: LOOKING none/r1
+                    to 2: LOOKING none/r1
+                    to 3: LOOKING none/r1
+                10 from 2: LOOKING 2(0x100000006 e1)/r1
+                    to 2: LOOKING none/r1
+                20 from 1: LOOKING 2(0x100000006 e1)/r1
+                    to 1: LOOKING 4(0x100000007 e1)/r1
+                    to 2: LOOKING 4(0x100000007 e1)/r1
+                    to 3: LOOKING 4(0x100000007 e1)/r1
                 """);
     }
 
@@ -316,6 +357,8 @@ class ElectionTest {
                     to 2: LOOKING 1(0x0 e0)/r1
                     to 3: LOOKING 1(0x0 e0)/r1
                 10 from 3: LOOKING 3(0xffffffffffffffff e9)/r1
+                    to 2: LOOKING 1(0x0 e0)/r1
+                    to 3: LOOKING 1(0x0 e0)/r1
                 """.replace("0xffffffffffffffff", "0x-1"));
     }
 
@@ -326,7 +369,8 @@ class ElectionTest {
                     to 2: LOOKING 1(0x100000005 e1)/r1
                     to 3: LOOKING 1(0x100000005 e1)/r1
                 1 from 1: LOOKING 3(0x900000005 e9)/r9
-                2 from 2: LOOKING 8(0x900000005 e9)/r9
+                2 from 8: LOOKING 8(0x900000005 e9)/r9
+                    to 8: LOOKING 1(0x100000005 e1)/r1
                 3 from 3: OBSERVING 2(0x900000005 e9)/r9
                 20 from 2: LOOKING 1(0x100000005 e1)/r1
                 21 from 2: LOOKING 1(0x100000005 e1)/r1

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.TestConfigs;
+import dev.baton.server.zab.identity.HistoryEnd;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.TreeMap;
 
 /**
  * Runs a script with one member's election, and compares the outputs with the script. A line is an input, and begins
@@ -24,20 +26,27 @@ final class ElectionTranscript {
 
     private final StringBuilder actual = new StringBuilder();
     private final Election election;
+    private final boolean amongBaton;
     private ElectionResult seen;
 
-    private ElectionTranscript(long self, EnsembleConfig config, ElectionSettings settings) {
-        election = new Election(self, config, settings, (to, n) -> effect("to " + to + ": " + n));
+    private ElectionTranscript(long self, EnsembleConfig config, boolean amongBaton) {
+        election = new Election(self, config, ElectionSettings.DEFAULTS, (to, n) -> effect("to " + to + ": " + n));
+        this.amongBaton = amongBaton;
     }
 
-    /** Runs {@code script} as member {@code self} among the voters 1 to {@code voters}. */
+    /** Runs {@code script} as member {@code self} among the voters 1 to {@code voters}, which run Apache ZooKeeper. */
     static void play(long self, int voters, String script) {
-        play(self, voters, ElectionSettings.DEFAULTS, script);
+        play(self, voters, false, script);
     }
 
-    static void play(long self, int voters, ElectionSettings settings, String script) {
+    /** Like {@link #play}, but the other members run Baton. */
+    static void playAmongBaton(long self, int voters, String script) {
+        play(self, voters, true, script);
+    }
+
+    private static void play(long self, int voters, boolean amongBaton, String script) {
         EnsembleConfig config = TestConfigs.of(voters, (int) Math.max(0, self - voters));
-        ElectionTranscript transcript = new ElectionTranscript(self, config, settings);
+        ElectionTranscript transcript = new ElectionTranscript(self, config, amongBaton);
         script.lines().filter(line -> !line.startsWith(" ")).forEach(transcript::input);
         assertThat(transcript.actual.toString()).isEqualTo(script);
     }
@@ -49,18 +58,20 @@ final class ElectionTranscript {
         switch (words[1]) {
             case "start" -> {
                 seen = null;
-                election.start(now, hex(words[2]), epoch(words[3]));
+                election.start(now, new HistoryEnd(epoch(words[3]), hex(words[2])));
             }
             case "doubt" -> {
                 seen = null;
-                election.startWithoutVote(now, hex(words[2]), epoch(words[3]));
+                election.startWithoutVote(now, new HistoryEnd(epoch(words[3]), hex(words[2])));
             }
-            case "silent" -> election.markSilent(now, Long.parseLong(words[2]));
-            case "from" ->
-                election.onNotification(
-                        now, Long.parseLong(words[2]), notification(Arrays.copyOfRange(words, 3, words.length)));
+            case "silent" -> election.markSilent(Long.parseLong(words[2]));
+            case "from" -> {
+                Notification vote = notification(Arrays.copyOfRange(words, 3, words.length));
+                HistoryReport marks = new HistoryReport(HistoryEnd.NONE, new TreeMap<>());
+                election.onNotification(now, Long.parseLong(words[2]), amongBaton ? vote.with(marks) : vote);
+            }
             case "deadline" -> election.onDeadline(now);
-            case "reach" -> election.onReachable(now, Long.parseLong(words[2]));
+            case "reach" -> election.onReachable(Long.parseLong(words[2]));
             case "lose" -> election.onUnreachable(now, Long.parseLong(words[2]));
             case "established" -> election.established(epoch(words[2]));
             default -> throw new IllegalArgumentException(line);

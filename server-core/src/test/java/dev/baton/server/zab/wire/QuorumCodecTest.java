@@ -45,6 +45,7 @@ class QuorumCodecTest {
         assertRoundTrip(new PeerMessage.LeaderInfo(EPOCH_2, 0x10000, PeerFeatures.ALL, ensemble, "version=1"));
         assertRoundTrip(new Notification(PeerState.LOOKING, new Vote(2, 1, 7, 3), "file")
                 .withLists("file", "in force")
+                .withOwnList("own")
                 .of(ensemble));
     }
 

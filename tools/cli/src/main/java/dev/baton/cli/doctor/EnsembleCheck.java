@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Compares the running members with each other. */
 final class EnsembleCheck {
+    private static final String MIXED_CHANGE = " While the ensemble has Apache ZooKeeper members, changing the members"
+            + " through the files is not supported and can stall elections. Finish the migration first, or use reconfig.";
+
     private static final Duration SKEW_MAX = Duration.ofSeconds(2);
 
     private final EnsembleState ensemble;
@@ -133,10 +136,13 @@ final class EnsembleCheck {
             }
         });
         if (lists.size() > 1) {
+            boolean mixed = members.stream().anyMatch(MemberState::isApache)
+                    && !members.stream().allMatch(MemberState::isApache);
             findings.add(Finding.error(
                     "members",
                     "The member lists differ: " + lists
-                            + ". Correct the server.N entries, and restart one member at a time."));
+                            + ". Correct the server.N entries, and restart one member at a time."
+                            + (mixed ? MIXED_CHANGE : "")));
         } else if (!lists.isEmpty()) {
             int compared = lists.values().iterator().next().size();
             findings.add(

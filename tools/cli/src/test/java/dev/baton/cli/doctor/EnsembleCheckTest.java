@@ -3,13 +3,19 @@ package dev.baton.cli.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import com.sun.net.httpserver.HttpServer;
 import dev.baton.cli.ServerAddress;
 import dev.baton.cli.ensemble.EnsembleState;
 import dev.baton.cli.ensemble.Member;
 import dev.baton.cli.ensemble.MemberState;
 import dev.baton.cli.net.AdminClient;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -31,6 +37,48 @@ class EnsembleCheckTest {
                         tuple(Finding.Level.OK, "member 127.0.0.1:2181"),
                         tuple(Finding.Level.SKIPPED, "versions"),
                         tuple(Finding.Level.SKIPPED, "admin HTTP"));
+    }
+
+    @Test
+    void differentListsInAMixedEnsembleAreAnUnsupportedChange() throws IOException {
+        HttpServer admin = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        admin.createContext("/", exchange -> {
+            // Each member's admin URL begins with the only voter in its list.
+            char voter = exchange.getRequestURI().getPath().charAt(1);
+            byte[] body = ("{\"current_config\": {\"" + voter + "\": {}}}").getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(200, body.length);
+            exchange.getResponseBody().write(body);
+            exchange.close();
+        });
+        admin.start();
+        try {
+            MemberState baton = running("3.9.5-baton-0.1.0", admin, 1);
+
+            assertThat(membersFinding(baton, running("3.9.5-abc", admin, 2))).contains("not supported");
+            assertThat(membersFinding(baton, running("3.9.5-baton-0.1.0", admin, 2)))
+                    .contains("lists differ")
+                    .doesNotContain("not supported");
+        } finally {
+            admin.stop(0);
+        }
+    }
+
+    private static MemberState running(String version, HttpServer admin, int id) {
+        return new MemberState(
+                new ServerAddress("zk" + id, 2181),
+                null,
+                Map.of("Mode", "follower", "Zookeeper version", version),
+                null,
+                Map.of(),
+                new AdminClient("http://127.0.0.1:" + admin.getAddress().getPort() + "/" + id, null, null, 10_000));
+    }
+
+    private static String membersFinding(MemberState... members) {
+        return new EnsembleCheck(new EnsembleState(List.of(), List.of(members)))
+                .findings().stream()
+                        .filter(finding -> finding.check().equals("members"))
+                        .map(Finding::detail)
+                        .collect(Collectors.joining());
     }
 
     @Test
