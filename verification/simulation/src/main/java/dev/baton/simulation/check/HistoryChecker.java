@@ -175,6 +175,16 @@ public final class HistoryChecker {
         return listInForce.quorum();
     }
 
+    /** Returns the zxid of the last committed transaction that contains a member list, or 0. */
+    public long lastReconfigZxid() {
+        return listInForce.lastReconfigZxid();
+    }
+
+    /** Returns the member lists with this or a later version, including those that were only proposed. */
+    public List<EnsembleConfig> listsFrom(long version) {
+        return memberLists.listsFrom(version);
+    }
+
     /** Records that an operator turns a standalone server into an ensemble with this quorum. */
     public void beginEnsemble(QuorumVerifier first) {
         listInForce.begin(first);

@@ -31,6 +31,10 @@ final class ListInForce {
         return quorum;
     }
 
+    long lastReconfigZxid() {
+        return lastReconfigZxid;
+    }
+
     /** Checks that a quorum has the history up to this zxid on disk (rule I6). */
     void check(int leader, long zxid, long chain) {
         ViolationError.unless(

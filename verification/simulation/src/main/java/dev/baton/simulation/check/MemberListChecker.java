@@ -4,7 +4,10 @@ import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.zab.EnsembleConfigChange;
 import dev.baton.simulation.context.ViolationError;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +20,9 @@ final class MemberListChecker {
     /** The list that was active on the leader when it proposed the list with a given version. */
     private final Map<Long, EnsembleConfig> predecessors = new HashMap<>();
 
+    /** Every list that a member has counted, by version. */
+    private final SortedMap<Long, EnsembleConfig> lists = new TreeMap<>();
+
     private long latestCommitted;
 
     /** Checks that a member does not skip the predecessor of an uncommitted list. */
@@ -24,6 +30,10 @@ final class MemberListChecker {
         counted.put(member, change);
         EnsembleConfig active = change.active();
         EnsembleConfig pending = change.pending();
+        lists.putIfAbsent(active.version(), active);
+        if (pending != null) {
+            lists.putIfAbsent(pending.version(), pending);
+        }
         latestCommitted = Math.max(latestCommitted, active.version());
         if (pending == null || pending.version() <= latestCommitted) {
             return;
@@ -54,6 +64,11 @@ final class MemberListChecker {
                 member,
                 logged.voters(),
                 logged.version());
+    }
+
+    List<EnsembleConfig> listsFrom(long version) {
+        // Version 0 marks a list from a member's own file, which no leader has proposed.
+        return List.copyOf(lists.tailMap(Math.max(version, 1)).values());
     }
 
     void onCrash(int member) {

@@ -1,5 +1,6 @@
 package dev.baton.simulation.check;
 
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.storage.LogCursor;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.storage.Storage;
@@ -94,13 +95,19 @@ public final class StorageChecker {
     }
 
     /** Returns whether an operator has ever replaced the disk. */
-    boolean isReplaced() {
+    public boolean isReplaced() {
         return replaced;
     }
 
     /** Returns what the disk stores about the ensemble of this member. */
     public EnsembleRecord ensemble() {
         return ensemble.get();
+    }
+
+    /** Returns the version of the last member list that this disk records as committed, or 0. */
+    public long activeListVersion() {
+        EnsembleConfig active = ensemble().active();
+        return active == null ? 0 : active.version();
     }
 
     /** Returns whether the storage has reported every operation, so that a {@link #copy} of the disk is exact. */

@@ -21,12 +21,9 @@ import dev.baton.wire.io.WireWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The machines of a schedule and the links between them. Each step is one event, drawn from all that are possible. */
@@ -47,9 +44,7 @@ final class Cluster {
     private final SimContext context;
     private final SeededRandom random;
     private final List<Member> members = new ArrayList<>();
-    private final SortedMap<Long, EnsembleConfig> listsByVersion = new TreeMap<>();
     private final ZabConfig.WindowLimits window;
-    private final boolean decidesEarly;
 
     /** The stalled links, by sender and receiver. A member's link to itself stands for its disk. */
     private final boolean[][] stalled = new boolean[MACHINES + 1][MACHINES + 1];
@@ -67,9 +62,8 @@ final class Cluster {
         random = context.chance("cluster");
         history = new HistoryChecker(context, QuorumVerifier.of(first), id -> member(id).disk);
         for (int id = 1; id <= MACHINES; id++) {
-            members.add(new Member(id, context, history, list -> listsByVersion.put(list.version(), list)));
+            members.add(new Member(id, context, history));
         }
-        decidesEarly = random.oneIn(2);
         // With a small window, learners are also synchronized from the log on disk and by snapshots.
         window = random.oneIn(2)
                 ? ZabConfig.WindowLimits.DEFAULTS
@@ -86,11 +80,6 @@ final class Cluster {
 
     long steps() {
         return steps;
-    }
-
-    /** Returns the member lists that have been proposed, from the given version on. */
-    Collection<EnsembleConfig> listsFrom(long version) {
-        return listsByVersion.tailMap(Math.max(version, 1)).values();
     }
 
     /** Returns the latest leader that accepts proposals, or null if there is none. */
@@ -111,8 +100,7 @@ final class Cluster {
         ZabConfig config = ZabConfig.of(member.id, file, TICK_NANOS, INIT_LIMIT, SYNC_LIMIT)
                 .withWindow(window)
                 .withNewEnsembleId(random.between(1, 1 << 30));
-        member.start(
-                decidesEarly ? config.withElection(config.election().decidingWhenReachableAgree()) : config, byFiles);
+        member.start(config, byFiles);
     }
 
     /** Proposes an ordinary write, and returns its zxid. */

@@ -2,7 +2,9 @@ package dev.baton.simulation.explorer;
 
 import dev.baton.server.zab.PeerConnectionType;
 import dev.baton.server.zab.PeerMessage;
+import dev.baton.server.zab.election.Notification;
 import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
 
 /** One end of a connection between two members, with the packets that are on their way to it. */
 final class Endpoint {
@@ -26,6 +28,9 @@ final class Endpoint {
 
     /** Whether the owner's state machine has been told that the connection is congested. */
     boolean congested;
+
+    @Nullable
+    Notification lastVote;
 
     /** Creates both ends of a connection. */
     Endpoint(Member owner, Member peer, PeerConnectionType type) {

@@ -44,17 +44,26 @@ final class ListChanges {
         }
     }
 
+    /** Starts a machine. If it is not in service, its file gets the current voters and the machine itself. */
+    void start(Member machine) {
+        if (machine.file() == null) {
+            SortedSet<Long> listed = new TreeSet<>(
+                    cluster.byFiles ? target.voters() : cluster.history.quorum().voters());
+            listed.add((long) machine.id);
+            machine.writeFile(listOf(listed));
+        }
+        cluster.start(machine);
+    }
+
     private void reconfigure(Member machine) {
         Member leader = cluster.leader();
         if (machine.file() == null) {
-            SortedSet<Long> listed = new TreeSet<>(cluster.history.quorum().voters());
-            listed.add((long) machine.id);
-            machine.writeFile(listOf(listed));
-            cluster.start(machine);
-        } else if (leader != null && !leader.zab().isReconfiguring()) {
+            start(machine);
+        } else if (leader != null && !leader.zab().status().isReconfiguring()) {
             EnsembleConfig next = anyList(machine);
             // The server refuses a list that has no quorum of serving members.
-            if (leader.zab().isQuorumSynced(QuorumVerifier.of(next))) {
+            if (QuorumVerifier.of(next)
+                    .isQuorum(id -> id == leader.id || leader.zab().status().servesFollower(id))) {
                 changesLeft--;
                 cluster.reconfigure(leader, next);
             }

@@ -17,6 +17,7 @@ import dev.baton.server.zab.TransitionReason;
 import dev.baton.server.zab.ZabConfig;
 import dev.baton.server.zab.ZabMachine;
 import dev.baton.server.zab.ZabPhase;
+import dev.baton.server.zab.election.Notification;
 import dev.baton.server.zab.election.PeerState;
 import dev.baton.server.zab.identity.EnsembleRecord;
 import dev.baton.server.zab.log.LogEntry;
@@ -53,7 +54,6 @@ final class Member {
 
     private final SimContext context;
     private final HistoryChecker history;
-    private final Consumer<EnsembleConfig> lists;
     private final SortedMap<Integer, Endpoint> quorumConnections = new TreeMap<>();
     private final SortedMap<Integer, Endpoint> electionConnections = new TreeMap<>();
     private final ArrayDeque<Write> writes = new ArrayDeque<>();
@@ -67,12 +67,10 @@ final class Member {
     private long receivedChain = ChainedLog.UNKNOWN;
     private boolean poweredOff;
 
-    /** @param lists receives each member list that this member counts */
-    Member(int id, SimContext context, HistoryChecker history, Consumer<EnsembleConfig> lists) {
+    Member(int id, SimContext context, HistoryChecker history) {
         this.id = id;
         this.context = context;
         this.history = history;
-        this.lists = lists;
         disk = new StorageChecker(id, () -> record);
     }
 
@@ -113,13 +111,7 @@ final class Member {
         file = list;
     }
 
-    /** Returns the version of the active list on this member's disk, or 0 if it has none. */
-    long storedListVersion() {
-        EnsembleConfig active = record.active();
-        return active == null ? 0 : active.version();
-    }
-
-    /** Returns whether the running process has an address for a peer. */
+    /** Returns whether one of the lists of the running process contains a peer. */
     boolean lists(long peer) {
         EnsembleConfigChange now = Objects.requireNonNull(configured);
         return has(now.active(), peer) || has(now.pending(), peer) || now.byFiles() && has(file, peer);
@@ -127,6 +119,13 @@ final class Member {
 
     private static boolean has(@Nullable EnsembleConfig list, long member) {
         return list != null && list.members().containsKey(member);
+    }
+
+    /** Returns whether this member lists a peer, or has heard its address on the current election connection. */
+    private boolean hasAddress(int peer) {
+        Endpoint votes = electionConnections.get(peer);
+        Notification last = votes == null ? null : votes.lastVote;
+        return lists(peer) || last != null && has(Notification.parseConfig(last.listWithSender()), peer);
     }
 
     boolean hasElectionConnection(int peer) {
@@ -296,6 +295,9 @@ final class Member {
             receivedChain = snapshot.chain();
             handle(core -> core.snapshotReceived(peer, snapshot.zxid()));
         } else if (packet instanceof Endpoint.Message sent && endpoints.contains(endpoint)) {
+            if (sent.message() instanceof PeerMessage.Election vote) {
+                endpoint.lastVote = vote.notification();
+            }
             handle(core -> core.received(peer, sent.message()));
         }
     }
@@ -327,18 +329,18 @@ final class Member {
                 history.onEstablished(id, change.epoch(), disk);
             }
         }
-        while (core.pollEntry() != null || core.pollDisconnect() != null) {
+        while (core.pollEntry() != null || output.pollDisconnect() != null) {
             // There is no tree to apply entries to, and no client to disconnect.
         }
         output.storageOps().forEach(this::submit);
         output.ensembleChanges().forEach(this::configure);
-        history.onCommitted(id, led, core.committedZxid(), disk);
+        history.onCommitted(id, led, core.status().committedZxid(), disk);
         history.checkLists(id, disk);
         List<PeerCommand> commands = List.copyOf(output.peerCommands());
         output.clear();
         List<Consumer<ZabMachine>> transfers = new ArrayList<>();
         commands.forEach(command -> execute(command, transfers));
-        for (Long peer = core.pollSnapshotRequest(); peer != null; peer = core.pollSnapshotRequest()) {
+        for (Long peer = output.pollSnapshotRequest(); peer != null; peer = output.pollSnapshotRequest()) {
             sendSnapshot(peer.intValue(), core.appliedZxid(), transfers);
         }
         transfers.forEach(this::handle);
@@ -357,7 +359,6 @@ final class Member {
         print(() -> "counts " + describe(change.active()) + (pending == null ? "" : " and " + describe(pending)));
         configured = change;
         history.onLists(id, change);
-        lists.accept(pending == null ? change.active() : pending);
     }
 
     private static String describe(EnsembleConfig list) {
@@ -379,7 +380,7 @@ final class Member {
             }
             transfers.add(core -> core.transferEnded(peer, part.upToZxid(), true));
         } else if (command instanceof PeerCommand.Connect) {
-            dial = new Dial(peer, context.now(), lists(peer));
+            dial = new Dial(peer, context.now(), hasAddress(peer));
         } else if (command instanceof PeerCommand.Disconnect disconnect) {
             checkReason(disconnect.reason());
             if (dial != null && dial.peer() == peer) {

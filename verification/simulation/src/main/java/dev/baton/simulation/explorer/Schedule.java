@@ -1,24 +1,31 @@
 package dev.baton.simulation.explorer;
 
 import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.simulation.check.HistoryChecker;
 import dev.baton.simulation.context.SeededRandom;
 import dev.baton.simulation.context.SimContext;
 import dev.baton.simulation.context.ViolationError;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
-/** One run of the explorer: an ensemble starts, and then suffers random faults while an operator changes its members. */
+/**
+ * One run of the explorer. An ensemble starts, and suffers random faults while an operator changes its members. The last
+ * fault is never healed: some members stay down, and the others must go on without them.
+ */
 public final class Schedule {
     private static final int STEPS_MAX = 1_500;
     private static final int CRASHES_MAX = 5;
     private static final int CHANGES_MAX = 5;
-    private static final long FIRST_LEADER_NANOS = 10 * Cluster.TICK_NANOS;
+    private static final long OUTAGE_NANOS_MAX = 4 * Cluster.SYNC_LIMIT * Cluster.TICK_NANOS;
 
     private final SimContext context;
     private final SeededRandom random;
     private final EnsembleConfig first;
     private final Cluster cluster;
+    private final ListChanges operator;
 
     public Schedule(SimContext context) {
         this.context = context;
@@ -26,6 +33,7 @@ public final class Schedule {
         int voters = random.of(List.of(1, 2, 3, 3, 3, 3, 4, 5));
         first = ListChanges.listOf(LongStream.rangeClosed(1, voters).boxed().toList());
         cluster = new Cluster(context, first, random.oneIn(2));
+        operator = new ListChanges(cluster, random, first, random.oneIn(4) ? 0 : random.between(1, CHANGES_MAX));
     }
 
     /** Returns the number of steps so far. */
@@ -47,8 +55,11 @@ public final class Schedule {
             cluster.member(voter).writeFile(first);
             cluster.start(cluster.member(voter));
         }
-        awaitWrite(FIRST_LEADER_NANOS);
+        awaitWrite();
         injectFaults();
+        leaveSomeDown();
+        awaitWrite();
+        awaitVoters();
     }
 
     private void injectFaults() {
@@ -56,8 +67,6 @@ public final class Schedule {
         int crashes = random.between(0, CRASHES_MAX);
         int stallOneIn = 8 << random.nextInt(5);
         int writeOneIn = 10 << random.nextInt(4);
-        ListChanges operator =
-                new ListChanges(cluster, random, first, random.oneIn(4) ? 0 : random.between(1, CHANGES_MAX));
         for (int i = 0; i < steps; i++) {
             disturbLinks(stallOneIn);
             Member leader = cluster.leader();
@@ -99,9 +108,50 @@ public final class Schedule {
         return random.of(!elected.isEmpty() && random.oneIn(2) ? elected : cluster.members());
     }
 
+    /** Ends the faults, except that some members stay down. The others are a quorum of every list in force. */
+    private void leaveSomeDown() {
+        context.print("", "the last fault");
+        for (int crashes = random.between(0, 2); crashes > 0; crashes--) {
+            victim().crash(random.oneIn(2), random);
+        }
+        cluster.heal();
+        List<Member> down = new ArrayList<>(cluster.members());
+        down.removeIf(Member::isUp);
+        while (!down.isEmpty() && (!haveQuorums() || random.oneIn(4))) {
+            operator.start(down.remove(random.nextInt(down.size())));
+        }
+    }
+
+    /**
+     * Returns whether the running members are a quorum of the lists in force: the last one that they know to be
+     * committed, all later ones, and those in their files if the members change through files.
+     */
+    private boolean haveQuorums() {
+        List<Member> up = cluster.members().stream().filter(Member::isUp).toList();
+        long known = up.stream()
+                .mapToLong(member -> member.zab().ensembleConfig().version())
+                .max()
+                .orElse(0);
+        Stream<EnsembleConfig> files = up.stream().map(Member::file).filter(file -> cluster.byFiles);
+        return Stream.concat(cluster.history.listsFrom(known).stream(), files)
+                .allMatch(list -> QuorumVerifier.of(list)
+                        .isQuorum(id -> cluster.member(id).isUp()));
+    }
+
+    /** Checks that every running voter joins the leader in time (rule I20). */
+    private void awaitVoters() {
+        long deadline = context.now() + OUTAGE_NANOS_MAX;
+        while (cluster.history.quorum().voters().stream()
+                .map(cluster::member)
+                .anyMatch(voter -> voter.isUp() && !voter.isServing())) {
+            ViolationError.unless(context.now() <= deadline, "I20", "a voter does not serve: %s", cluster.members());
+            cluster.step(SimContext.SECOND);
+        }
+    }
+
     /** Checks that the running members commit a new write in time (rule I20). */
-    private void awaitWrite(long limitNanos) {
-        long deadline = context.now() + limitNanos;
+    private void awaitWrite() {
+        long deadline = context.now() + OUTAGE_NANOS_MAX;
         long proposedIn = -1;
         long zxid = Long.MAX_VALUE;
         while (cluster.history.lastZxid() < zxid) {
@@ -109,7 +159,7 @@ public final class Schedule {
                     context.now() <= deadline,
                     "I20",
                     "no write was committed for %s ms: %s",
-                    limitNanos / SimContext.MILLI,
+                    OUTAGE_NANOS_MAX / SimContext.MILLI,
                     cluster.members());
             Member leader = cluster.leader();
             if (leader != null && leader.epoch() != proposedIn) {

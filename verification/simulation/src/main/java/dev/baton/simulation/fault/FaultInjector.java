@@ -142,6 +142,12 @@ public final class FaultInjector {
                 weather(0, network.calmDelayMax() * fault.amount(), nanos);
             }
             case SLOW_LINK -> slowLink(fault, server, nanos);
+            case CONGESTION -> {
+                SimServer other = memberOf(fault.other());
+                if (other != null) {
+                    network.congest(server, other, nanos);
+                }
+            }
             case SLOW_DISK, DISK_STALL, DISK_FULL, WRITE_ERROR, SYNC_ERROR, PURGE -> disk(fault, server, nanos);
             case WALL_JUMP -> {
                 reached(CoveragePoint.FAULT_WALL_JUMP);

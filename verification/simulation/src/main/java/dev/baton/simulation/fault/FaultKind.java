@@ -45,6 +45,8 @@ public enum FaultKind {
     SLOW_NETWORK(3),
     /** One link has longer delays. If the fault's amount is odd, the link also has little bandwidth. */
     SLOW_LINK(3),
+    /** The target's send buffer for one quorum connection is full. */
+    CONGESTION(4),
     SLOW_DISK(4),
     DISK_STALL(3),
     DISK_FULL(2),

@@ -113,7 +113,7 @@ public final class FaultPlan {
             case PAUSE, CLIENT_PAUSE ->
                 random.oneIn(2) ? 1 + random.nanos(tickMillis) : 1 + random.nanos(tickMillis * 25);
             case FREEZE -> tickMillis * 5 + random.nanos(tickMillis * 5);
-            case DISK_STALL -> 1 + random.nanos(tickMillis * 12);
+            case DISK_STALL, CONGESTION -> 1 + random.nanos(tickMillis * 12);
             case FLAP -> 1 + random.nanos(tickMillis * 2);
             case STALLED_OTHERS -> tickMillis * 2 + random.nanos(tickMillis * 5);
             case COUP -> tickMillis / 2 + random.nanos(tickMillis * 4);

@@ -117,6 +117,16 @@ public final class Connection {
         toDialler.unthrottle();
     }
 
+    /** Tells one side whether its send buffer is full. */
+    void setCongested(Host side, boolean congested) {
+        Stream incoming = streamFrom(other(side));
+        side.whenAwake(() -> {
+            if (incoming.receiver != null && !incoming.deaf) {
+                incoming.receiver.onCongestion(congested);
+            }
+        });
+    }
+
     private Stream streamFrom(Host side) {
         return side == dialler() ? toListener : toDialler;
     }

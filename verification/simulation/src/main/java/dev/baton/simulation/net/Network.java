@@ -1,5 +1,6 @@
 package dev.baton.simulation.net;
 
+import dev.baton.simulation.context.CoveragePoint;
 import dev.baton.simulation.context.SeededRandom;
 import dev.baton.simulation.context.SimContext;
 import java.util.ArrayList;
@@ -41,6 +42,7 @@ public final class Network {
     private final Map<Integer, Bandwidth> bandwidths = new HashMap<>();
     private final List<Connection> connections = new ArrayList<>();
     private final Set<Connection> waiting = new LinkedHashSet<>();
+    private final Set<Runnable> congestionEnds = new LinkedHashSet<>();
     private final long calmDelayMax;
     private long delayMax;
     private double lossOfVotes;
@@ -90,7 +92,7 @@ public final class Network {
         drainWaiting();
     }
 
-    /** Clears all cuts, packet loss, additional delays and bandwidth limits, also for bytes that are already queued. */
+    /** Clears all cuts, packet loss, congestion, delays and bandwidth limits, also for bytes that are already queued. */
     public void healAll() {
         healings++;
         java.util.Arrays.fill(cuts, 0);
@@ -98,6 +100,8 @@ public final class Network {
         bandwidths.clear();
         weather(0, calmDelayMax);
         connections.forEach(Connection::unthrottle);
+        congestionEnds.forEach(end -> context.events().after(0, end));
+        congestionEnds.clear();
         drainWaiting();
     }
 
@@ -137,9 +141,31 @@ public final class Network {
 
     @Nullable
     Bandwidth bandwidth(Host from, Host to, int port) {
-        return bandwidths.isEmpty() || port != QUORUM_PORT && port != OBSERVER_PORT
-                ? null
-                : bandwidths.get(pair(from, to));
+        return bandwidths.isEmpty() || !carriesEntries(port) ? null : bandwidths.get(pair(from, to));
+    }
+
+    private static boolean carriesEntries(int port) {
+        return port == QUORUM_PORT || port == OBSERVER_PORT;
+    }
+
+    /**
+     * Makes the open quorum connections from one host to another report a full send buffer for a while. The workloads
+     * write too little to fill one. What the host sends nevertheless still arrives.
+     */
+    public void congest(Host from, Host to, long nanos) {
+        for (Connection connection : between(from, to)) {
+            if (carriesEntries(connection.port())) {
+                context.reached(CoveragePoint.FAULT_CONGESTION);
+                connection.setCongested(from, true);
+                Runnable end = () -> connection.setCongested(from, false);
+                congestionEnds.add(end);
+                context.events().after(nanos, () -> {
+                    if (congestionEnds.remove(end)) {
+                        end.run();
+                    }
+                });
+            }
+        }
     }
 
     /**

@@ -6,4 +6,7 @@ public interface Receiver {
 
     /** Called once, after all other calls, when the other end has closed or the connection is broken. */
     void onClosed(Connection connection);
+
+    /** Called when the send buffer at this end of the connection fills up, and when it has room again. */
+    default void onCongestion(boolean congested) {}
 }

@@ -21,7 +21,9 @@ public record MemberPlan(Way way, List<SortedSet<Long>> lists) {
         /** The operator changes the file of each member, and restarts the members in any order. */
         FILES,
         /** The operator sends {@code reconfig} requests. */
-        REQUESTS
+        REQUESTS,
+        /** The operator sends each {@code reconfig} request as soon as the last is committed, and moves any voters. */
+        BACK_TO_BACK
     }
 
     /** The number of machines, not all of which run a member. */
@@ -33,19 +35,35 @@ public record MemberPlan(Way way, List<SortedSet<Long>> lists) {
 
     /** Draws a random plan. Half of the plans begin with a standalone server. */
     public static MemberPlan draw(SeededRandom random) {
-        Way way = random.oneIn(3) ? Way.REQUESTS : Way.FILES;
+        Way way = random.of(List.of(Way.FILES, Way.FILES, Way.REQUESTS, Way.BACK_TO_BACK));
         List<SortedSet<Long>> lists = new ArrayList<>();
         if (random.oneIn(2)) {
             lists.add(new TreeSet<>(List.of(1L)));
         }
         SortedSet<Long> list = new TreeSet<>(List.of(1L, 2L, 3L));
         lists.add(list);
-        int changes = random.between(1, CHANGES_MAX);
+        int changes = random.between(1, CHANGES_MAX) * (way == Way.BACK_TO_BACK ? 2 : 1);
         for (int i = 0; i < changes; i++) {
-            list = next(random, list);
+            if (way != Way.BACK_TO_BACK) {
+                list = next(random, list);
+            } else if (i > 0 && random.oneIn(2)) {
+                list = lists.get(lists.size() - 2);
+            } else {
+                list = anyOther(random, list);
+            }
             lists.add(list);
         }
         return new MemberPlan(way, lists);
+    }
+
+    /** Draws a different membership, which need not have any voter in common with this one. */
+    private static SortedSet<Long> anyOther(SeededRandom random, SortedSet<Long> list) {
+        int size = random.oneIn(2) ? VOTERS_MIN : random.between(VOTERS_MIN, VOTERS_MAX);
+        SortedSet<Long> next = new TreeSet<>();
+        while (next.size() < size) {
+            next.add((long) random.between(1, MACHINES));
+        }
+        return next.equals(list) ? anyOther(random, list) : next;
     }
 
     /**

@@ -22,6 +22,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Changes the membership of a running ensemble while faults occur. The steps of each change run in random order, and
@@ -30,6 +31,8 @@ import java.util.function.Function;
 public final class Operator {
     /** The number of ticks after which the operator proceeds even if some members are not serving. */
     private static final int PATIENCE_TICKS = 20;
+
+    private static final int CONGESTION_TICKS_MAX = 4;
 
     private static final int FIRST_TICKS_MIN = 6;
     private static final int FIRST_TICKS_MAX = 30;
@@ -46,6 +49,9 @@ public final class Operator {
     private final SimClient client;
     private final ArrayDeque<Runnable> steps = new ArrayDeque<>();
     private boolean done;
+
+    /** The voters in the last {@code reconfig} request, or null if there was none. */
+    private @Nullable SortedSet<Long> requested;
 
     /**
      * @param machines all machines, whether or not they currently run a member
@@ -83,6 +89,10 @@ public final class Operator {
         for (int i = 1; i < lists.size(); i++) {
             SortedSet<Long> from = lists.get(i - 1);
             SortedSet<Long> to = lists.get(i);
+            if (plan.way() == MemberPlan.Way.BACK_TO_BACK && from.size() > 1) {
+                steps.addAll(backToBack(lists.subList(i - 1, lists.size())));
+                break;
+            }
             steps.add(() -> change(from, to));
         }
         steps.add(() -> {
@@ -90,6 +100,16 @@ public final class Operator {
             done = true;
         });
         goOn(random.between(FIRST_TICKS_MIN, FIRST_TICKS_MAX));
+    }
+
+    /** Abandons the remaining steps. A {@code reconfig} request that has been sent is still retried. */
+    public void giveUp() {
+        steps.clear();
+    }
+
+    /** Returns the quorum of the last {@code reconfig} request, which may yet take effect, or null if there was none. */
+    public @Nullable QuorumVerifier requested() {
+        return requested == null ? null : QuorumVerifier.of(MemberPlan.ensembleConfig(requested));
     }
 
     /** Returns whether all changes are complete. */
@@ -200,35 +220,78 @@ public final class Operator {
         List<Runnable> changes = new ArrayList<>();
         for (long member : to) {
             if (!from.contains(member)) {
-                changes.add(() -> {
-                    // A new member's file lists all current members and itself.
-                    SortedSet<Long> listed =
-                            new TreeSet<>(historyChecker.quorum().voters());
-                    listed.add(member);
-                    renew(member, from);
-                    configure(member, listed);
-                    start(member);
-                    goOn(random.between(0, 4));
-                });
+                changes.add(() -> join(member, from));
             }
         }
-        boolean whole = random.oneIn(3);
-        changes.add(() -> {
-            if (!client.isUp()) {
-                client.start();
+        changes.add(() -> request(from, to));
+        changes.addAll(stopsOfRemoved(from, to));
+        return changes;
+    }
+
+    /** Returns the steps that go through these memberships without a pause, while all their machines keep running. */
+    private List<Runnable> backToBack(List<SortedSet<Long>> lists) {
+        SortedSet<Long> first = lists.get(0);
+        SortedSet<Long> last = lists.get(lists.size() - 1);
+        SortedSet<Long> all = new TreeSet<>();
+        lists.forEach(all::addAll);
+        List<Runnable> changes = new ArrayList<>();
+        all.stream()
+                .filter(member -> !first.contains(member))
+                .forEach(member -> changes.add(() -> join(member, first)));
+        for (int i = 1; i < lists.size(); i++) {
+            SortedSet<Long> from = lists.get(i - 1);
+            SortedSet<Long> to = lists.get(i);
+            changes.add(() -> {
+                context.reached(CoveragePoint.MEMBERS_CHANGED_BACK_TO_BACK);
+                congestSomeLearners();
+                request(from, to);
+            });
+        }
+        // The removed members may be a majority of the previous list, which elections need until the remaining voters
+        // know that the last change is committed.
+        changes.add(() -> await(() -> last.stream().allMatch(this::knowsListInForce), Integer.MAX_VALUE));
+        changes.addAll(stopsOfRemoved(all, last));
+        return changes;
+    }
+
+    /** A congested learner misses a commit, and later receives the next proposal before it. */
+    private void congestSomeLearners() {
+        for (SimServer leader : machines) {
+            for (SimServer learner : machines) {
+                if (leader.isLeader() && random.oneIn(2)) {
+                    network.congest(leader, learner, random.nanos(CONGESTION_TICKS_MAX * tickNanos));
+                }
             }
-            program.change(client, from, to, whole, () -> isInForce(to));
-            await(() -> isInForce(to), Integer.MAX_VALUE);
-        });
-        for (long member : from) {
-            if (!to.contains(member)) {
-                changes.add(() -> {
+        }
+    }
+
+    /** Starts a new member, whose file lists all current members and itself. */
+    private void join(long member, SortedSet<Long> from) {
+        SortedSet<Long> listed = new TreeSet<>(historyChecker.quorum().voters());
+        listed.add(member);
+        renew(member, from);
+        configure(member, listed);
+        start(member);
+        goOn(random.between(0, 4));
+    }
+
+    private void request(SortedSet<Long> from, SortedSet<Long> to) {
+        if (!client.isUp()) {
+            client.start();
+        }
+        requested = to;
+        program.change(client, from, to, random.oneIn(3), () -> isInForce(to));
+        await(() -> isInForce(to), Integer.MAX_VALUE);
+    }
+
+    private List<Runnable> stopsOfRemoved(SortedSet<Long> from, SortedSet<Long> to) {
+        return from.stream()
+                .filter(member -> !to.contains(member))
+                .<Runnable>map(member -> () -> {
                     stop(member);
                     goOn(random.between(0, 4));
-                });
-            }
-        }
-        return changes;
+                })
+                .toList();
     }
 
     /**
@@ -305,6 +368,10 @@ public final class Operator {
 
     private boolean isInForce(SortedSet<Long> voters) {
         return historyChecker.quorum().voters().equals(voters);
+    }
+
+    private boolean knowsListInForce(long member) {
+        return machine(member).stored().activeListVersion() >= historyChecker.lastReconfigZxid();
     }
 
     // ---- time ----

@@ -1,6 +1,7 @@
 package dev.baton.simulation.process;
 
 import dev.baton.server.driver.Halt;
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.file.FileStorageOptions;
 import dev.baton.server.file.NewHistory;
 import dev.baton.server.statemachine.ClientClose;
@@ -190,6 +191,11 @@ public final class SimServer implements SocketOwner {
         return up && role.role() == PeerState.LEADING && role.phase() != ZabPhase.BROADCAST;
     }
 
+    /** Returns whether the member is sending or receiving the history of a new leader. */
+    public boolean isSynchronizing() {
+        return up && role.phase() == ZabPhase.SYNCHRONIZATION;
+    }
+
     /** Returns whether the running process gives only the guarantees of Apache ZooKeeper. */
     public boolean emulatesApache() {
         return ensemble != null && ensemble.leaderPolicy() == ApacheLeaderPolicy.INSTANCE;
@@ -226,6 +232,13 @@ public final class SimServer implements SocketOwner {
     /** Returns whether the member is in service, meaning that it has a configuration file and may be started. */
     public boolean isInService() {
         return configFile.exists();
+    }
+
+    /** Returns the member list in the configuration file, or null if there is none. */
+    public @Nullable EnsembleConfig listInFile() {
+        ServerConfig config = configFile.read();
+        ZabConfig zab = config == null ? null : config.ensemble();
+        return zab == null ? null : zab.ensembleConfig();
     }
 
     /** Starts or restarts the process. Does nothing if there is no configuration file. */

@@ -18,6 +18,8 @@ public enum Mode {
      * time that a deposed leader keeps running, and many runs use observer masters.
      */
     APACHE,
+    /** As {@link #BATON}, but some faults are never healed, and the run ends with a {@link QuorumAlonePhase}. */
+    LIVENESS,
     /** The ZAB core runs alone through a short {@link Schedule}. */
     EXPLORER;
 

@@ -78,7 +78,10 @@ public record SimOptions(
             PeerFeatures.SNAPSHOT_ON_DEMAND | PeerFeatures.ENSEMBLE_ID | PeerFeatures.HISTORY_REPORTS;
 
     private static final int INIT_LIMIT = 10;
-    private static final int SYNC_LIMIT = 5;
+    static final int SYNC_LIMIT = 5;
+
+    /** Replaces {@link #INIT_LIMIT} in liveness mode, so that a member that waits for it never continues. */
+    private static final int ENDLESS_INIT_LIMIT = 30_000;
 
     /**
      * The target for the mean length of an epoch, in session timeouts. With three, sessions can still expire in an
@@ -96,6 +99,9 @@ public record SimOptions(
 
     /** One in this many runs includes membership changes. */
     private static final int CHANGES_ONE_IN = 6;
+
+    /** In liveness mode, only one in this many of the other runs keeps its members. */
+    private static final int LIVENESS_UNCHANGED_ONE_IN = 3;
 
     /** In one out of this many of the remaining runs, some members lack all of Baton's protocol extensions. */
     private static final int PLAIN_MEMBERS_ONE_IN = 8;
@@ -123,6 +129,9 @@ public record SimOptions(
         if (mode == Mode.BATON) {
             return options;
         }
+        if (mode == Mode.LIVENESS) {
+            return options.withNodes(SimOptions::forLiveness);
+        }
         SeededRandom random = new SeededRandom(SeededRandom.mix(seed + 46));
         boolean mixed = random.oneIn(MIXED_ONE_IN);
         return options.withNodes(node -> mixed && random.oneIn(2)
@@ -136,7 +145,7 @@ public record SimOptions(
                 .oneIn(mode == Mode.APACHE ? APACHE_OBSERVER_MASTERS_ONE_IN : OBSERVER_MASTERS_ONE_IN);
         SimOptions options = drawWithoutChanges(seed, mode, observerMasters);
         SeededRandom random = new SeededRandom(SeededRandom.mix(seed + 2));
-        if (random.oneIn(CHANGES_ONE_IN)) {
+        if (random.oneIn(CHANGES_ONE_IN) || mode == Mode.LIVENESS && !random.oneIn(LIVENESS_UNCHANGED_ONE_IN)) {
             options = options.withChanges(random);
         } else if (random.oneIn(PLAIN_MEMBERS_ONE_IN)) {
             options = options.withNodes(node -> random.oneIn(2) ? withPlainProtocol(node) : node);
@@ -145,6 +154,17 @@ public record SimOptions(
             options = options.withNodes(SimOptions::withObserverMasterPort);
         }
         return random.oneIn(LOCAL_SESSIONS_ONE_IN) ? options.withNodes(SimOptions::withLocalSessions) : options;
+    }
+
+    /** Rule I20 covers only Baton's members, which have all features and never wait for initLimit. */
+    private static ServerConfig forLiveness(ServerConfig node) {
+        ZabConfig zab = Objects.requireNonNull(node.ensemble());
+        return node.withEnsemble(
+                ZabConfig.of(zab.self(), zab.ensembleConfig(), zab.tickNanos(), ENDLESS_INIT_LIMIT, SYNC_LIMIT)
+                        .withElection(zab.election())
+                        .withWindow(zab.window())
+                        .withCounterMax(zab.counterMax())
+                        .withObserverMasterPort(zab.observerMasterPort()));
     }
 
     private static ServerConfig withObserverMasterPort(ServerConfig node) {
@@ -197,7 +217,7 @@ public record SimOptions(
     private SimOptions withChanges(SeededRandom random) {
         MemberPlan plan = MemberPlan.draw(random);
         EnsembleConfig first = plan.first();
-        boolean byRequests = plan.way() == MemberPlan.Way.REQUESTS;
+        boolean byRequests = plan.way() != MemberPlan.Way.FILES;
         List<ServerConfig> machines = nodes(random, first, MemberPlan.MACHINES, tickMillis).stream()
                 .map(node -> node.withFeatures(new ServerConfig.Features(true, false, byRequests).withReadOnlyMode())
                         .withAuth(node.auth().withSkipAcl(byRequests))
@@ -261,7 +281,8 @@ public record SimOptions(
 
     private static List<ServerConfig> nodes(SeededRandom random, EnsembleConfig ensembleConfig, int count, long tick) {
         long tickNanos = tick * SimContext.MILLI;
-        ElectionSettings election = new ElectionSettings(tickNanos / 5, tickNanos / 5, tickNanos * 8, random.oneIn(2));
+        ElectionSettings election =
+                new ElectionSettings(tickNanos / 5, tickNanos / 5, tickNanos, ElectionSettings.EmptyStart.QUORUM);
         ZabConfig.WindowLimits window = windowOf(random.between(2, 60), random.between(0, 120));
         long counterMax = random.oneIn(4) ? random.between(100, 600) : Zxid.COUNTER_MAX - 1;
         int snapshotEvery = random.oneIn(3) ? 100_000 : random.between(20, 200);

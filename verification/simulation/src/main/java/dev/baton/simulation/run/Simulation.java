@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  * One run: an ensemble, its clients and virtual time. In the safety phase, any fault may occur. In the liveness phase,
  * all faults are healed, and the ensemble must recover, serve, survive the failure of one member, and converge, each
  * within a deadline. Finally all clients leave, and their sessions and ephemeral znodes must disappear.
+ * {@link Mode#LIVENESS} instead heals only some faults.
  */
 public final class Simulation implements SimCluster {
     /**
@@ -308,21 +309,10 @@ public final class Simulation implements SimCluster {
         SimulatedJdk.enter(context, () -> workloads.forEach(RecipeWorkload::check));
         try {
             begin();
-            runFor(options.safetyTicks());
-            injector.healAll();
-            live();
-            idle();
-            leave();
-            workload.finish();
-            historyChecker.checkEphemerals();
-            new CatchUpPhase(options, this, members()).run();
-            if (context.chance("loses disks").oneIn(LOST_DISKS_ONE_IN)) {
-                new LostDiskPhase(context, options).run();
-            }
-            if (context.chance("restores").oneIn(RESTORE_ONE_IN)) {
-                // Kill the clients first, or their remaining timers would fire during the restore phase.
-                clients.forEach(client -> client.crash(true));
-                new RestorePhase(context, options).run();
+            if (mode == Mode.LIVENESS) {
+                new QuorumAlonePhase(options, this, servers, injector, operator).run();
+            } else {
+                runAndHeal();
             }
         } catch (AssertionError | RuntimeException e) {
             throw new SimulationFailedError(
@@ -331,6 +321,25 @@ public final class Simulation implements SimCluster {
             SimThread.finishAll();
         }
         return Result.of(context, context.events().steps(), historyChecker);
+    }
+
+    private void runAndHeal() {
+        runFor(options.safetyTicks());
+        injector.healAll();
+        live();
+        idle();
+        leave();
+        workload.finish();
+        historyChecker.checkEphemerals();
+        new CatchUpPhase(options, this, members()).run();
+        if (context.chance("loses disks").oneIn(LOST_DISKS_ONE_IN)) {
+            new LostDiskPhase(context, options).run();
+        }
+        if (context.chance("restores").oneIn(RESTORE_ONE_IN)) {
+            // Kill the clients first, or their remaining timers would fire during the restore phase.
+            clients.forEach(client -> client.crash(true));
+            new RestorePhase(context, options).run();
+        }
     }
 
     private void begin() {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Runs the simulator from the command line.
  *
  * <pre>
- * --mode M             baton (default), apache or explorer; see {@link Mode}
+ * --mode M             baton (default), apache, liveness or explorer; see {@link Mode}
  * --seeds N            how many seeds (100)
  * --from S             the first one (1)
  * --workers W          threads (one per core)
@@ -136,6 +136,7 @@ public final class SimulationMain {
             tell(failure, !options.containsKey("no-shrink"));
         }
         boolean tame = !explores
+                && mode(options) != Mode.LIVENESS
                 && report.seeds() >= COVERED_BY
                 && !report.coverage().missing().isEmpty();
         if (tame) {

@@ -172,6 +172,14 @@ final class SimSocket extends AbstractChannel implements SocketChannel, Receiver
     }
 
     @Override
+    public void onCongestion(boolean congested) {
+        ChannelOutboundBuffer buffer = unsafe().outboundBuffer();
+        if (buffer != null) {
+            sockets.owner().handle(() -> buffer.setUserDefinedWritability(1, !congested));
+        }
+    }
+
+    @Override
     protected void doShutdownOutput() {
         outputEnded = true;
         if (connection != null) {

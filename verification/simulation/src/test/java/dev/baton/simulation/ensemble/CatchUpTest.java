@@ -305,11 +305,8 @@ class CatchUpTest {
         ensemble.isolate(learner);
         ensemble.run(3 * INIT_LIMIT);
 
-        assertThat(abandonedTransfers(learner))
-                .singleElement()
-                .asString()
-                .contains("nothing was received within initLimit");
-        assertThat(abandonedTransfers(leader)).singleElement().asString().contains("no progress for initLimit");
+        assertThat(abandonedTransfers(learner)).singleElement().asString().contains("nothing was received for");
+        assertThat(abandonedTransfers(leader)).singleElement().asString().contains("no progress for syncLimit");
     }
 
     @Test

@@ -89,7 +89,8 @@ final class Ensemble implements SimCluster {
     private SimServer add(List<EnsembleMember> listed) {
         int id = servers.size() + 1;
         ZabConfig zab = ZabConfig.of(id, EnsembleConfig.of(listed), TICK, 10, 5)
-                .withElection(new ElectionSettings(50 * MILLI, 50 * MILLI, SECOND, true));
+                .withElection(
+                        new ElectionSettings(50 * MILLI, 50 * MILLI, 500 * MILLI, ElectionSettings.EmptyStart.QUORUM));
         ServerConfig config = change.apply(ServerConfig.standalone(SessionPasswords.apacheCompatible())
                 .withSessions(new SessionPolicy(100, 200, 20_000))
                 .withFeatures(new ServerConfig.Features(true, false, false).withReadOnlyMode())
@@ -148,6 +149,12 @@ final class Ensemble implements SimCluster {
     /** Restores the initial configuration file of a stopped member. */
     void resetConfigFile(SimServer server) {
         server.configure(configs.get(server.address() - 1));
+    }
+
+    /** Writes another member list to the configuration file of a stopped member. */
+    void editConfigFile(SimServer server, EnsembleConfig list) {
+        ServerConfig config = configs.get(server.address() - 1);
+        server.configure(config.withEnsemble(config.ensemble().withEnsembleConfig(list)));
     }
 
     /** Gives a stopped member a new seed, as a real restart would. A new ensemble then gets a different identity. */

@@ -51,7 +51,7 @@ class RunTest {
     void whatADeadClientHasIsFreeInTheEndAlthoughEpochsAreShort() {
         List<Fault> faults = Fault.parse("262000:CLIENT_CRASH:103:1:1000:1,"
                 + "263000:CLIENT_CRASH:104:1:1000:1,264000:CLIENT_CRASH:105:1:1000:1");
-        Simulation.Result result = new Simulation(1_783, faults, false).run();
+        Simulation.Result result = new Simulation(186_736, faults, false).run();
         assertThat(result.decided()).isGreaterThan(500);
         assertThat(result.decided() / result.epochs()).isLessThanOrEqualTo(100);
     }
@@ -81,7 +81,7 @@ class RunTest {
 
     @Test
     void programsSlowDownSoFarThatAnEpochOutlastsSessions() {
-        SimOptions options = SimOptions.draw(1_783);
+        SimOptions options = SimOptions.draw(186_736);
         assertThat(options.sessionMillis()).isEqualTo(30_000);
         assertThat(options.slowness(1e-9))
                 .as("90 transactions in three timeouts fit into an epoch")

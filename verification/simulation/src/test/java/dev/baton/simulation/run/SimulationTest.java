@@ -44,6 +44,8 @@ class SimulationTest {
 
     private static final int SCHEDULES_TWICE = 10;
 
+    private static final int LIVENESS_SEEDS = Boolean.getBoolean("baton.extended") ? 100 : 4;
+
     private static final int SHRINK_RUNS_MAX = 200;
 
     /** The coverage points that more than half of all seeds reach. */
@@ -126,10 +128,11 @@ class SimulationTest {
             CoveragePoint.MEMBERS_GREW_FROM_ONE,
             CoveragePoint.MEMBERS_CHANGED_IN_FILES,
             CoveragePoint.MEMBERS_CHANGED_BY_REQUEST,
+            CoveragePoint.MEMBERS_CHANGED_BACK_TO_BACK,
             CoveragePoint.MEMBERS_DISK_REPLACED);
 
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "EXPLORER")
+    @EnumSource(names = {"BATON", "APACHE"})
     void noRuleIsBrokenAndEverythingIsReached(Mode mode) throws InterruptedException {
         long deadline = System.nanoTime() + SECONDS * 1_000_000_000L;
         AtomicLong begun = new AtomicLong();
@@ -160,8 +163,16 @@ class SimulationTest {
 
     @Test
     void theExplorerBreaksNoRule() throws InterruptedException {
-        Batch.Report report =
-                new Batch(Mode.EXPLORER, FIRST, SCHEDULES, SCHEDULES_TWICE, true, () -> true).run(WORKERS);
+        assertNoRuleIsBroken(Mode.EXPLORER, SCHEDULES, SCHEDULES_TWICE);
+    }
+
+    @Test
+    void aQuorumCommitsWhileTheOtherMembersStayDown() throws InterruptedException {
+        assertNoRuleIsBroken(Mode.LIVENESS, LIVENESS_SEEDS, SEEDS_TWICE);
+    }
+
+    private static void assertNoRuleIsBroken(Mode mode, int seeds, int seedsTwice) throws InterruptedException {
+        Batch.Report report = new Batch(mode, FIRST, seeds, seedsTwice, true, () -> true).run(WORKERS);
 
         assertThat(report.failures())
                 .extracting(failure -> failure.getMessage() + "\n  replay: " + failure.replay())
