@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
             "mix-90-10 sessions watch-fanout ping. Others: empty-start idle million-znodes. Groups: load (all under",
             "load), all, ensemble (setData-1k setData-1k-depth1 mix-90-10 ephemeral, and the outages).",
             "Run only by name or as the group 'lists': list-10k list-100k list-10k-changing list-100k-changing.",
-            "Outages, with --members 3 or more: leader-kill leader-deaf leader-mute.",
+            "Outages, with --members 3 or more: leader-kill leader-kill-loaded leader-deaf leader-mute.",
             "Exits with 0 if everything was measured, and with 1 if a server failed."
         })
 public final class CompareCommand implements Callable<Integer> {

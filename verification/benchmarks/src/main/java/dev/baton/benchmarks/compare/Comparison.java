@@ -82,29 +82,38 @@ public final class Comparison {
      * @throws LoadFailedException if an ensemble does not recover
      */
     public Results runOutages(List<OutageWorkload> workloads) throws Exception {
-        for (boolean proxied : List.of(false, true)) {
+        for (OutageWorkload.Setup setup : OutageWorkload.Setup.values()) {
             List<OutageWorkload> now =
-                    workloads.stream().filter(w -> w.isProxied() == proxied).toList();
+                    workloads.stream().filter(w -> w.setup() == setup).toList();
             if (!now.isEmpty()) {
-                runOutages(now, proxied);
+                runOutages(now, setup);
             }
         }
         return results;
     }
 
-    private void runOutages(List<OutageWorkload> workloads, boolean proxied) throws Exception {
+    private void runOutages(List<OutageWorkload> workloads, OutageWorkload.Setup setup) throws Exception {
+        boolean loaded = setup == OutageWorkload.Setup.LOADED;
         var ensembles = new ArrayList<EnsembleProcesses>();
         try {
             for (ServerKind kind : kinds) {
-                ensembles.add(EnsembleProcesses.start(kind, options, plan.members(), proxied));
+                ensembles.add(
+                        loaded
+                                ? EnsembleProcesses.withDefaults(kind, options, plan.members())
+                                : EnsembleProcesses.start(
+                                        kind, options, plan.members(), setup == OutageWorkload.Setup.PROXIED));
             }
             for (EnsembleProcesses ensemble : ensembles) {
                 ensemble.awaitServing(Frames.getData("/"));
-                BenchNodes.create(ensemble.port(0), LANES_MIN);
+                BenchNodes.create(ensemble.port(0), Math.max(plan.connections(), LANES_MIN));
             }
             for (OutageWorkload workload : workloads) {
                 for (int round = 1; round <= plan.outages(); round++) {
                     for (EnsembleProcesses ensemble : ensembles) {
+                        if (loaded) {
+                            // After the first round, this warms up the member that the last kill has restarted.
+                            LoadWorkload.MIX_90_10.run(ensemble, round == 1 ? plan.withMeasure(plan.warmUp()) : plan);
+                        }
                         Duration gap = workload.runOn(ensemble);
                         Map<Metric, Double> values = Map.of(Metric.WRITE_GAP, gap.toNanos() / 1e6);
                         results.add(plan.labelOf(workload.label()), ensemble.kind(), values);

@@ -6,11 +6,12 @@ import dev.baton.benchmarks.load.Scripts;
 import dev.baton.benchmarks.server.EnsembleProcesses;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /** Faults of an ensemble's leader while clients write. The benchmark measures how long no write succeeds. */
 public enum OutageWorkload {
-    LEADER_KILL("leader-kill", "SIGKILL of the leader", false) {
+    LEADER_KILL("leader-kill", "SIGKILL of the leader", Setup.DIRECT) {
         @Override
         Duration run(EnsembleProcesses ensemble, OutageProbe writers) throws Exception {
             int leader = ensemble.leader();
@@ -20,7 +21,13 @@ public enum OutageWorkload {
             return gap;
         }
     },
-    LEADER_DEAF("leader-deaf", "the leader can send, but receives nothing", true) {
+    LEADER_KILL_LOADED("leader-kill-loaded", "the same with default settings, after saturating load", Setup.LOADED) {
+        @Override
+        Duration run(EnsembleProcesses ensemble, OutageProbe writers) throws Exception {
+            return LEADER_KILL.run(ensemble, writers);
+        }
+    },
+    LEADER_DEAF("leader-deaf", "the leader can send, but receives nothing", Setup.PROXIED) {
         @Override
         Duration run(EnsembleProcesses ensemble, OutageProbe writers) throws Exception {
             int leader = ensemble.leader();
@@ -30,7 +37,7 @@ public enum OutageWorkload {
             return gap;
         }
     },
-    LEADER_MUTE("leader-mute", "the leader can receive, but everything it sends is lost", true) {
+    LEADER_MUTE("leader-mute", "the leader can receive, but everything it sends is lost", Setup.PROXIED) {
         @Override
         Duration run(EnsembleProcesses ensemble, OutageProbe writers) throws Exception {
             int leader = ensemble.leader();
@@ -41,16 +48,33 @@ public enum OutageWorkload {
         }
     };
 
+    /** The ensemble and the writers that a workload needs. */
+    enum Setup {
+        DIRECT(1, Duration.ofMillis(2)),
+        /** The members are connected through proxies, which add latency to every message. */
+        PROXIED(1, Duration.ofMillis(2)),
+        /** The members have default settings, and a heap and a log that saturating load has filled. */
+        LOADED(10, Duration.ofMillis(5));
+
+        private final int writersPerMember;
+        private final Duration retryInterval;
+
+        Setup(int writersPerMember, Duration retryInterval) {
+            this.writersPerMember = writersPerMember;
+            this.retryInterval = retryInterval;
+        }
+    }
+
     private static final int WRITES_BEFORE = 300;
 
     private final String label;
     private final String description;
-    private final boolean proxied;
+    private final Setup setup;
 
-    OutageWorkload(String label, String description, boolean proxied) {
+    OutageWorkload(String label, String description, Setup setup) {
         this.label = label;
         this.description = description;
-        this.proxied = proxied;
+        this.setup = setup;
     }
 
     /** Returns the name used on the command line and in tables. */
@@ -62,9 +86,8 @@ public enum OutageWorkload {
         return description;
     }
 
-    /** Returns whether the fault needs proxies between the members, which add latency to every message. */
-    boolean isProxied() {
-        return proxied;
+    Setup setup() {
+        return setup;
     }
 
     /**
@@ -79,9 +102,10 @@ public enum OutageWorkload {
         ensemble.awaitServing(root);
         List<Integer> ports = new ArrayList<>();
         for (int id = 1; id <= ensemble.size(); id++) {
-            ports.add(ensemble.member(id).port());
+            ports.addAll(Collections.nCopies(
+                    setup.writersPerMember, ensemble.member(id).port()));
         }
-        try (OutageProbe writers = new OutageProbe(ports)) {
+        try (OutageProbe writers = new OutageProbe(ports, setup.retryInterval)) {
             Duration gap = run(ensemble, writers);
             ensemble.awaitServing(root);
             return gap;

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Measures how long writes are unavailable after a fault. Each member of the ensemble has one writer, which sends one
+ * Measures how long writes are unavailable after a fault. Each writer sends one
  * write at a time and reconnects to the same member whenever its connection closes. The result is therefore the outage
  * seen by a client that finds another member and opens a new session.
  */
@@ -28,13 +28,14 @@ public final class OutageProbe implements AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * @param ports the members' client ports. The members must be serving, and the znode {@link Scripts#ROOT} must
-     *     exist
+     * @param ports the client port for each writer. The members must be serving, and the znode {@link Scripts#ROOT}
+     *     must exist
+     * @param retryInterval how long a writer waits before it connects again
      */
-    public OutageProbe(List<Integer> ports) {
+    public OutageProbe(List<Integer> ports, Duration retryInterval) {
         byte[] write = Frames.setData(Scripts.ROOT, Scripts.data(100));
         for (int port : ports) {
-            Thread writer = LoadRun.daemon(() -> run(port, write));
+            Thread writer = LoadRun.daemon(() -> run(port, write, retryInterval));
             writers.add(writer);
             writer.start();
         }
@@ -78,7 +79,7 @@ public final class OutageProbe implements AutoCloseable {
         }
     }
 
-    private void run(int port, byte[] write) {
+    private void run(int port, byte[] write, Duration retryInterval) {
         while (!closed) {
             try (RawConnection connection = RawConnection.open(port, ANSWER_WITHIN_MILLIS)) {
                 while (!closed) {
@@ -87,7 +88,7 @@ public final class OutageProbe implements AutoCloseable {
                     answered(sent);
                 }
             } catch (IOException | LoadFailedException notNow) {
-                LockSupport.parkNanos(PAUSE_NANOS);
+                LockSupport.parkNanos(retryInterval.toNanos());
             }
         }
     }

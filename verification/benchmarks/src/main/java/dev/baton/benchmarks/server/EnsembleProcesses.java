@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An ensemble of server processes of one kind. Both kinds use the same settings: 500 ms ticks, an initLimit of 20 and a
- * syncLimit of 4. Baton's members also have a silenceLimit of 2, and share a secret, which tells them that all members
- * are Baton servers. Not thread-safe.
+ * syncLimit of 4. Baton's members also have a silenceLimit of 2, and share a session secret. Not thread-safe.
  */
 public final class EnsembleProcesses implements Deployment {
     /** The number of voters in an ensemble with observers. */
     public static final int VOTERS = 3;
 
     private static final String SECRET = "sessionSecret=of the benchmarks";
+    private static final List<String> DEFAULT_LIMITS = List.of("tickTime=2000", "initLimit=10", "syncLimit=5");
     private static final long SERVES_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(120);
     private static final long PAUSE_NANOS = 20_000_000;
 
@@ -67,6 +67,17 @@ public final class EnsembleProcesses implements Deployment {
         return ensemble;
     }
 
+    /** Starts the members with the timeouts of the sample configuration, and no other settings. */
+    public static EnsembleProcesses withDefaults(ServerKind kind, ServerOptions options, int size) throws IOException {
+        var lines = new ArrayList<>(DEFAULT_LIMITS);
+        for (int id = 1; id <= size; id++) {
+            lines.add("server.%d=127.0.0.1:%d:%d".formatted(id, Ports.free(), Ports.free()));
+        }
+        var ensemble = new EnsembleProcesses(kind, id -> lines, null);
+        ensemble.growTo(size, options);
+        return ensemble;
+    }
+
     /**
      * Configures three Baton voters and some observers, without starting them. Each member has a separate loopback
      * address, because all voters use the same {@code observerMasterPort}.
@@ -75,7 +86,8 @@ public final class EnsembleProcesses implements Deployment {
      */
     public static EnsembleProcesses withObservers(int observers, boolean observerMasters) {
         // Many members share few cores, so the limits tolerate long pauses.
-        var lines = new ArrayList<>(List.of("tickTime=2000", "initLimit=10", "syncLimit=5", SECRET));
+        var lines = new ArrayList<>(DEFAULT_LIMITS);
+        lines.add(SECRET);
         if (observerMasters) {
             lines.add("observerMasterPort=" + Ports.free());
         }
