@@ -27,7 +27,7 @@ public record FileStorageOptions(
         long slowSyncMillis,
         long hashSeed,
         long memberId) {
-    /** The {@link #memberId()} of a server that is not a member of an ensemble. */
+    /** The {@link #memberId()} of a server that cannot get lost data back, because there is no other voter. */
     public static final long STANDALONE = -1;
 
     private static final long DEFAULT_PREALLOC_BYTES = 64L << 20;

@@ -269,6 +269,13 @@ public final class DirectoryOwner {
         if (configured == null || !options.get(OptionTable.RECONFIG_ENABLED)) {
             return options;
         }
+        if (configured.member(options.serverId()).addresses().stream().anyMatch(Address::isWildcard)) {
+            LOG.warn(
+                    "The entry server.{} has a wildcard host. With reconfigEnabled=true the members share their entries,"
+                            + " so the others may be unable to reach this member. Use its host name, and set"
+                            + " quorumListenOnAllIPs=true to listen on all addresses.",
+                    options.serverId());
+        }
         ServerOptions kept = withRecordedMembers(OptionMapper.withKeptMembers(options), configured, state);
         EnsembleConfig inFile = kept.ensembleConfig().orElse(configured);
         if (inFile.version() != 0 && inFile.version() <= state.ensemble().copiedUpTo()) {

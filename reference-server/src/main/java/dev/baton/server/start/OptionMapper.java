@@ -114,7 +114,13 @@ public final class OptionMapper {
                 options.get(OptionTable.DB_AUTOCREATE),
                 options.get(OptionTable.SLOW_SYNC),
                 RANDOM.nextLong(),
-                options.ensembleConfig().isPresent() ? options.serverId() : FileStorageOptions.STANDALONE);
+                hasOtherVoters(options) ? options.serverId() : FileStorageOptions.STANDALONE);
+    }
+
+    private static boolean hasOtherVoters(ServerOptions options) {
+        return options.ensembleConfig().stream()
+                .flatMap(ensemble -> ensemble.voters().stream())
+                .anyMatch(voter -> voter != options.serverId());
     }
 
     public static ServerConfig node(ServerOptions options, SessionPasswords passwords, AuthPolicy auth)

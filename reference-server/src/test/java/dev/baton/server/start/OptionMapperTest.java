@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
+import dev.baton.server.file.FileStorageOptions;
 import dev.baton.server.net.Endpoint;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.ServerOptions;
@@ -37,6 +38,20 @@ class OptionMapperTest {
 
     private Endpoint servedAfterAStart(ServerOptions told) throws IOException {
         return OptionMapper.clientEndpoint(OptionMapper.withKeptMembers(told));
+    }
+
+    /** The storage refuses to start without its newest log unless another voter can supply the transactions. */
+    @Test
+    void aSoleVoterRecoversLikeAStandaloneServer() {
+        EnsembleConfig sole =
+                EnsembleConfig.of(List.of(EnsembleMember.parse(1, "a:1:2"), EnsembleMember.parse(2, "b:1:2:observer")));
+
+        assertThat(OptionMapper.storage(told("a:1:2").withEnsembleConfig(sole, 1))
+                        .memberId())
+                .isEqualTo(FileStorageOptions.STANDALONE);
+        assertThat(OptionMapper.storage(told("a:1:2").withEnsembleConfig(sole, 2))
+                        .memberId())
+                .isEqualTo(2);
     }
 
     @Test

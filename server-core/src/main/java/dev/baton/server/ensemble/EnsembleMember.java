@@ -52,6 +52,11 @@ public record EnsembleMember(long serverId, List<Address> addresses, boolean vot
      * @param electionPort the port for leader election
      */
     public record Address(String host, int quorumPort, int electionPort) {
+        /** Returns whether the host stands for all local addresses, so that other members cannot dial it. */
+        public boolean isWildcard() {
+            return host.equals(ALL_ADDRESSES) || host.equals("::");
+        }
+
         /** Returns {@code host:electionPort}, with an IPv6 address in brackets. */
         public String electionText() {
             return bracketed(host) + ":" + electionPort;

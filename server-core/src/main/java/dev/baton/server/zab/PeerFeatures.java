@@ -39,7 +39,7 @@ public final class PeerFeatures {
     public static final int HISTORY_REPORTS = 32;
 
     /** The member exchanges {@link PeerMessage.Side} messages while it serves. */
-    public static final int SIDE_MESSAGES = 64;
+    public static final int SIDE_MESSAGES = 32768;
 
     /** The learner can resume its connection on another socket. Only the transport uses this feature. */
     public static final int RESUMABLE = 256;

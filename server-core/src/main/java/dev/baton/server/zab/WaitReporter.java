@@ -159,8 +159,8 @@ final class WaitReporter {
                             + " has returned with less data than it had: " + histories.historyOf(member)
                             + " instead of "
                             + histories.mark(member)
-                            + ". Its disk is new or was restored from an old copy. It will get the missing data from"
-                            + " the leader. Until then, keep the other members running.");
+                            + ". Its disk is new, was restored from an old copy, or has lost a log file. It will get the"
+                            + " missing data from the leader. Until then, keep the other members running.");
         }
     }
 

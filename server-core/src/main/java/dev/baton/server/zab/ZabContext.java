@@ -4,7 +4,6 @@ import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.quorum.JointQuorum;
 import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.zab.election.Election;
-import dev.baton.server.zab.election.HistoryReport;
 import dev.baton.server.zab.election.Notification;
 import dev.baton.server.zab.election.PeerState;
 import dev.baton.server.zab.identity.EnsembleId;
@@ -145,7 +144,7 @@ final class ZabContext {
         EnsembleId own = guard.boundId();
         Notification vote = lists.withLists(notification, active, pending);
         if (PeerFeatures.has(config.features(), PeerFeatures.HISTORY_REPORTS)) {
-            vote = vote.with(new HistoryReport(history(), election.histories().marks()));
+            vote = vote.with(election.histories().report(history()));
         }
         send(to, new PeerMessage.Election(own.isConfirmed() ? vote.of(own) : vote));
     }

@@ -518,7 +518,7 @@ final class ElectionPort extends PeerPort {
             if (advertised.isEmpty()
                     || !settings.unlistedAllowed()
                     || !settings.isPeer(serverId)
-                    || advertised.stream().anyMatch(address -> address.host().equals("0.0.0.0"))) {
+                    || advertised.stream().anyMatch(Address::isWildcard)) {
                 return;
             }
             List<String> listed = settings.member(serverId).addresses().stream()

@@ -16,6 +16,7 @@ import dev.baton.server.zab.wire.QuorumCodec;
 import dev.baton.server.zab.wire.QuorumFrames;
 import dev.baton.server.zab.wire.StreamPacket;
 import dev.baton.wire.io.MalformedRecordException;
+import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -125,7 +126,7 @@ final class QuorumPort extends PeerPort {
             addresses = triesOther ? other : settings.member(leader).addresses();
         } else {
             // A voter has proposed this leader, which belongs to a list that has not reached this member yet.
-            addresses = addressesIn(network.advertisedList(leader), leader);
+            addresses = addressesIn(network.advertisedList(leader), leader, network.connectedAddress(leader));
         }
         dial(
                 leader,
@@ -165,7 +166,7 @@ final class QuorumPort extends PeerPort {
         if (list.equals(votedLists.put(peer, list))) {
             return;
         }
-        List<Address> advertised = addressesIn(list, peer);
+        List<Address> advertised = addressesIn(list, peer, null);
         List<String> listed = quorumTexts(network.settings().member(peer).addresses());
         if (listed.containsAll(quorumTexts(advertised))) {
             otherAddresses.remove(peer);
@@ -186,12 +187,21 @@ final class QuorumPort extends PeerPort {
                 .toList();
     }
 
-    private static List<Address> addressesIn(String list, long peer) {
+    /**
+     * Returns the addresses of a peer in a member list. In containers, a member's own entry often has a wildcard host.
+     *
+     * @param seenAt the address that replaces a wildcard, or null to ignore such an entry
+     */
+    private static List<Address> addressesIn(String list, long peer, @Nullable InetAddress seenAt) {
         EnsembleConfig config = Notification.parseConfig(list);
         EnsembleMember own = config == null ? null : config.members().get(peer);
-        return own == null || own.hosts().contains("0.0.0.0") || own.hosts().contains("::")
+        if (own == null || own.addresses().stream().noneMatch(Address::isWildcard)) {
+            return own == null ? List.of() : own.addresses();
+        }
+        Address ports = own.addresses().get(0);
+        return seenAt == null
                 ? List.of()
-                : own.addresses();
+                : List.of(new Address(seenAt.getHostAddress(), ports.quorumPort(), ports.electionPort()));
     }
 
     @Override

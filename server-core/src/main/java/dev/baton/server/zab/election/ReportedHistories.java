@@ -3,6 +3,7 @@ package dev.baton.server.zab.election;
 import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.zab.discovery.EpochAgreement;
 import dev.baton.server.zab.identity.HistoryEnd;
+import dev.baton.server.zab.log.Zxid;
 import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
@@ -135,6 +136,19 @@ public final class ReportedHistories {
      */
     public HistoryEnd mark(long voter) {
         return marks.getOrDefault(voter, HistoryEnd.NONE);
+    }
+
+    /** Returns what this member, whose history ends here, tells the others. */
+    public HistoryReport report(HistoryEnd present) {
+        SortedMap<Long, HistoryEnd> shared = new TreeMap<>(marks);
+        HistoryEnd own = mark(self);
+        // After the loss of a log file, this member's mark is the end of its epoch, which it will never reach. A voter
+        // that kept such a mark would distrust this member even after its repair, so say only that something is
+        // missing.
+        if (Zxid.counter(own.zxid()) == Zxid.COUNTER_MAX) {
+            shared.put(self, earlier(own, new HistoryEnd(own.epoch(), present.zxid() + 1)));
+        }
+        return new HistoryReport(present, shared);
     }
 
     /** Returns a counter that is incremented whenever a voter's high-water mark changes. */

@@ -29,7 +29,7 @@ public final class ElectionCodec {
     private static final int WITHOUT_VERSION_BYTES = 36;
     private static final int WITHOUT_CONFIG_BYTES = 40;
     private static final int VERSION_WITH_CONFIG = 2;
-    private static final int ENSEMBLE_BYTES = Integer.BYTES + 2 * Long.BYTES + 2 * Integer.BYTES;
+    private static final int ENSEMBLE_BYTES = Integer.BYTES + 2 * Long.BYTES + Integer.BYTES;
 
     /** Marks the ensemble identity that follows the configuration. Apache ZooKeeper ignores these bytes. */
     private static final int ENSEMBLE_MARK = 0x42544E32;
@@ -86,23 +86,19 @@ public final class ElectionCodec {
         boolean ensembleTold = in.remaining() >= ENSEMBLE_BYTES && in.readInt() == ENSEMBLE_MARK;
         EnsembleId ensemble = ensembleTold ? new EnsembleId(in.readLong(), in.readLong()) : EnsembleId.NONE;
         String inForce = ensembleTold ? config(in) : "";
-        String ownList = ensembleTold ? config(in) : "";
-        return new Notification(
-                state, vote, version, config, inForce, ownList, ensemble, ensembleTold ? report(in) : null);
+        HistoryReport report = ensembleTold ? report(in) : null;
+        String ownList = report != null && in.remaining() > 0 ? config(in) : "";
+        return new Notification(state, vote, version, config, inForce, ownList, ensemble, report);
     }
 
     private static void ensemble(Notification notification, WireWriter out) {
         EnsembleId ensemble = notification.ensemble();
         HistoryReport report = notification.report();
-        if (ensemble.isKnown()
-                || !notification.inForce().isEmpty()
-                || !notification.ownList().isEmpty()
-                || report != null) {
+        if (ensemble.isKnown() || !notification.inForce().isEmpty() || report != null) {
             out.writeInt(ENSEMBLE_MARK);
             out.writeLong(ensemble.value());
             out.writeLong(ensemble.epoch());
             out.writeBuffer(notification.inForce().getBytes(StandardCharsets.UTF_8));
-            out.writeBuffer(notification.ownList().getBytes(StandardCharsets.UTF_8));
         }
         if (report != null) {
             end(report.present(), out);
@@ -111,6 +107,7 @@ public final class ElectionCodec {
                 out.writeLong(voter);
                 end(end, out);
             });
+            out.writeBuffer(notification.ownList().getBytes(StandardCharsets.UTF_8));
         }
     }
 

@@ -25,7 +25,7 @@ enum PacketType {
     INFORM_AND_ACTIVATE(19),
     // The following types are Baton extensions. Their codes leave room for types that later versions of Apache
     // ZooKeeper may add.
-    SIDE(1001),
+    SIDE(1006),
     PROGRESS(1003);
 
     private static final PacketType[] ALL = values();

@@ -45,7 +45,6 @@ class QuorumCodecTest {
         assertRoundTrip(new PeerMessage.LeaderInfo(EPOCH_2, 0x10000, PeerFeatures.ALL, ensemble, "version=1"));
         assertRoundTrip(new Notification(PeerState.LOOKING, new Vote(2, 1, 7, 3), "file")
                 .withLists("file", "in force")
-                .withOwnList("own")
                 .of(ensemble));
     }
 
@@ -53,6 +52,7 @@ class QuorumCodecTest {
     void reportsTravelBehindAVote() {
         Notification vote = new Notification(PeerState.LOOKING, new Vote(2, 1, 7, 3), "file");
         assertRoundTrip(vote.with(new HistoryReport(new HistoryEnd(3, EPOCH_2), new TreeMap<>())));
+        assertRoundTrip(vote.withOwnList("own").with(new HistoryReport(HistoryEnd.NONE, new TreeMap<>())));
         assertRoundTrip(vote.with(new HistoryReport(
                 HistoryEnd.NONE, new TreeMap<>(Map.of(1L, new HistoryEnd(2, 9), 3L, new HistoryEnd(4, 0))))));
     }

@@ -41,6 +41,10 @@ public final class SimSockets {
 
     /** Returns the IP address for a name such as {@code host3}. */
     public static InetAddress resolve(String name) throws UnknownHostException {
+        if (name.matches("[\\d.]+")) {
+            // An IP address needs no lookup.
+            return InetAddress.getByName(name);
+        }
         if (!name.matches("host\\d{1,2}")) {
             throw new UnknownHostException(name);
         }

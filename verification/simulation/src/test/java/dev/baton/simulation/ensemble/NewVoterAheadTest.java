@@ -2,6 +2,7 @@ package dev.baton.simulation.ensemble;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.simulation.disk.DiskCopy;
 import dev.baton.simulation.process.SimServer;
 import dev.baton.wire.op.Exists;
@@ -10,6 +11,7 @@ import dev.baton.wire.op.Reconfig;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -21,9 +23,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class NewVoterAheadTest {
     private static final long SYNC_LIMIT = 5 * Ensemble.TICK;
 
-    @ParameterizedTest(name = "{0} of 2 followers list it")
-    @ValueSource(ints = {2, 1})
-    void aVoterThatIsAddedToTheFilesLeads(int informed) {
+    @ParameterizedTest(name = "{0} of 2 followers list it, and its own entry has the host {1}")
+    @CsvSource({"2, host4", "1, host4", "1, 0.0.0.0"})
+    void aVoterThatIsAddedToTheFilesLeads(int informed, String ownHost) {
         Ensemble ensemble = Ensemble.started(1, 3, 0);
         SimServer leader = ensemble.leader();
         List<SimServer> followers = List.of(ensemble.follower(0), ensemble.follower(1));
@@ -34,6 +36,11 @@ class NewVoterAheadTest {
             follower.start();
             ensemble.awaitAllServing();
         }
+        joiner.crash();
+        ensemble.editConfigFile(
+                joiner, EnsembleConfig.parse(joiner.listInFile().text().replace("host4", ownHost)));
+        joiner.start();
+        ensemble.awaitAllServing();
         ScriptedClient client = ensemble.open(leader);
 
         followers.forEach(follower -> ensemble.network().cut(leader, follower));
