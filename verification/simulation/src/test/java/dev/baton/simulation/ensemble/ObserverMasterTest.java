@@ -70,11 +70,9 @@ class ObserverMasterTest {
     }
 
     @Test
-    void observersSpreadOverTheFollowersAndTheLeaderMissesNone() {
+    void theLeaderMissesAnObserverOfAFollowerOnlyWhenItIsGone() {
         start(3, 4, config -> config);
         ensemble.run(5 * SECOND);
-        assertThat(ensemble.follower(0).view().member().syncedObserverCount()).isPositive();
-        assertThat(ensemble.follower(1).view().member().syncedObserverCount()).isPositive();
         for (SimServer server : ensemble.servers()) {
             assertThat(ensemble.events(server, "memberLost")).isEmpty();
             assertThat(server.stats().leader()).isEqualTo(ensemble.leader().address());
@@ -83,6 +81,20 @@ class ObserverMasterTest {
         ensemble.await(
                 "a report",
                 () -> !ensemble.events(ensemble.leader(), "memberLost[7").isEmpty());
+    }
+
+    @Test
+    void observersSpreadOverTheServingFollowers() {
+        start(3, 4, config -> config);
+        // Right after an election, the follower that serves first can get all observers, so let them connect again.
+        List<SimServer> observers = ensemble.servers().subList(3, 7);
+        observers.forEach(SimServer::crash);
+        observers.forEach(SimServer::start);
+
+        ensemble.awaitAllServing();
+
+        assertThat(ensemble.follower(0).view().member().syncedObserverCount()).isEqualTo(2);
+        assertThat(ensemble.follower(1).view().member().syncedObserverCount()).isEqualTo(2);
     }
 
     @Test
