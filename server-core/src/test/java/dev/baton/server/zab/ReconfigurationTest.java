@@ -24,6 +24,7 @@ import dev.baton.server.zab.log.ZxidRanges;
 import dev.baton.wire.io.WireWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -206,6 +207,22 @@ class ReconfigurationTest {
         probe.from(4, new PeerMessage.Election(new Notification(PeerState.LEADING, vote, text("1,2,4/", 0))));
 
         assertThat(probe.pass(10_000 * ZabProbe.MILLI).take()).doesNotContain("connect 4");
+    }
+
+    /** Member 3 still has the old file, so this member's vote elects it, and it needs this member's promise. */
+    @Test
+    void aMemberWithANewFileFollowsTheLeaderThatItsVoteHasElected() {
+        ZabProbe probe = restartedWith("1,2,3,4/");
+        Function<PeerState, PeerMessage> ofMember3 =
+                state -> new PeerMessage.Election(new Notification(state, new Vote(3, 0, 1, 1), "")
+                        .withLists(text("1,2,3/", 0), text("1,2,3/", E1))
+                        .with(new HistoryReport(new HistoryEnd(1, 0), new TreeMap<>())));
+
+        probe.from(3, ofMember3.apply(PeerState.LOOKING)).pass(1_000 * ZabProbe.MILLI);
+        assertThat(probe.take()).doesNotContain("connect 3");
+
+        probe.from(3, ofMember3.apply(PeerState.LEADING));
+        assertThat(probe.take()).contains("connect 3");
     }
 
     /** The new members 4 and 5 were lost during the change, so the operator returns to the previous list. */

@@ -5,6 +5,7 @@ import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.zab.identity.EnsembleId;
 import dev.baton.server.zab.identity.HistoryEnd;
 import dev.baton.server.zab.log.Zxid;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *       its round, from a voter.
  *   <li>It proposes itself if it is an active voter. Any other member does so only if a quorum agrees on a candidate
  *       that is behind it.
- *   <li>It sends each new proposal to all voters, and resends it with backoff.
+ *   <li>It sends each new proposal to all voters, and resends it with backoff to every member that it can reach.
  *   <li>It answers a member that is looking and has another vote.
  *   <li>When a quorum agrees with the proposal, it waits briefly for a better vote, unless none can come.
  *   <li>It joins a leader that a quorum follows and that confirms that it leads, whatever the round.
@@ -245,6 +246,8 @@ public final class Election {
             resendIntervalNanos = Math.min(resendIntervalNanos * 2, settings.resendMaxNanos());
             resendAt = nowNanos + resendIntervalNanos;
             sendToAll();
+            // The voters that this member knows may all have been replaced. The answer of any other member tells it so.
+            reachable.stream().filter(peer -> !quorum.isVoter(peer)).forEach(this::send);
         }
     }
 
@@ -373,10 +376,14 @@ public final class Election {
         boolean waited = waitReason != null;
         long awaitedUntil = vote.hasData() ? awaitedWithDataUntil : awaitedWithoutDataUntil;
         SortedSet<Long> supporters = quorum.voters(voter -> vote.hasCandidate() && hasCast(voter, vote));
-        waitReason = waitReason(vote, supporters, nowNanos < awaitedUntil ? unheardVoters() : new TreeSet<>());
+        // A Baton candidate that already leads counts the promises itself. If this member held out for a list that only
+        // it knows, its vote would keep electing leaders that then wait for it in vain.
+        boolean leads = leads(vote.leader()) && isBaton(vote.leader()) && hasCast(vote.leader(), vote);
+        QuorumVerifier deciding = leads ? quorumOf(vote.leader()) : quorum;
+        waitReason = waitReason(deciding, supporters, nowNanos < awaitedUntil ? unheardVoters() : new TreeSet<>());
         if (waitReason != null) {
             finalizeAt = waitReason.cause() == WaitReason.Cause.UNHEARD ? awaitedUntil : NEVER;
-        } else if (!quorum.isQuorum(supporters::contains)) {
+        } else if (!deciding.isQuorum(supporters::contains)) {
             finalizeAt = NEVER;
         } else if (!mayGetBetterVote(supporters)) {
             decide(vote);
@@ -385,13 +392,14 @@ public final class Election {
         }
     }
 
-    private @Nullable WaitReason waitReason(Vote candidate, SortedSet<Long> supporters, SortedSet<Long> unheard) {
+    private @Nullable WaitReason waitReason(
+            QuorumVerifier deciding, SortedSet<Long> supporters, SortedSet<Long> unheard) {
         ElectionPolicy.Tally tally = new ElectionPolicy.Tally(
-                quorum,
+                deciding,
                 supporters,
                 histories.votersWithLostData(),
                 unheard,
-                candidate.hasData(),
+                vote.hasData(),
                 dataHeard,
                 histories.isForced());
         return ElectionPolicy.waitReason(tally, settings.emptyStart());
@@ -416,16 +424,22 @@ public final class Election {
         if (named.state() != PeerState.FOLLOWING && named.state() != PeerState.LEADING) {
             return false;
         }
-        Vote theirs = named.vote();
         // The followers of a leader may not have noticed yet that it has stopped, so it must confirm that it leads.
-        Notification leader = votes.get(theirs.leader());
-        if (leader == null || leader.state() != PeerState.LEADING) {
-            return false;
-        }
-        // The leader's own list decides, because this member's may be abandoned, or not in force yet.
-        EnsembleConfig list = Notification.parseConfig(leader.inForce().isEmpty() ? leader.config() : leader.inForce());
-        QuorumVerifier deciding = list == null ? quorum : QuorumVerifier.of(list);
-        return deciding.isQuorum(voter -> votes.containsKey(voter) && named.hasSameLeaderAs(votes.get(voter)));
+        long leader = named.vote().leader();
+        return leads(leader)
+                && quorumOf(leader)
+                        .isQuorum(voter -> votes.containsKey(voter) && named.hasSameLeaderAs(votes.get(voter)));
+    }
+
+    private boolean leads(long voter) {
+        return votes.containsKey(voter) && votes.get(voter).state() == PeerState.LEADING;
+    }
+
+    /** Returns the quorum of a leader's active list. This member's own lists may be abandoned, or not in force yet. */
+    private QuorumVerifier quorumOf(long leader) {
+        Notification last = Objects.requireNonNull(votes.get(leader));
+        EnsembleConfig list = Notification.parseConfig(last.inForce().isEmpty() ? last.config() : last.inForce());
+        return list == null ? quorum : QuorumVerifier.of(list);
     }
 
     private void decide(Vote elected) {

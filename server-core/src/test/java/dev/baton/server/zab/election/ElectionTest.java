@@ -236,6 +236,19 @@ class ElectionTest {
                 """);
     }
 
+    /** Member 9 belongs to a later list, and would not tell this member about it unasked. */
+    @Test
+    void aMemberWhoseVotersAreSilentAsksAnyMemberThatItCanReach() {
+        ElectionTranscript.playAmongBaton(1, 2, """
+                0 reach 9
+                0 start 0x100000005 e1
+                    to 2: LOOKING 1(0x100000005 e1)/r1
+                200 deadline
+                    to 2: LOOKING 1(0x100000005 e1)/r1
+                    to 9: LOOKING 1(0x100000005 e1)/r1
+                """);
+    }
+
     @Test
     void settledMembersAnswerThoseWhoLook() {
         ElectionTranscript.play(1, 3, """

@@ -28,7 +28,8 @@ class NewVoterAheadTest {
     void aVoterThatIsAddedToTheFilesLeads(int informed, String ownHost) {
         Ensemble ensemble = Ensemble.started(1, 3, 0);
         SimServer leader = ensemble.leader();
-        List<SimServer> followers = List.of(ensemble.follower(0), ensemble.follower(1));
+        // The better candidate comes first. With the old file, it would simply be elected under the old list.
+        List<SimServer> followers = List.of(ensemble.follower(1), ensemble.follower(0));
         SimServer joiner = join(ensemble);
         for (SimServer follower : followers.subList(0, informed)) {
             follower.crash();
