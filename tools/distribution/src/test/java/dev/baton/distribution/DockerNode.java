@@ -15,6 +15,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -46,6 +47,7 @@ final class DockerNode implements AutoCloseable {
     private final AtomicInteger addresses = new AtomicInteger();
     private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(10);
     private final Map<String, RunningPod> pods = new ConcurrentHashMap<>();
+    private final Map<String, RunningPod> containerOwners = new ConcurrentHashMap<>();
     private final Map<String, Integer> clientPorts = new ConcurrentHashMap<>();
     private final Set<String> volumes = ConcurrentHashMap.newKeySet();
     private final List<String> logs = new CopyOnWriteArrayList<>();
@@ -60,14 +62,18 @@ final class DockerNode implements AutoCloseable {
         Leftovers.recordDockerLabel(prefix);
         docker("network", "create", "--label", prefix, "--subnet", subnet + "0/24", prefix);
         repeat(() -> {
-            for (JsonNode pod : api.get("/api/v1/pods").path("items")) {
-                pods.computeIfAbsent(pod.at("/metadata/uid").asText(), uid -> {
-                            RunningPod added = new RunningPod(pod);
-                            repeat(added::sync);
-                            return added;
-                        })
-                        .pod = pod;
+            Set<RunningPod> unlisted = new HashSet<>(pods.values());
+            for (JsonNode pod : api.get("/api/v1/pods").required("items")) {
+                RunningPod listed = pods.computeIfAbsent(pod.at("/metadata/uid").asText(), uid -> {
+                    RunningPod added = new RunningPod(pod);
+                    repeat(added::sync);
+                    return added;
+                });
+                listed.pod = pod;
+                unlisted.remove(listed);
             }
+            // A pod that is deleted while it is being bound gets no grace period, although its container starts.
+            unlisted.forEach(pod -> pod.vanished = true);
         });
     }
 
@@ -128,6 +134,7 @@ final class DockerNode implements AutoCloseable {
         private final Map<String, Instant> probeDue = new HashMap<>();
         private final Map<String, Integer> probeFailures = new HashMap<>();
         volatile JsonNode pod;
+        volatile boolean vanished;
         private String address = "";
         private Process waiter;
         private Instant restartAt = Instant.MAX;
@@ -149,7 +156,7 @@ final class DockerNode implements AutoCloseable {
             if (deleted) {
                 return;
             }
-            if (pod.path("metadata").has("deletionTimestamp")) {
+            if (vanished || pod.path("metadata").has("deletionTimestamp")) {
                 delete();
             } else if (waiter == null) {
                 schedule();
@@ -161,6 +168,10 @@ final class DockerNode implements AutoCloseable {
         }
 
         private void schedule() {
+            if (containerOwners.computeIfAbsent(container, free -> this) != this) {
+                // The container of an earlier pod with this name is still stopping.
+                return;
+            }
             for (JsonNode claim : pod.path("spec").findValues("claimName")) {
                 JsonNode metadata = object("persistentvolumeclaims", claim).path("metadata");
                 if (!metadata.has("uid") || metadata.has("deletionTimestamp")) {
@@ -171,8 +182,7 @@ final class DockerNode implements AutoCloseable {
             if (api.send("POST", namespace + "/pods/" + name + "/binding", binding.formatted(name, uid))
                             .statusCode()
                     != 201) {
-                // The pod could not be bound to this node. There is nothing to clean up, since Kubernetes deletes an
-                // unbound pod immediately.
+                // The pod has been deleted in the meantime.
                 return;
             }
             address = subnet + (2 + addresses.getAndIncrement() % 250);
@@ -417,6 +427,7 @@ final class DockerNode implements AutoCloseable {
                 logs.add(name + ":\n" + log.out() + log.err());
                 docker("rm", "--force", "--volumes", container);
             }
+            containerOwners.remove(container, this);
             api.send(
                     "DELETE",
                     namespace + "/pods/" + name,
