@@ -3,7 +3,7 @@ package dev.baton.recipes;
 import dev.baton.client.internal.Arguments;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,11 +15,11 @@ public final class HealthCheck {
     private static final Duration MIN = Duration.ofNanos(1);
     private static final Duration MAX = Duration.ofDays(365);
 
-    private final @Nullable BooleanSupplier health;
+    private final @Nullable Callable<Boolean> health;
     private final Duration interval;
     private final Duration timeout;
 
-    private HealthCheck(@Nullable BooleanSupplier health, Duration interval, Duration timeout) {
+    private HealthCheck(@Nullable Callable<Boolean> health, Duration interval, Duration timeout) {
         if (health != null) {
             Arguments.between("interval", interval, MIN, MAX);
         }
@@ -37,7 +37,7 @@ public final class HealthCheck {
      * @param healthy the function, which runs on its own thread and may block
      * @param interval the delay between the end of one call and the start of the next
      */
-    public static HealthCheck polling(BooleanSupplier healthy, Duration interval) {
+    public static HealthCheck polling(Callable<Boolean> healthy, Duration interval) {
         Objects.requireNonNull(healthy, "healthy");
         return new HealthCheck(healthy, interval, TIMEOUT_DEFAULT);
     }
@@ -59,7 +59,7 @@ public final class HealthCheck {
     }
 
     /** Returns the polled function, or null if the application reports its own health. */
-    public @Nullable BooleanSupplier function() {
+    public @Nullable Callable<Boolean> function() {
         return health;
     }
 

@@ -17,7 +17,7 @@ import dev.baton.recipes.barrier.DistributedCyclicBarrier;
 import dev.baton.recipes.config.ConfigInstance;
 import dev.baton.recipes.config.ConfigStore;
 import dev.baton.recipes.config.ConfigUpdate;
-import dev.baton.recipes.group.Membership;
+import dev.baton.recipes.group.GroupMembership;
 import dev.baton.recipes.group.Partition;
 import dev.baton.recipes.group.PartitionAssigner;
 import dev.baton.recipes.group.PartitionAssignerOptions;
@@ -76,7 +76,7 @@ class BackgroundFailuresIT extends RecipeSuite {
                 PersistentNode.on(client, path + "/node/ephemeral", new byte[0]).start());
         PersistentNode ttl = closing(PersistentNode.withTtl(client, path + "/node/ttl", new byte[0], LIMIT)
                 .start());
-        Membership member = closing(ProcessGroup.on(client, path + "/group").join("a", new byte[0]));
+        GroupMembership member = closing(ProcessGroup.on(client, path + "/group").join("a", new byte[0]));
         closing(ConfigStore.on(client, path + "/config").subscribe(ConfigInstance.of("a"), version -> {}));
         LeaderLatch latch = closing(LeaderLatch.on(client, path + "/election").start());
         PartitionAssigner claiming = assigner(client, path + "/claiming");
@@ -196,7 +196,7 @@ class BackgroundFailuresIT extends RecipeSuite {
         }
         Mutex.on(client, path + "/lock").acquire(LIMIT).release();
         try (LeaderLatch latch = LeaderLatch.on(client, path + "/election").start();
-                Membership member = ProcessGroup.on(client, path + "/group").join("a", new byte[0]);
+                GroupMembership member = ProcessGroup.on(client, path + "/group").join("a", new byte[0]);
                 PersistentNode node = PersistentNode.on(client, path + "/nodes/a", new byte[0])
                         .start()) {
             await().atMost(LIMIT).until(() -> latch.isLeader() && member.isPresent() && node.isPresent());
@@ -250,7 +250,7 @@ class BackgroundFailuresIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds(simulated = false)
     void aJobThatCanNeverRunWarns(BackEnd kind) {
-        JobSpec never = JobSpec.of("job", time -> null, ZoneOffset.UTC);
+        JobSpec never = JobSpec.of("job", time -> null, "times", ZoneOffset.UTC);
 
         closing(DistributedScheduler.on(client(kind), path, "a").schedule(never, run -> {}));
 

@@ -48,6 +48,9 @@ class CallbackThreadIT extends RecipeSuite {
             calls.put(name, () -> lock.acquire(LIMIT));
             calls.put(name + ", if it is free", lock::tryAcquire);
         });
+        MultiLock several = MultiLock.of(List.of(Mutex.on(client, path + "/a"), Mutex.on(client, path + "/b")));
+        calls.put("several", () -> several.acquire(LIMIT));
+        calls.put("several, if they are free", several::tryAcquire);
         Map<String, Throwable> thrown = new LinkedHashMap<>();
         CompletableFuture<Void> called = new CompletableFuture<>();
         runOnCallbackThread(client, () -> {
@@ -73,9 +76,7 @@ class CallbackThreadIT extends RecipeSuite {
                 "read lock",
                 DistributedReadWriteLock.on(client, path + "/read-write").readLock(),
                 "cohort",
-                CohortLock.of(mutex, 2),
-                "several",
-                MultiLock.of(List.of(mutex, Mutex.on(client, path + "/other"))));
+                CohortLock.of(mutex, 2));
     }
 
     private Map<String, ThrowingCallable> blockingCalls(BatonClient client) {

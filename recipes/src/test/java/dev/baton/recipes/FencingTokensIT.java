@@ -1,5 +1,6 @@
 package dev.baton.recipes;
 
+import dev.baton.recipes.lock.MultiLockHandle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -28,7 +29,7 @@ class FencingTokensIT extends RecipeSuite {
         String second = path + "/2";
         String third = path + "/3";
         LockHandle busy = Mutex.on(other, second).acquire(LIMIT);
-        CompletableFuture<LockHandle> acquiring = MultiLock.of(
+        CompletableFuture<MultiLockHandle> acquiring = MultiLock.of(
                         List.of(Mutex.on(client, first), Mutex.on(client, second), Mutex.on(client, third)))
                 .acquireAsync(LIMIT);
         awaitChildren(on, second, 2);
@@ -37,11 +38,10 @@ class FencingTokensIT extends RecipeSuite {
         LockHandle previousOfThird = Mutex.on(other, third).acquire(LIMIT);
         previousOfThird.release();
         busy.release();
-        LockHandle all = get(acquiring);
+        MultiLockHandle all = get(acquiring);
         all.release();
 
-        assertThatThrownBy(all::fencingToken).hasMessageContaining("for each part");
-        assertThat(all.fencingToken(first)).isLessThan(get(nextOfFirst).fencingToken(first));
+        assertThat(all.fencingToken(first)).isLessThan(get(nextOfFirst).fencingToken());
         assertThat(all.fencingToken(second)).isGreaterThan(busy.fencingToken());
         assertThat(all.fencingToken(third)).isGreaterThan(previousOfThird.fencingToken());
         assertThatThrownBy(() -> all.fencingToken(path)).isInstanceOf(IllegalArgumentException.class);

@@ -80,12 +80,14 @@ class FieldReportsIT extends RecipeSuite {
                 mutex,
                 readWrite.readLock(),
                 readWrite.writeLock(),
-                MultiLock.of(List.of(mutex)),
                 CohortLock.of(mutex, 2));
         for (FencedLock lock : locks) {
             assertThatThrownBy(() -> lock.acquire(LIMIT)).as("%s", lock).isInstanceOf(ClientClosedException.class);
             assertThatThrownBy(lock::tryAcquire).as("%s", lock).isInstanceOf(ClientClosedException.class);
         }
+        MultiLock several = MultiLock.of(locks.subList(0, 2));
+        assertThatThrownBy(() -> several.acquire(LIMIT)).isInstanceOf(ClientClosedException.class);
+        assertThatThrownBy(several::tryAcquire).isInstanceOf(ClientClosedException.class);
         assertThatThrownBy(() -> semaphore.acquire(LIMIT)).isInstanceOf(ClientClosedException.class);
         assertThatThrownBy(() -> semaphore.tryAcquire()).isInstanceOf(ClientClosedException.class);
         assertThatThrownBy(() -> get(latch.start().elected()))

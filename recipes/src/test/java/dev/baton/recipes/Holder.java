@@ -89,21 +89,21 @@ enum Holder {
             case WRITE_LOCK ->
                 lock((self.first() ? shared.writeLock() : shared.readLock()).acquireAsync(FOREVER), held);
             case MULTI_LOCK ->
-                lock(
-                        MultiLock.of(List.of(Mutex.on(client, path + "/a"), Mutex.on(client, path + "/b")))
-                                .acquireAsync(FOREVER),
-                        held);
+                both(client, path)
+                        .acquireAsync(FOREVER)
+                        .thenAccept(lock -> held.complete(new Held(lock::isHeld, lock.lost()::isDone)));
             case COHORT_LOCK -> lock(CohortLock.of(Mutex.on(client, path), 3).acquireAsync(FOREVER), held);
             case SEMAPHORE -> lock(DistributedSemaphore.on(client, path, 1).acquireAsync(FOREVER), held);
             case LOCKED_TASK, MULTI_LOCKED_TASK -> {
                 // The first competitor holds a multi-lock, and the second waits for its last part. That part learns of
                 // a loss last, which is the worst case.
-                FencedLock lock = this == MULTI_LOCKED_TASK && self.first()
-                        ? MultiLock.of(List.of(Mutex.on(client, path + "/a"), Mutex.on(client, path + "/b")))
-                        : Mutex.on(client, path + "/b");
                 Thread thread = new Thread(() -> {
                     try {
-                        lock.withLock(FOREVER, context -> work(self, held));
+                        if (this == MULTI_LOCKED_TASK && self.first()) {
+                            both(client, path).withLock(FOREVER, context -> work(self, held));
+                        } else {
+                            Mutex.on(client, path + "/b").withLock(FOREVER, context -> work(self, held));
+                        }
                     } catch (InterruptedException | RuntimeException e) {
                         held.completeExceptionally(e);
                     }
@@ -151,6 +151,10 @@ enum Holder {
             queue.put("item");
         }
         return queue;
+    }
+
+    private static MultiLock both(BatonClient client, String path) {
+        return MultiLock.of(List.of(Mutex.on(client, path + "/a"), Mutex.on(client, path + "/b")));
     }
 
     private static void lock(CompletableFuture<LockHandle> acquired, CompletableFuture<Held> held) {

@@ -1,5 +1,6 @@
 package dev.baton.recipes;
 
+import dev.baton.recipes.lock.MultiLockHandle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -90,7 +91,7 @@ class KeyedRecipesIT extends RecipeSuite {
                         .acquire(LIMIT));
 
         private interface Acquire {
-            LockHandle at(BatonClient client, String path) throws Exception;
+            Lease at(BatonClient client, String path) throws Exception;
         }
 
         private final int roundTrips;
@@ -195,15 +196,19 @@ class KeyedRecipesIT extends RecipeSuite {
         BatonClient client = client(link, LONG_SESSION, requests);
 
         for (Kind kind : Kind.values()) {
-            LockHandle held = kind.acquire.at(client, path + "/" + kind);
+            Lease held = kind.acquire.at(client, path + "/" + kind);
             assertThat(requests.take()).as("%s", kind).hasSize(kind.roundTrips);
 
             link.hold(Direction.TO_CLIENT);
-            held.release();
+            release(held);
             assertThat(held.isHeld()).as("released without a reply").isFalse();
             link.heal();
-            get(held.releaseAsync());
+            get(release(held));
         }
+    }
+
+    private static CompletableFuture<Void> release(Lease held) {
+        return held instanceof MultiLockHandle several ? several.releaseAsync() : ((LockHandle) held).releaseAsync();
     }
 
     @ParameterizedTest
@@ -342,8 +347,8 @@ class KeyedRecipesIT extends RecipeSuite {
         BatonClient client = client(server(product).connectString() + path, LONG_SESSION);
 
         for (Kind kind : Kind.values()) {
-            kind.acquire.at(client, "/" + kind).release();
-            kind.acquire.at(client.namespace("/namespace"), "/" + kind).release();
+            release(kind.acquire.at(client, "/" + kind));
+            release(kind.acquire.at(client.namespace("/namespace"), "/" + kind));
         }
         for (int i = 0; i < 150; i++) { // enough names for more than one cleanup batch
             Mutex.on(client, "/orders/" + i).acquire(LIMIT).release();
@@ -397,7 +402,7 @@ class KeyedRecipesIT extends RecipeSuite {
 
         LockHandle replaced = Mutex.on(client, path + "/replaced").acquire(LIMIT);
         operator.transaction()
-                .delete(replaced.path())
+                .delete(replaced.participantPath())
                 .delete(path + "/replaced")
                 .create(path + "/replaced", null)
                 .commit();
@@ -606,7 +611,7 @@ class KeyedRecipesIT extends RecipeSuite {
                         batonWinner.fencingToken(),
                         ownAgain.fencingToken()))
                 .allMatch(token -> token > lastToken);
-        assertThat(get(batonLoser).path()).as("the numbers start again").endsWith("0000000000");
+        assertThat(get(batonLoser).participantPath()).as("the numbers start again").endsWith("0000000000");
 
         // The client that created a parent znode deletes it even if another client was the last to hold the lock.
         curatorWinner.release();

@@ -40,9 +40,11 @@ class LayoutMismatchIT extends RecipeSuite {
         new InterProcessReadWriteLock(curator(on), path).readLock().acquire();
         Mutex mutex = Mutex.on(client(on), path);
 
-        for (FencedLock lock : List.of(mutex, MultiLock.of(List.of(mutex)), CohortLock.of(mutex, 2))) {
+        for (FencedLock lock : List.of(mutex, CohortLock.of(mutex, 2))) {
             assertRejected(lock, "DistributedReadWriteLock");
         }
+        assertThatThrownBy(() -> MultiLock.of(List.of(mutex)).acquire(LIMIT))
+                .isInstanceOf(LayoutMismatchException.class);
         awaitChildren(on, path, 1);
     }
 

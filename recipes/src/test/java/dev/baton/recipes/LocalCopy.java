@@ -93,7 +93,7 @@ enum LocalCopy {
 
         @Override
         Callable<Object> open(BatonClient client, String path) {
-            return DistributedSemaphore.on(client, path + "-permits", path, 99).start()::maxPermits;
+            return DistributedSemaphore.on(client, path + "-permits", path, 99)::maxPermits;
         }
     },
     SERVICE_VIEW {

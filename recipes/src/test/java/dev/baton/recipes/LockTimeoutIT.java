@@ -56,7 +56,6 @@ class LockTimeoutIT extends RecipeSuite {
         assertTimesOut(() -> CohortLock.of(Mutex.on(client, path + "/lock"), 8).acquire(Duration.ofNanos(1)), expected);
         MultiLock several = MultiLock.of(List.of(Mutex.on(client, path + "/free"), Mutex.on(client, path + "/lock")));
         assertTimesOut(() -> several.acquire(SOON), expected);
-        assertTimesOut(() -> CohortLock.of(several, 8).acquire(SOON), expected);
         assertThat(waiter).isNotDone();
     }
 

@@ -64,8 +64,7 @@ class MissingChrootIT extends RecipeSuite {
         all.put("semaphore", client -> DistributedSemaphore.on(client, "/x", 2).acquire(LIMIT));
         all.put(
                 "shared-limit",
-                client -> closing(DistributedSemaphore.on(client, "/x", "/limit", 2)
-                                .start())
+                client -> closing(DistributedSemaphore.on(client, "/x", "/limit", 2))
                         .setMaxPermits(3));
         all.put(
                 "leader",

@@ -13,7 +13,7 @@ import dev.baton.data.Perms;
 import dev.baton.recipes.discovery.ServiceDiscovery;
 import dev.baton.recipes.discovery.ServiceInstance;
 import dev.baton.recipes.discovery.ServiceRegistration;
-import dev.baton.recipes.group.Membership;
+import dev.baton.recipes.group.GroupMembership;
 import dev.baton.recipes.group.ProcessGroup;
 import dev.baton.testing.FaultProxy;
 import dev.baton.testing.harness.BackEnd;
@@ -31,7 +31,7 @@ class RefusedUpdatesIT extends RecipeSuite {
     void aRefusedUpdateFailsAndChangesNothing(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         BatonClient client = client(link, SESSION_TO_LOSE);
-        Membership member = ProcessGroup.on(client, path).join("m", bytes("one"));
+        GroupMembership member = ProcessGroup.on(client, path).join("m", bytes("one"));
         get(member.joined());
         assertThatThrownBy(() -> get(member.setDataAsync(new byte[TOO_MUCH])))
                 .hasCauseInstanceOf(RequestTooLargeException.class);
@@ -66,7 +66,7 @@ class RefusedUpdatesIT extends RecipeSuite {
     @OnBackEnds
     void whoClosesRightAfterARefusedUpdateLeavesNothingBehind(BackEnd kind) throws Exception {
         BatonClient client = client(kind);
-        Membership member = ProcessGroup.on(client, path).join("m", bytes("one"));
+        GroupMembership member = ProcessGroup.on(client, path).join("m", bytes("one"));
         get(member.joined());
         get(observer(kind).setAclAsync(path + "/m", List.of(new Acl(Perms.READ | Perms.ADMIN, AclId.ANYONE))));
         CompletableFuture<Void> update = member.setDataAsync(bytes("two"));

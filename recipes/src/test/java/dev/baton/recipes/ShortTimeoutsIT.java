@@ -61,7 +61,7 @@ class ShortTimeoutsIT extends RecipeSuite {
         WRITE_LOCK((client, path) ->
                 acquires(DistributedReadWriteLock.on(client, path).writeLock())),
         MULTI_LOCK((client, path) ->
-                acquires(MultiLock.of(List.of(Mutex.on(client, path + "/a"), Mutex.on(client, path + "/b"))))),
+                MultiLock.of(List.of(Mutex.on(client, path + "/a"), Mutex.on(client, path + "/b"))).tryAcquire(TINY).isPresent()),
         COHORT((client, path) -> acquires(CohortLock.of(Mutex.on(client, path), 3))),
         SEMAPHORE((client, path) ->
                 DistributedSemaphore.on(client, path, 2).tryAcquire(2, TINY).isPresent()),

@@ -1,5 +1,10 @@
 package dev.baton.recipes;
 
+import java.util.function.Function;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.Mockito.when;
+import static org.mockito.Mockito.mock;
+import dev.baton.recipes.lock.MultiLockHandle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -74,7 +79,7 @@ class ThreadingIT extends RecipeSuite {
         BatonClient client = client(on.connectString(), SHORT_SESSION);
         closing(unblocked::countDown);
         LockHandle unobserved = Mutex.on(client, path + "/a").acquire(LIMIT);
-        LockHandle both = MultiLock.of(List.of(Mutex.on(client, path + "/b"), Mutex.on(client, path + "/c")))
+        MultiLockHandle both = MultiLock.of(List.of(Mutex.on(client, path + "/b"), Mutex.on(client, path + "/c")))
                 .acquire(LIMIT);
         List<LockState> states = new CopyOnWriteArrayList<>();
         both.addListener(states::add);
@@ -150,8 +155,11 @@ class ThreadingIT extends RecipeSuite {
         Mutex free = Mutex.on(client, path + "/a");
         Mutex taken = Mutex.on(client, path + "/b");
         closing(Mutex.on(client(on), taken.path()).acquire(LIMIT));
-        for (FencedLock lock : List.of(MultiLock.of(List.of(free, taken)), CohortLock.of(taken, 1))) {
-            var wait = lock.tryAcquireAsync(Duration.ofHours(1));
+        List<Function<Duration, CompletableFuture<? extends Optional<?>>>> calls =
+                List.of(MultiLock.of(List.of(free, taken))::tryAcquireAsync, CohortLock.of(taken, 1)::tryAcquireAsync);
+        for (var call : calls) {
+            @SuppressWarnings("unchecked") // the test completes it only with an empty result
+            var wait = (CompletableFuture<Optional<?>>) call.apply(Duration.ofHours(1));
             awaitChildren(on, taken.path(), 2);
 
             wait.complete(Optional.empty());
@@ -277,28 +285,16 @@ class ThreadingIT extends RecipeSuite {
         BatonClient client = client(on);
         Mutex mutex = Mutex.on(client, path);
         List<String> threads = new CopyOnWriteArrayList<>();
-        FencedLock delegating = new FencedLock() {
-            @Override
-            public String path() {
-                return mutex.path();
-            }
-
-            @Override
-            public CompletableFuture<LockHandle> acquireAsync(Duration timeout) {
-                threads.add(Thread.currentThread().getName());
-                return mutex.acquireAsync(timeout);
-            }
-
-            @Override
-            public CompletableFuture<Optional<LockHandle>> tryAcquireAsync() {
-                return mutex.tryAcquireAsync();
-            }
-        };
+        FencedLock delegating = mock(FencedLock.class);
+        when(delegating.acquireAsync(any())).then(call -> {
+            threads.add(Thread.currentThread().getName());
+            return mutex.acquireAsync(call.getArgument(0));
+        });
         CohortLock cohort = CohortLock.of(delegating, 8);
         LockHandle first = cohort.acquire(LIMIT);
         var second = cohort.acquireAsync(LIMIT);
 
-        client.delete(first.path());
+        client.delete(first.participantPath());
 
         closing(get(second));
         assertThat(threads).hasSize(2).noneMatch(name -> name.startsWith("baton-client-loop"));
@@ -459,7 +455,7 @@ class ThreadingIT extends RecipeSuite {
         for (int i = 0; i < 20; i++) {
             LockHandle lock = mutex.acquire(LIMIT);
             lock.release();
-            assertThat(client.exists(lock.path())).isEmpty();
+            assertThat(client.exists(lock.participantPath())).isEmpty();
         }
     }
 }

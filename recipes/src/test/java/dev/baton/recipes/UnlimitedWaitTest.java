@@ -1,5 +1,6 @@
 package dev.baton.recipes;
 
+import dev.baton.recipes.lock.MultiLockHandle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -115,7 +116,12 @@ class UnlimitedWaitTest {
                         (client, path) -> contended(
                                 client,
                                 DistributedReadWriteLock.on(client, path).writeLock())),
-                wait("multi-lock", (client, path) -> contended(client, MultiLock.of(List.of(Mutex.on(client, path))))),
+                wait("multi-lock", (client, path) -> {
+                    MultiLock lock = MultiLock.of(List.of(Mutex.on(client, path)));
+                    Mutex rival = Mutex.on(client, path);
+                    ((MultiLockHandle) blocked(client, () -> lock.acquire(FOREVER), rival.acquire(FOREVER))).release();
+                    return blocked(client, () -> lock.tryAcquire(FOREVER), rival.acquire(FOREVER));
+                }),
                 wait("cohort", (client, path) -> contended(client, CohortLock.of(Mutex.on(client, path), 5, FOREVER))),
                 wait(
                         "withLock",

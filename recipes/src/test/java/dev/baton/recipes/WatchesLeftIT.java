@@ -109,7 +109,7 @@ class WatchesLeftIT extends RecipeSuite {
         LeaderView present = LeaderView.on(client, path).start();
         LeaderView absent = LeaderView.on(client, path + "/absent").start();
         DistributedSemaphore semaphore =
-                DistributedSemaphore.on(client, path + "/s", path + "/limit", 2).start();
+                DistributedSemaphore.on(client, path + "/s", path + "/limit", 2);
         await("watches").atMost(LIMIT).until(() -> watched(kind, client) == 3);
 
         present.close();

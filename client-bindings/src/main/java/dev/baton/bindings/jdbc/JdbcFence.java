@@ -3,7 +3,7 @@ package dev.baton.bindings.jdbc;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.internal.Arguments;
 import dev.baton.recipes.ExclusiveHold;
-import dev.baton.recipes.FencedLease;
+import dev.baton.recipes.Lease;
 import dev.baton.recipes.LockLostException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -120,16 +120,16 @@ public final class JdbcFence {
      * Fences the connection's transaction, which must not have read anything yet. Waits for open transactions under the
      * same recipe, and then stores the lease's fencing token. Roll the transaction back if this method throws.
      *
-     * @throws LockLostException if the lease belongs to a former holder, or is not {@linkplain FencedLease#isHeld()
+     * @throws LockLostException if the lease belongs to a former holder, or is not {@linkplain Lease#isHeld()
      *     held}
      * @throws TokensRestartedException if the table contains a token that this ensemble did not issue
      * @throws dev.baton.client.error.BatonException if the lease has to be confirmed and the ensemble does not respond,
      *     or the thread is interrupted while waiting for it
      * @throws IllegalStateException if the connection is in auto-commit mode, or the lease is not
-     *     {@linkplain FencedLease#exclusiveHolds() exclusive}
+     *     {@linkplain Lease#exclusiveHolds() exclusive}
      * @throws SQLException if the table is missing, or the wait times out
      */
-    public void raise(Connection connection, FencedLease lease) throws SQLException {
+    public void raise(Connection connection, Lease lease) throws SQLException {
         raise(connection, lease, 0);
     }
 
@@ -140,9 +140,9 @@ public final class JdbcFence {
      * before its first transaction, and {@link #prepareNested} before each nested one.
      *
      * @param nesting the number of suspended transactions under this lease
-     * @see #raise(Connection, FencedLease)
+     * @see #raise(Connection, Lease)
      */
-    public void raise(Connection connection, FencedLease lease, int nesting) throws SQLException {
+    public void raise(Connection connection, Lease lease, int nesting) throws SQLException {
         Arguments.atLeast("nesting", nesting, 0);
         List<ExclusiveHold> holds = lease.exclusiveHolds();
         if (connection.getAutoCommit()) {
@@ -154,7 +154,7 @@ public final class JdbcFence {
             // so it would not wait for a nested transaction whose row is newly inserted and still uncommitted.
             long stored = nesting == 0 ? lockOrInsert(connection, hold, 0) : lockIfPresent(connection, hold, nesting);
             if (stored == NO_ROW) {
-                throw new SQLTransientException("the row of " + hold.path() + " in " + table
+                throw new SQLTransientException("the row of " + hold.serverPath() + " in " + table
                         + " was removed while a nested transaction began; retry the transaction");
             }
             store(connection, lease, hold, nesting, stored);
@@ -167,9 +167,9 @@ public final class JdbcFence {
     /**
      * Raises the fence in a separate transaction. When this method returns, all fenced transactions of former holders
      * have finished, and no new one can start. Call it first if you read outside the fenced transaction that writes. It
-     * throws the same exceptions as {@link #raise(Connection, FencedLease)}.
+     * throws the same exceptions as {@link #raise(Connection, Lease)}.
      */
-    public void takeOver(DataSource database, FencedLease lease) throws SQLException {
+    public void takeOver(DataSource database, Lease lease) throws SQLException {
         for (ExclusiveHold hold : lease.exclusiveHolds()) {
             inTransaction(database, connection -> {
                 store(connection, lease, hold, 0, lockOrInsert(connection, hold, 0));
@@ -186,8 +186,8 @@ public final class JdbcFence {
         lease.requireHeld();
     }
 
-    /** Commits the rows that {@link #raise(Connection, FencedLease, int)} needs for a nested transaction. */
-    public void prepareNested(DataSource database, FencedLease lease, int nesting) throws SQLException {
+    /** Commits the rows that {@link #raise(Connection, Lease, int)} needs for a nested transaction. */
+    public void prepareNested(DataSource database, Lease lease, int nesting) throws SQLException {
         Arguments.atLeast("nesting", nesting, 0);
         for (ExclusiveHold hold : lease.exclusiveHolds()) {
             inTransaction(database, connection -> lockOrInsert(connection, hold, nesting));
@@ -284,7 +284,7 @@ public final class JdbcFence {
      * Stores the hold's token in a row that this transaction has locked, given the token that is currently
      * {@code stored} there.
      */
-    private void store(Connection connection, FencedLease lease, ExclusiveHold hold, int nesting, long stored)
+    private void store(Connection connection, Lease lease, ExclusiveHold hold, int nesting, long stored)
             throws SQLException {
         long token = hold.fencingToken();
         if (stored > token) {
@@ -312,7 +312,7 @@ public final class JdbcFence {
 
     private static LockLostException stale(ExclusiveHold hold, String why) {
         return new LockLostException(
-                new ErrorContext("fence", hold.path(), 0), "token " + hold.fencingToken() + " is stale: " + why);
+                new ErrorContext("fence", hold.serverPath(), 0), "token " + hold.fencingToken() + " is stale: " + why);
     }
 
     private long storedToken(Connection connection, ExclusiveHold hold, int nesting) throws SQLException {
@@ -345,7 +345,7 @@ public final class JdbcFence {
      */
     private static String idOf(ExclusiveHold hold) {
         try {
-            byte[] path = hold.path().getBytes(StandardCharsets.UTF_8);
+            byte[] path = hold.serverPath().getBytes(StandardCharsets.UTF_8);
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(path));
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("SHA-256 is not available in this JDK", e);
@@ -354,7 +354,7 @@ public final class JdbcFence {
 
     /** Returns a human-readable path for anyone who inspects the table. */
     private static String shortPath(ExclusiveHold hold) {
-        String path = hold.path();
+        String path = hold.serverPath();
         return path.substring(0, Math.min(path.length(), PATH_COLUMN_LENGTH));
     }
 

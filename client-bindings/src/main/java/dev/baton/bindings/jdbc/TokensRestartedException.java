@@ -22,7 +22,7 @@ public final class TokensRestartedException extends RecipeException {
                         + " restarted, or another ensemble uses this database. Make sure that no application still uses"
                         + " the other ensemble, then run 'DELETE FROM " + table + "'."
                         + " To keep tokens growing, rebuild an ensemble with 'baton init --above-token'",
-                new ErrorContext("fence", hold.path(), 0),
+                new ErrorContext("fence", hold.serverPath(), 0),
                 Applied.NO,
                 null);
     }

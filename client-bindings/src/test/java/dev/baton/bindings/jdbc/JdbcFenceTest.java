@@ -1,5 +1,7 @@
 package dev.baton.bindings.jdbc;
 
+import dev.baton.recipes.leader.Leadership;
+import dev.baton.recipes.lock.MultiLockHandle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -7,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
-import dev.baton.recipes.FencedLease;
+import dev.baton.recipes.Lease;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.group.Partition;
 import dev.baton.recipes.group.PartitionAssigner;
@@ -104,8 +106,8 @@ class JdbcFenceTest {
         QUEUE_ITEM
     }
 
-    private FencedLease acquire(Kind kind, BatonClient client) throws Exception {
-        CompletableFuture<FencedLease> lease = new CompletableFuture<>();
+    private Lease acquire(Kind kind, BatonClient client) throws Exception {
+        CompletableFuture<Lease> lease = new CompletableFuture<>();
         switch (kind) {
             case MUTEX -> lease.complete(Mutex.on(client, root).acquire(PATIENCE));
             case WRITE_LOCK ->
@@ -140,7 +142,7 @@ class JdbcFenceTest {
         return lease.get();
     }
 
-    private static PartitionListener completing(CompletableFuture<FencedLease> lease) {
+    private static PartitionListener completing(CompletableFuture<Lease> lease) {
         return new PartitionListener() {
             @Override
             public void onAssigned(Partition partition) {
@@ -158,13 +160,13 @@ class JdbcFenceTest {
     @EnumSource
     void rejectsAFormerHolder(Kind kind) throws Exception {
         BatonClient first = connect("");
-        FencedLease former = acquire(kind, first);
+        Lease former = acquire(kind, first);
         raise(former);
         raise(former);
         server.expireSession(first.sessionId());
         first.close(); // otherwise its recipes would compete again in a new session
 
-        FencedLease current = acquire(kind, connect(""));
+        Lease current = acquire(kind, connect(""));
         raise(current);
 
         assertThat(tokens()).hasSize(kind == Kind.MULTI_LOCK ? 2 : 1);
@@ -176,7 +178,7 @@ class JdbcFenceTest {
     @Test
     void eachPartOfAMultiLockSharesItsRowWithTheSingleLock() throws Exception {
         BatonClient client = connect("");
-        LockHandle both = (LockHandle) acquire(Kind.MULTI_LOCK, client);
+        MultiLockHandle both = (MultiLockHandle) acquire(Kind.MULTI_LOCK, client);
         raise(both);
         assertThat(tokens())
                 .isEqualTo(Map.of(
@@ -207,7 +209,7 @@ class JdbcFenceTest {
         DistributedReadWriteLock downgraded = DistributedReadWriteLock.on(client, root + "/downgraded");
         DistributedSemaphore semaphore = DistributedSemaphore.on(client, root + "/permits", 3);
         DistributedReadWriteLock shared = DistributedReadWriteLock.on(client, root + "/shared");
-        for (LockHandle lease : List.of(
+        for (Lease lease : List.of(
                 shared.readLock().acquire(PATIENCE),
                 downgraded.downgrade(downgraded.writeLock().acquire(PATIENCE)),
                 semaphore.acquire(PATIENCE),
@@ -241,7 +243,7 @@ class JdbcFenceTest {
 
     @Test
     void rejectsAConnectionInAutoCommitMode() throws Exception {
-        FencedLease lock = acquire(Kind.MUTEX, connect(""));
+        Lease lock = acquire(Kind.MUTEX, connect(""));
         try (Connection connection = database.getConnection()) {
             assertThatIllegalStateException()
                     .isThrownBy(() -> FENCE.raise(connection, lock))
@@ -254,7 +256,7 @@ class JdbcFenceTest {
         BatonClient client = connect("");
         LockHandle former = Mutex.on(client, root).acquire(PATIENCE);
         raise(former);
-        connect("").delete(former.path());
+        connect("").delete(former.participantPath());
         try (LockHandle next = Mutex.on(connect(""), root).acquire(PATIENCE)) {
             raise(next);
         }
@@ -269,7 +271,7 @@ class JdbcFenceTest {
     @Test
     void aLeaderWithAnOldTokenContinuesAfterAllRowsWereRemoved() throws Exception {
         BatonClient client = connect("");
-        FencedLease leader = acquire(Kind.LEADERSHIP, client);
+        Leadership leader = (Leadership) acquire(Kind.LEADERSHIP, client);
         raise(leader);
         raise(Mutex.on(client, root + "-newer").acquire(PATIENCE));
         FENCE.removeUnused(database, Duration.ZERO);
@@ -292,7 +294,7 @@ class JdbcFenceTest {
 
     @Test
     void negativeAgesAndNestingLevelsAreRejected() throws Exception {
-        FencedLease lease = acquire(Kind.MUTEX, connect(""));
+        Lease lease = acquire(Kind.MUTEX, connect(""));
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> FENCE.removeUnused(database, Duration.ofSeconds(-1)))
@@ -306,7 +308,7 @@ class JdbcFenceTest {
 
     @Test
     void recognizesARebuiltEnsembleAndNamesARemedyThatWorks() throws Exception {
-        FencedLease lock = acquire(Kind.MUTEX, connect(""));
+        Lease lock = acquire(Kind.MUTEX, connect(""));
         raise(lock);
         execute("UPDATE baton_fence SET token = 4000000000000"); // a token from a previous ensemble
 
@@ -371,7 +373,7 @@ class JdbcFenceTest {
         return client;
     }
 
-    private void raise(FencedLease lease) throws SQLException {
+    private void raise(Lease lease) throws SQLException {
         try (Connection connection = database.getConnection()) {
             connection.setAutoCommit(false);
             FENCE.raise(connection, lease);

@@ -90,7 +90,7 @@ class RecipeMetricsTest {
         assertThat(Mutex.on(client, "/locks/b", options).tryAcquire()).isEmpty();
         awaitThat(() ->
                 waits("ok").count() == 2 && waits(GaveUpReason.BUSY.name()).count() == 1);
-        get(client.deleteAsync(held.path()));
+        get(client.deleteAsync(held.participantPath()));
         awaitThat(() -> lost(LostReason.NODE_DELETED) == 1);
         awaitThat(() -> hold.count() == 2);
         assertThat(hold.totalTime(TimeUnit.NANOSECONDS)).isPositive();

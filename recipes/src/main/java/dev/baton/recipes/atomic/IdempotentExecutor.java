@@ -257,7 +257,7 @@ public final class IdempotentExecutor {
     private void attempt(Storing storing, CreateOptions options, int number) {
         client.withTimeout(storing.requestTimeout())
                 .transaction()
-                .check(storing.lock().path())
+                .check(storing.lock().participantPath())
                 .create(storing.path(), storing.value(), options)
                 .commitAsync()
                 .whenComplete((done, error) -> {

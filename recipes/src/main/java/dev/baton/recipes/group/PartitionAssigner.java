@@ -128,7 +128,7 @@ public final class PartitionAssigner implements AutoCloseable {
     }
 
     private void start() {
-        Membership membership = ProcessGroup.on(client, path + "/members").join(options.id(), new byte[0]);
+        GroupMembership membership = ProcessGroup.on(client, path + "/members").join(options.id(), new byte[0]);
         var leader = new PartitionAssignmentLeader(client, path, path + "/assignment", partitions, options);
         ListenerRegistration watch = NodeWatch.start(client, path + "/assignment", this::onAssignment);
         leave = () -> {

@@ -32,8 +32,8 @@ public final class ProcessGroup {
      * @param id the member's id, which must be unique in the group and a valid path segment
      * @param data the data to share with other members, for example an address
      */
-    public Membership join(String id, byte[] data) {
-        return new Membership(client, path, Arguments.name("member id", id), data);
+    public GroupMembership join(String id, byte[] data) {
+        return new GroupMembership(client, path, Arguments.name("member id", id), data);
     }
 
     /** Returns a view that tracks the group's members until it is closed. The process does not need to be a member. */

@@ -40,6 +40,6 @@ final class ElectionParticipants {
                 client,
                 parent,
                 ElectionParticipants::participantOf,
-                leader -> ParticipantInspector.requestRevocationAsync(client, leader.path()));
+                leader -> ParticipantInspector.requestRevocationAsync(client, leader.participantPath()));
     }
 }

@@ -15,7 +15,7 @@ public enum EndReason {
     CLOSED,
     /**
      * The client could not prove that its session was alive for most of the session timeout. The latch stopped the
-     * leader's task before another client could become leader, {@linkplain dev.baton.recipes.FencedLease except behind
+     * leader's task before another client could become leader, {@linkplain dev.baton.recipes.Lease except behind
      * an observer master}.
      */
     LEASE_EXPIRING,

@@ -9,6 +9,8 @@ public interface LeaderTask {
      * <p>The latch interrupts the thread when the leadership ends, or when its lease is about to expire. Return
      * promptly when interrupted: as long as the session is alive, no other leader is elected until the task has
      * returned. Pass {@link Leadership#fencingToken()} to every resource that the task writes to.
+     *
+     * @throws Exception if the work fails. The latch logs it, and gives up the leadership
      */
-    void lead(Leadership leadership) throws InterruptedException;
+    void lead(Leadership leadership) throws Exception;
 }

@@ -118,7 +118,7 @@ public final class LeaderView implements AutoCloseable {
 
     private void take(Optional<Participant> seen) {
         // Compare the znode paths as well as the tokens. A rebuilt ensemble reuses tokens, but paths are unique.
-        boolean same = seen.map(Participant::path).equals(leader.map(Participant::path))
+        boolean same = seen.map(Participant::participantPath).equals(leader.map(Participant::participantPath))
                 && seen.map(Participant::fencingToken).equals(leader.map(Participant::fencingToken));
         // If the leader is unchanged, keep the id that we already know, because a revocation request can overwrite the
         // id in the leader's znode.

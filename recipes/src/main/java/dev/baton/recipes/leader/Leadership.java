@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A term of leadership: one continuous period during which this process is the leader. See {@link FencedLease} for how
+ * A term of leadership: one continuous period during which this process is the leader. See {@link dev.baton.recipes.Lease} for how
  * to use it to protect shared data. Thread-safe.
  */
 public final class Leadership implements FencedLease {
@@ -63,8 +63,8 @@ public final class Leadership implements FencedLease {
         return List.of(held.exclusiveHold());
     }
 
-    /** Returns the path of the leader's znode. */
-    public String path() {
+    /** Returns the path of the leader's own znode, which is a child of the election's path. */
+    public String participantPath() {
         return held.path();
     }
 
@@ -112,7 +112,7 @@ public final class Leadership implements FencedLease {
      * @throws LockLostException if the leadership has ended
      */
     public void publish(String value) {
-        held.context().awaitWrite("publish", path(), () -> publishAsync(value));
+        held.context().awaitWrite("publish", participantPath(), () -> publishAsync(value));
     }
 
     /**

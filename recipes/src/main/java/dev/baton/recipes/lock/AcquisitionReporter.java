@@ -68,7 +68,7 @@ final class AcquisitionReporter {
         long heldSince = System.nanoTime();
 
         tell(listener -> listener.onAcquired(path, waited));
-        DerivedHandle.follow(handle, context::execute, state -> {
+        AbstractHandle.follow(handle, context::execute, state -> {
             if (state == LockState.RELEASED) {
                 Duration held = since(heldSince);
                 tell(listener -> listener.onReleased(path, held));

@@ -1,5 +1,6 @@
 package dev.baton.recipes.lock;
 
+import dev.baton.client.RecipeContext;
 import dev.baton.client.Transaction;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.event.ListenerRegistration;
@@ -13,15 +14,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** The handle of one member of a {@link CohortLock}. The members share one acquisition. */
-final class CohortHandle extends DerivedHandle {
+/** The handle of one holder of a {@link CohortLock}. Consecutive holders share one acquisition. */
+final class CohortHandle extends DerivedHandle implements LockHandle {
     private final LockHandle shared;
     private final Runnable leave;
     private final AtomicBoolean released = new AtomicBoolean();
     private final ListenerRegistration sharedStates;
 
-    CohortHandle(LockHandle shared, Runnable leave) {
-        super(shared);
+    CohortHandle(String lockPath, RecipeContext context, LockHandle shared, Runnable leave) {
+        super(lockPath, context, List.of(shared));
         this.shared = shared;
         this.leave = leave;
         this.sharedStates = follow(shared, Runnable::run, this::publish);
@@ -43,13 +44,8 @@ final class CohortHandle extends DerivedHandle {
     }
 
     @Override
-    public long fencingToken(String lockPath) {
-        return shared.fencingToken(lockPath);
-    }
-
-    @Override
-    public String path() {
-        return shared.path();
+    public String participantPath() {
+        return shared.participantPath();
     }
 
     @Override
@@ -70,7 +66,7 @@ final class CohortHandle extends DerivedHandle {
     @Override
     public void requireHeld() {
         if (released.get()) {
-            throw Failures.withStackTrace(new LockLostException(new ErrorContext("lock", path(), 0), "RELEASED"));
+            throw Failures.withStackTrace(new LockLostException(new ErrorContext("lock", lockPath, 0), "RELEASED"));
         }
         shared.requireHeld();
     }
@@ -88,9 +84,14 @@ final class CohortHandle extends DerivedHandle {
     @Override
     public Transaction fence(Transaction transaction) {
         Transaction fenced = shared.fence(transaction);
-        // Fenced transactions must fail once this member has released the lock, but the shared znode may still exist.
+        // Fenced transactions must fail once this holder has released the lock, but the shared znode may still exist.
         // So add a check that always fails: an ephemeral znode cannot have children.
-        return released.get() ? fenced.check(path() + "/released") : fenced;
+        return released.get() ? fenced.check(participantPath() + "/released") : fenced;
+    }
+
+    @Override
+    public <T, E extends Exception> T run(LockedTask<T, E> task) throws E, InterruptedException {
+        return LockContext.run(this, task);
     }
 
     @Override
@@ -106,7 +107,7 @@ final class CohortHandle extends DerivedHandle {
     public CompletableFuture<Void> releaseAsync() {
         release();
         // Wait for the znode to be deleted only if the shared lock has been released. If the lock was handed to another
-        // member, the znode stays.
+        // thread, the znode stays.
         return shared.state() == LockState.RELEASED ? shared.releaseAsync() : CompletableFuture.completedFuture(null);
     }
 

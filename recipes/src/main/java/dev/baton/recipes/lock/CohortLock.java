@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock for many threads of one process that acquire it frequently. The threads, called members, queue locally and
+ * A lock for many threads of one process that acquire it frequently. The threads queue locally and
  * hand the lock over to each other while the process holds a single znode. They must all use the same instance.
  * Thread-safe.
  *
@@ -28,18 +28,18 @@ import org.jspecify.annotations.Nullable;
  * their turn. They still wait longer than with a plain lock. After a revocation request, the process stops handing the
  * lock over.
  *
- * <p>Members that share a znode have the same fencing token, so a resource that checks tokens distinguishes processes,
- * not the members of one process. Loss and suspension apply to all members. {@link LockOptions#withMaxHold} applies to
+ * <p>Threads that share a znode have the same fencing token, so a resource that checks tokens distinguishes processes,
+ * not the threads of one process. Loss and suspension apply to all of them. {@link LockOptions#withMaxHold} applies to
  * the znode, so make it longer than {@code handOverTime}. Commit a {@linkplain LockHandle#fence fenced} transaction
- * before you release the handle, because its check passes for as long as any member holds the znode.
+ * before you release the handle, because its check passes for as long as any thread holds the znode.
  */
-public final class CohortLock implements FencedLock {
-    /** The timeout for acquiring the shared lock on behalf of the whole process. Each member has its own timeout. */
+public final class CohortLock extends AbstractLock {
+    /** The timeout for acquiring the shared lock on behalf of the whole process. Each contender has its own timeout. */
     private static final Duration PROCESS_TIMEOUT = Duration.ofDays(1);
 
-    private final FencedLock lock;
+    private final AbstractLock lock;
     private final long handOverNanos;
-    private final CohortMachine<Member> machine;
+    private final CohortMachine<Contender> machine;
     private final RecipeContext context;
 
     /**
@@ -52,7 +52,7 @@ public final class CohortLock implements FencedLock {
     private @Nullable CompletableFuture<?> acquisition;
     private @Nullable LockHandle sharedHandle;
 
-    private @Nullable Member holder;
+    private @Nullable Contender holder;
     private long grantedNanos;
     private long acquiredNanos;
     private boolean cancelled;
@@ -61,17 +61,17 @@ public final class CohortLock implements FencedLock {
     private CompletableFuture<Boolean> probed = CompletableFuture.completedFuture(true);
 
     /**
-     * A waiting member.
+     * A call that waits for the lock, or holds it.
      *
-     * @param lock the shared lock, carrying this member's trace id
+     * @param lock the shared lock, carrying this contender's trace id
      * @param brief whether its timeout is so short that it can expire before the server replies
      */
-    private record Member(CompletableFuture<LockHandle> result, FencedLock lock, Thread thread, boolean brief) {}
+    private record Contender(CompletableFuture<LockHandle> result, FencedLock lock, Thread thread, boolean brief) {}
 
-    private CohortLock(FencedLock lock, int maxHandOvers, Duration handOverTime) {
+    private CohortLock(AbstractLock lock, int maxHandOvers, Duration handOverTime) {
         this.lock = lock;
-        this.context = QueueLock.contextOf(lock);
-        this.steps = QueueLock.isBuiltIn(lock) ? new CallerRunsQueue() : context::execute;
+        this.context = lock.context();
+        this.steps = lock.isBuiltIn() ? new CallerRunsQueue() : context::execute;
         this.handOverNanos = RecipeContext.nanos(handOverTime);
         this.machine = new CohortMachine<>(maxHandOvers, new Commands());
     }
@@ -93,14 +93,8 @@ public final class CohortLock implements FencedLock {
      *     holder keeps the lock until it releases it
      */
     public static CohortLock of(FencedLock lock, int maxHandOvers, Duration handOverTime) {
-        Objects.requireNonNull(lock, "lock");
         Arguments.atLeast("maxHandOvers", maxHandOvers, 1);
-        return new CohortLock(lock, maxHandOvers, Arguments.positive("handOverTime", handOverTime));
-    }
-
-    /** Returns the shared lock. */
-    FencedLock shared() {
-        return lock;
+        return new CohortLock(AbstractLock.of(lock), maxHandOvers, Arguments.positive("handOverTime", handOverTime));
     }
 
     @Override
@@ -108,42 +102,87 @@ public final class CohortLock implements FencedLock {
         return lock.path();
     }
 
-    /** Returns whether the shared lock consists of several locks. */
-    boolean wrapsMultiLock() {
-        return lock instanceof MultiLock || lock instanceof CohortLock inner && inner.wrapsMultiLock();
-    }
-
     @Override
     @CheckReturnValue
     public CompletableFuture<LockHandle> acquireAsync(Duration timeout) {
-        Arguments.positive(timeout);
-        Member member = new Member(
-                new CompletableFuture<>(),
-                QueueLock.forCaller(lock, false),
-                Thread.currentThread(),
-                timeout.compareTo(QueueLock.replyTimeoutOf(lock)) < 0);
-        steps.execute(() -> join(member, timeout));
-        return CallbackFuture.of(member.result(), context::callback, LockHandle::release);
+        return CallbackFuture.of(join(timeout), context::callback, LockHandle::release);
     }
 
-    /** Acquires the lock if no member of this process and no other participant holds it or waits for it. */
+    /** Acquires the lock if no thread of this process and no other participant holds it or waits for it. */
     @Override
     @CheckReturnValue
     public CompletableFuture<Optional<LockHandle>> tryAcquireAsync() {
         return lock.tryAcquireAsync();
     }
 
-    private void join(Member member, Duration timeout) {
-        CompletableFuture<LockHandle> result = member.result();
-        Runnable giveUp = () -> steps.execute(() -> describeHolder(member)
+    @Override
+    @CheckReturnValue
+    public CompletableFuture<Optional<LockHandle>> tryAcquireAsync(Duration timeout) {
+        return timeout.isZero()
+                ? tryAcquireAsync()
+                : CallbackFuture.of(
+                        LockFailures.emptyAfterTimeout(join(timeout), LockHandle::release),
+                        context::callback,
+                        taken -> taken.ifPresent(LockHandle::release));
+    }
+
+    @Override
+    RecipeContext context() {
+        return context;
+    }
+
+    @Override
+    boolean isBuiltIn() {
+        return lock.isBuiltIn();
+    }
+
+    @Override
+    String serverPath() {
+        return lock.serverPath();
+    }
+
+    @Override
+    Object identity() {
+        return this;
+    }
+
+    @Override
+    Duration replyTimeout() {
+        return lock.replyTimeout();
+    }
+
+    @Override
+    FencedLock forCaller(boolean keptByCaller) {
+        return this; // a copy would have its own queue of waiters
+    }
+
+    @Override
+    CompletableFuture<String> describeHolder(Thread caller) {
+        return lock.describeHolder(caller);
+    }
+
+    private CompletableFuture<LockHandle> join(Duration timeout) {
+        Arguments.positive(timeout);
+        Contender contender = new Contender(
+                new CompletableFuture<>(),
+                lock.forCaller(false),
+                Thread.currentThread(),
+                timeout.compareTo(replyTimeout()) < 0);
+        steps.execute(() -> join(contender, timeout));
+        return contender.result();
+    }
+
+    private void join(Contender contender, Duration timeout) {
+        CompletableFuture<LockHandle> result = contender.result();
+        Runnable giveUp = () -> steps.execute(() -> describeTimeout(contender.thread())
                 .thenAccept(situation -> result.completeExceptionally(
                         new LockTimeoutException(new ErrorContext("lock", path(), 0), timeout, situation))));
         context.onTimeout(
                 result,
                 timeout,
                 () -> steps.execute(() -> {
-                    if (member.brief()) {
-                        context.onTimeout(result, QueueLock.replyTimeoutOf(lock).minus(timeout), giveUp);
+                    if (contender.brief()) {
+                        context.onTimeout(result, replyTimeout().minus(timeout), giveUp);
                         probed.thenRun(giveUp);
                     } else {
                         giveUp.run();
@@ -151,29 +190,29 @@ public final class CohortLock implements FencedLock {
                 }));
         result.whenComplete((handle, error) -> {
             if (error != null) {
-                steps.execute(() -> leave(member));
+                steps.execute(() -> leave(contender));
             }
         });
-        machine.join(member);
+        machine.join(contender);
     }
 
-    private CompletableFuture<String> describeHolder(Member waiter) {
-        Member current = holder;
+    private CompletableFuture<String> describeTimeout(Thread caller) {
+        Contender current = holder;
         if (sharedHandle == null || current == null) {
-            return QueueLock.describeHolder(lock, waiter.thread());
+            return lock.describeHolder(caller);
         }
-        return CompletableFuture.completedFuture(TimeoutReport.ofCohortMember(
+        return CompletableFuture.completedFuture(TimeoutReport.ofCohort(
                 current.thread(),
-                waiter.thread(),
+                caller,
                 Duration.ofNanos(System.nanoTime() - grantedNanos),
                 Math.max(0, machine.waitingCount() - 1)));
     }
 
-    private void leave(Member member) {
+    private void leave(Contender contender) {
         if (sharedHandle != null && mustRelease(sharedHandle)) {
             machine.recall();
         }
-        machine.leave(member);
+        machine.leave(contender);
     }
 
     /**
@@ -244,9 +283,9 @@ public final class CohortLock implements FencedLock {
     }
 
     /** Executes the commands of the state machine, and reports each result in a later task. */
-    private final class Commands implements CohortMachine.Commands<Member> {
+    private final class Commands implements CohortMachine.Commands<Contender> {
         @Override
-        public void acquire(Member first) {
+        public void acquire(Contender first) {
             cancelled = false;
             if (first.brief()) {
                 probe(first);
@@ -259,7 +298,7 @@ public final class CohortLock implements FencedLock {
          * Tries to acquire the shared lock without waiting. Unlike a waiting acquisition, this reveals whether the lock
          * is contended.
          */
-        private void probe(Member first) {
+        private void probe(Contender first) {
             CompletableFuture<Boolean> answered = new CompletableFuture<>();
             CompletableFuture<Optional<LockHandle>> attempt =
                     CallbackFuture.sourceOf(Futures.futureOf(first.lock()::tryAcquireAsync));
@@ -279,7 +318,7 @@ public final class CohortLock implements FencedLock {
             }));
         }
 
-        private void enqueue(Member first) {
+        private void enqueue(Contender first) {
             CompletableFuture<LockHandle> next =
                     CallbackFuture.sourceOf(Futures.futureOf(() -> first.lock().acquireAsync(PROCESS_TIMEOUT)));
             acquisition = next;
@@ -300,19 +339,19 @@ public final class CohortLock implements FencedLock {
         }
 
         @Override
-        public void grant(Member member) {
-            holder = member;
+        public void grant(Contender contender) {
+            holder = contender;
             grantedNanos = System.nanoTime();
             LockHandle own =
-                    new CohortHandle(Objects.requireNonNull(sharedHandle), () -> steps.execute(() -> leave(member)));
-            if (!member.result().complete(own)) {
+                    new CohortHandle(path(), context, Objects.requireNonNull(sharedHandle), () -> steps.execute(() -> leave(contender)));
+            if (!contender.result().complete(own)) {
                 own.release();
             }
         }
 
         @Override
-        public void refuse(Member member, Throwable error) {
-            member.result().completeExceptionally(error);
+        public void refuse(Contender contender, Throwable error) {
+            contender.result().completeExceptionally(error);
         }
     }
 

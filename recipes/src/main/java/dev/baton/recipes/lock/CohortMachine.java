@@ -5,38 +5,38 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shares one remote lock among the members of a process. The holder hands the lock to the next waiting member without
+ * Shares one remote lock among the threads of a process. The holder hands the lock to the next waiter without
  * contacting the ensemble. The process releases the remote lock after the maximum number of hand-overs, when asked to,
- * or when no member is waiting. At most one member holds the lock at a time. The state machine does no I/O and handles
+ * or when no contender is waiting. At most one contender holds the lock at a time. The state machine does no I/O and handles
  * one event at a time.
  *
- * @param <M> the type of the members
+ * @param <C> the type of the contenders
  */
-final class CohortMachine<M> {
+final class CohortMachine<C> {
     /**
      * The commands that the state machine issues. The driver reports each result asynchronously, never from within the
      * call.
      */
-    interface Commands<M> {
+    interface Commands<C> {
         /**
          * Acquires the remote lock. The driver responds with {@link CohortMachine#granted} or
          * {@link CohortMachine#refused}.
          *
-         * @param first the member that has waited longest
+         * @param first the contender that has waited longest
          */
-        void acquire(M first);
+        void acquire(C first);
 
-        /** Cancels the acquisition of the remote lock, because no member is waiting for it anymore. */
+        /** Cancels the acquisition of the remote lock, because no contender is waiting for it anymore. */
         void cancel();
 
         /** Releases the remote lock. */
         void release();
 
-        /** Passes the lock to a member. */
-        void grant(M member);
+        /** Passes the lock to a contender. */
+        void grant(C contender);
 
-        /** Tells a member that the acquisition has failed. */
-        void refuse(M member, Throwable error);
+        /** Tells a contender that the acquisition has failed. */
+        void refuse(C contender, Throwable error);
     }
 
     private enum Remote {
@@ -46,31 +46,31 @@ final class CohortMachine<M> {
         HELD
     }
 
-    private final Commands<M> commands;
+    private final Commands<C> commands;
     private final int maxHandOvers;
-    private final Deque<M> waiting = new ArrayDeque<>();
+    private final Deque<C> waiting = new ArrayDeque<>();
     private Remote remote = Remote.NONE;
-    private @Nullable M holder;
+    private @Nullable C holder;
     private int handOvers;
     private boolean recalled;
 
     /**
-     * Creates a state machine without members.
+     * Creates a state machine without contenders.
      *
      * @param maxHandOvers how many times the process hands the lock over before releasing the remote lock
      */
-    CohortMachine(int maxHandOvers, Commands<M> commands) {
+    CohortMachine(int maxHandOvers, Commands<C> commands) {
         this.commands = commands;
         this.maxHandOvers = maxHandOvers;
     }
 
-    /** Adds a member that is waiting for the lock. */
-    void join(M member) {
-        waiting.add(member);
+    /** Adds a contender that is waiting for the lock. */
+    void join(C contender) {
+        waiting.add(contender);
         settle();
     }
 
-    /** Returns the number of members that are waiting. */
+    /** Returns the number of contenders that are waiting. */
     int waitingCount() {
         return waiting.size();
     }
@@ -81,12 +81,12 @@ final class CohortMachine<M> {
         settle();
     }
 
-    /** Removes a member that has released the lock or stopped waiting. */
-    void leave(M member) {
-        if (member.equals(holder)) {
+    /** Removes a contender that has released the lock or stopped waiting. */
+    void leave(C contender) {
+        if (contender.equals(holder)) {
             holder = null;
         } else {
-            waiting.remove(member);
+            waiting.remove(contender);
         }
         settle();
     }
@@ -99,7 +99,7 @@ final class CohortMachine<M> {
         settle();
     }
 
-    /** Reports that the remote lock could not be acquired, which fails all waiting members. */
+    /** Reports that the remote lock could not be acquired, which fails all waiters. */
     void refused(Throwable error) {
         boolean wanted = remote == Remote.ACQUIRING;
         remote = Remote.NONE;

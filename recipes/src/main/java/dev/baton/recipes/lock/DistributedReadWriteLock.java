@@ -84,8 +84,8 @@ public final class DistributedReadWriteLock {
      * @param writer a handle of this lock's {@link #writeLock()}. It is released if the call returns normally, and left
      *     unchanged otherwise
      * @return the handle of the read lock, which keeps the writer's fencing token
-     * @throws IllegalArgumentException if the handle belongs to another lock, including a {@link CohortLock} or a
-     *     {@link MultiLock} that wraps the write lock
+     * @throws IllegalArgumentException if the handle belongs to another lock, including a {@link CohortLock} that
+     *     wraps the write lock
      * @throws LockLostException if the write lock was lost
      * @throws LockTimeoutException if no server replies within the client's timeout
      */
@@ -103,15 +103,13 @@ public final class DistributedReadWriteLock {
      */
     @CheckReturnValue
     public CompletableFuture<LockHandle> downgradeAsync(LockHandle writer) {
-        if (writer instanceof DerivedHandle) {
-            // Reject the handle of a cohort lock or a multi-lock. A downgrade releases the writer's handle, which would
-            // pass the write lock to the cohort's next member, or release the other parts of the multi-lock.
+        if (writer instanceof CohortHandle) {
+            // A downgrade releases the writer's handle, which would pass the write lock to the cohort's next thread.
             throw new IllegalArgumentException(
-                    "cannot downgrade the handle of a cohort lock or a multi-lock; acquire writeLock() directly: "
-                            + writer);
+                    "cannot downgrade the handle of a cohort lock; acquire writeLock() directly: " + writer);
         }
-        String name = ZnodePath.name(writer.path());
-        if (!ZnodePath.parent(writer.path()).equals(path) || !name.contains(AdmissionRule.WRITER_LABEL)) {
+        String name = ZnodePath.name(writer.participantPath());
+        if (!ZnodePath.parent(writer.participantPath()).equals(path) || !name.contains(AdmissionRule.WRITER_LABEL)) {
             throw new IllegalArgumentException(writer + " does not hold the write lock of " + this);
         }
         LockOptions own = readers.options.forCaller();
@@ -145,7 +143,7 @@ public final class DistributedReadWriteLock {
 
     /** Returns whether a participant in a read-write lock is a writer. */
     public static boolean isWriter(LockParticipant participant) {
-        return AdmissionRule.isWriter(ZnodePath.name(participant.path()));
+        return AdmissionRule.isWriter(ZnodePath.name(participant.participantPath()));
     }
 
     /**

@@ -105,7 +105,8 @@ public final class DistributedSemaphore implements AutoCloseable {
     }
 
     /**
-     * Returns a semaphore whose limit is stored in a znode. Sends no request; see {@link #start}. The limit has the
+     * Returns a semaphore whose limit is stored in a znode. Sends no request. The client watches that znode from the
+     * first use until {@link #close}. The limit has the
      * format of Curator's {@code SharedCount}: a four-byte big-endian integer.
      *
      * <p>Raising the limit admits waiting acquisitions. Lowering it revokes no permits, but no new ones are granted
@@ -131,16 +132,11 @@ public final class DistributedSemaphore implements AutoCloseable {
         return new DistributedSemaphore(client, Arguments.path(path), maxPermits, Arguments.path(limitPath), options);
     }
 
-    /**
-     * Starts watching a shared limit until {@link #close} is called, and returns immediately. Acquiring permits or
-     * reading the limit also starts the watch. Further calls have no effect, and a semaphore with a fixed limit need
-     * not be started.
-     */
-    public DistributedSemaphore start() {
+    /** Starts watching a shared limit, unless it is already being watched. */
+    private void followLimit() {
         if (limitNode != null) {
             context.runOnLoop(limitNode::follow);
         }
-        return this;
     }
 
     /** Returns the path of the semaphore. */
@@ -152,7 +148,7 @@ public final class DistributedSemaphore implements AutoCloseable {
      * Returns the limit as last seen by this client. A shared limit has its initial value until the client has read it.
      */
     public int maxPermits() {
-        start();
+        followLimit();
         return limitNode == null ? maxPermits : limitNode.value();
     }
 
@@ -383,7 +379,7 @@ public final class DistributedSemaphore implements AutoCloseable {
 
     /** Returns a future that completes when the limit is known, or when the client or the semaphore is closed. */
     CompletableFuture<Void> limitKnown() {
-        start();
+        followLimit();
         return limitNode == null ? CONSTANT : limitNode.known();
     }
 

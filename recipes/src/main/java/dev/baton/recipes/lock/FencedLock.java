@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * A distributed lock that is held through a {@link LockHandle}: a {@link Mutex}, either side of a
- * {@link DistributedReadWriteLock}, a {@link CohortLock} or a {@link MultiLock}.
+ * {@link DistributedReadWriteLock}, or a {@link CohortLock}. A {@link MultiLock} acquires several of them together.
  *
  * <p><b>Keep the handle.</b> The lock belongs to the handle, not to the thread or to this object. Code that drops the
  * handle can neither release the lock nor find out that it was lost:
@@ -34,7 +34,7 @@ import java.util.concurrent.CompletableFuture;
  * To wait indefinitely, pass {@code ChronoUnit.FOREVER.getDuration()}.
  */
 public interface FencedLock {
-    /** Returns the path of the lock. */
+    /** Returns the path of the lock, relative to the root of its client. */
     String path();
 
     /**
@@ -67,9 +67,7 @@ public interface FencedLock {
      *     {@link #acquireAsync}
      */
     @CheckReturnValue
-    default CompletableFuture<Optional<LockHandle>> tryAcquireAsync(Duration timeout) {
-        return timeout.isZero() ? tryAcquireAsync() : LockFailures.emptyAfterTimeout(acquireAsync(timeout));
-    }
+    CompletableFuture<Optional<LockHandle>> tryAcquireAsync(Duration timeout);
 
     /**
      * Acquires the lock, waiting if another participant holds it. Keep the returned handle, because it is the only way
@@ -82,10 +80,7 @@ public interface FencedLock {
      * @throws InterruptedException if the thread is interrupted
      */
     @CheckReturnValue
-    default LockHandle acquire(Duration timeout) throws InterruptedException {
-        QueueLock.checkBlockingCall(this);
-        return QueueLock.contextOf(this).await(() -> acquireAsync(timeout));
-    }
+    LockHandle acquire(Duration timeout) throws InterruptedException;
 
     /**
      * Acquires the lock if no other participant holds it or is waiting for it.
@@ -98,10 +93,7 @@ public interface FencedLock {
      *     not left held
      */
     @CheckReturnValue
-    default Optional<LockHandle> tryAcquire() {
-        QueueLock.checkBlockingCall(this);
-        return QueueLock.contextOf(this).awaitRead("lock", path(), this::tryAcquireAsync);
-    }
+    Optional<LockHandle> tryAcquire();
 
     /**
      * Acquires the lock if it becomes available before the timeout.
@@ -114,15 +106,7 @@ public interface FencedLock {
      * @throws InterruptedException if the thread is interrupted
      */
     @CheckReturnValue
-    default Optional<LockHandle> tryAcquire(Duration timeout) throws InterruptedException {
-        QueueLock.checkBlockingCall(this);
-        // Avoid the default tryAcquireAsync(timeout), which completes on the callback thread and could be held up by a
-        // blocked listener.
-        return QueueLock.contextOf(this)
-                .await(() -> timeout.isZero() || this instanceof QueueLock
-                        ? tryAcquireAsync(timeout)
-                        : LockFailures.emptyAfterTimeout(CallbackFuture.awaited(acquireAsync(timeout))));
-    }
+    Optional<LockHandle> tryAcquire(Duration timeout) throws InterruptedException;
 
     /**
      * Acquires the lock, runs a task on the calling thread, and releases the lock. The client cancels the task before
@@ -130,11 +114,12 @@ public interface FencedLock {
      *
      * @param timeout the maximum time to wait for the lock; positive
      * @return the task's result
+     * @throws E if the task throws it, and has not been cancelled
      * @throws LockTimeoutException if the lock was not acquired before the timeout
      * @throws LockLostException if the client cancelled the task, or could not start it in time
      * @throws InterruptedException if another thread interrupts this one
      */
-    default <T> T withLock(Duration timeout, LockedTask<T> task) throws InterruptedException {
+    default <T, E extends Exception> T withLock(Duration timeout, LockedTask<T, E> task) throws E, InterruptedException {
         Objects.requireNonNull(task, "task");
         try (LockHandle handle = acquire(timeout)) {
             return handle.run(task);
@@ -147,6 +132,6 @@ public interface FencedLock {
      * while held.
      */
     default JavaLock asJavaLock() {
-        return new JavaLock(this);
+        return new JavaLock(this, this);
     }
 }

@@ -1,5 +1,6 @@
 package dev.baton.recipes.lock;
 
+import java.util.function.Consumer;
 import dev.baton.client.BatonClient;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.ClientClosedException;
@@ -49,13 +50,17 @@ final class LockFailures {
                 now == LockState.HELD ? "the session lease has expired" : now.toString()));
     }
 
-    /** Converts an acquisition's result to an optional, mapping a {@link LockTimeoutException} to empty. */
-    static CompletableFuture<Optional<LockHandle>> emptyAfterTimeout(CompletableFuture<LockHandle> acquisition) {
-        CompletableFuture<Optional<LockHandle>> outcome = acquisition
+    /**
+     * Converts an acquisition's result to an optional, mapping a {@link LockTimeoutException} to empty.
+     *
+     * @param release releases a handle that arrives after the result has been cancelled
+     */
+    static <H> CompletableFuture<Optional<H>> emptyAfterTimeout(CompletableFuture<H> acquisition, Consumer<H> release) {
+        CompletableFuture<Optional<H>> outcome = acquisition
                 .thenApply(Optional::of)
                 .exceptionallyCompose(error -> CallbackFuture.unwrapped(error) instanceof LockTimeoutException
                         ? CompletableFuture.completedFuture(Optional.empty())
                         : CompletableFuture.failedFuture(error));
-        return Futures.cancelling(acquisition, outcome, taken -> taken.ifPresent(LockHandle::release));
+        return Futures.cancelling(acquisition, outcome, taken -> taken.ifPresent(release));
     }
 }

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A lock, or semaphore permits, that this client has acquired; see {@link FencedLease}. The lock belongs to this object
+ * A lock, or semaphore permits, that this client has acquired; see {@link dev.baton.recipes.Lease}. The lock belongs to this object
  * rather than to a thread, so any thread can use and release it. Thread-safe.
  *
  * <ul>
@@ -36,25 +36,10 @@ import java.util.function.Consumer;
  */
 public interface LockHandle extends FencedLease, AutoCloseable {
     /**
-     * Returns the path of the znode that represents this client in the lock, or of the newest one if there are several.
+     * Returns the path of the znode that represents this client in the lock. For several permits, it is that of the
+     * newest one.
      */
-    String path();
-
-    /**
-     * Returns the fencing token for one of the locks that this handle holds. A {@link MultiLock} has a separate token
-     * for each part, because no single number could be ordered correctly against the earlier and later holders of every
-     * part.
-     *
-     * @param lockPath the {@linkplain FencedLock#path() path} of the lock
-     * @throws IllegalArgumentException if this handle does not hold that lock, or holds locks with that path in
-     *     several namespaces
-     */
-    default long fencingToken(String lockPath) {
-        if (!path().startsWith(Arguments.path(lockPath) + "/")) {
-            throw new IllegalArgumentException(this + " does not hold the lock " + lockPath);
-        }
-        return fencingToken();
-    }
+    String participantPath();
 
     /** Returns the id of the session that owns the znode. The lock is lost when that session expires or is closed. */
     long sessionId();
@@ -74,12 +59,7 @@ public interface LockHandle extends FencedLease, AutoCloseable {
      * Runs an action on the client's callback thread when the lock is lost; see {@link #lost()}. Any exception it
      * throws is logged.
      */
-    default void onLost(Consumer<LostReason> action) {
-        lost().thenAccept(action).exceptionally(error -> {
-            SafeLogger.of(LockHandle.class).warn("an onLost callback threw an exception lock={}", this, error);
-            return null;
-        });
-    }
+    void onLost(Consumer<LostReason> action);
 
     /**
      * Returns a future that completes when another client asks the holder to release the lock, using
@@ -99,21 +79,19 @@ public interface LockHandle extends FencedLease, AutoCloseable {
     /**
      * Runs a task on the calling thread, and cancels it if the lock is lost. If the session is in danger of expiring,
      * the task is cancelled before the ensemble can admit another participant,
-     * {@linkplain dev.baton.recipes.FencedLease except behind an observer master}.
+     * {@linkplain dev.baton.recipes.Lease except behind an observer master}.
      *
      * <p>On cancellation, {@link LockContext#isCancelled()} returns true and the client interrupts the thread. A task
      * that ignores both keeps running, and only the fencing token protects shared data from it. This method does not
      * release the lock.
      *
      * @return the task's result
+     * @throws E if the task throws it, and has not been cancelled
      * @throws LockLostException if the client cancelled the task, or could not start it in time. The cause is the
      *     exception that the task threw
      * @throws InterruptedException if another thread interrupts this one
      */
-    default <T> T run(LockedTask<T> task) throws InterruptedException {
-        Objects.requireNonNull(task, "task");
-        return LockContext.run(path(), this, task);
-    }
+    <T, E extends Exception> T run(LockedTask<T, E> task) throws E, InterruptedException;
 
     /** Releases the lock. Returns immediately and deletes the znode in the background. */
     void release();

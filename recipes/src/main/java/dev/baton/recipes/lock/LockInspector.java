@@ -188,7 +188,7 @@ public final class LockInspector {
             found.forEach((path, participants) -> {
                 List<LockParticipant> inOrder = inOrder(path);
                 List<String> names =
-                        inOrder.stream().map(one -> ZnodePath.name(one.path())).toList();
+                        inOrder.stream().map(one -> ZnodePath.name(one.participantPath())).toList();
                 if (isPermit(path, names.get(0))) {
                     // A semaphore's waiters queue on a mutex next to its permits, so even the holder of that mutex is a
                     // waiter.

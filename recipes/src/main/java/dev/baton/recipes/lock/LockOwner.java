@@ -12,8 +12,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The owner of a lock, as shown to operators and other clients. Immutable: each {@code with} method returns a modified
- * copy.
+ * The owner of a lock, as shown to operators and other clients. Immutable.
  *
  * <p>It is stored in the participant's znode as one line of text: {@code baton-owner/1 service=... instance=...
  * host=... pid=... thread=... trace=...}. Spaces and {@code %} in the values are percent-encoded. A revocation request
@@ -50,7 +49,7 @@ public final class LockOwner {
     }
 
     /** Sets the trace id of the work done under the lock. Only its first 256 characters are stored in the znode. */
-    public LockOwner withTrace(String trace) {
+    LockOwner withTrace(String trace) {
         Objects.requireNonNull(trace, "trace");
         return new LockOwner(service(), instance(), host(), pid(), thread(), trace);
     }
@@ -130,7 +129,7 @@ public final class LockOwner {
     }
 
     /** Returns the data of the participant's znode. */
-    public byte[] encode() {
+    byte[] encode() {
         String text = MARK + " service=" + escaped(service()) + " instance=" + escaped(instance()) + " host="
                 + escaped(host()) + " pid=" + pid() + " thread=" + escaped(thread())
                 + (trace().isEmpty() ? "" : " trace=" + escaped(trace()));

@@ -7,7 +7,7 @@ import java.util.Optional;
 /**
  * A client that holds or is waiting for a lock, as recorded in the ensemble.
  *
- * @param path the path of the participant's znode
+ * @param participantPath the path of the participant's znode
  * @param fencingToken the zxid that created the znode, which is the fencing token if the participant holds the lock. A
  *     downgraded lock keeps its writer's smaller token instead
  * @param sessionId the session that owns the znode
@@ -15,11 +15,11 @@ import java.util.Optional;
  * @param owner the owner stored in the znode; empty for other client libraries
  */
 public record LockParticipant(
-        String path, long fencingToken, long sessionId, Instant since, Optional<LockOwner> owner) {
+        String participantPath, long fencingToken, long sessionId, Instant since, Optional<LockOwner> owner) {
     private static final byte[] NOTHING = {};
 
     /** Returns the participant that a znode represents. */
-    public static LockParticipant of(String path, NodeData node) {
+    static LockParticipant of(String path, NodeData node) {
         byte[] data = node.data();
         return new LockParticipant(
                 path,
@@ -31,7 +31,7 @@ public record LockParticipant(
 
     @Override
     public String toString() {
-        return "LockParticipant[" + path + ", token=" + fencingToken + ", session=0x"
+        return "LockParticipant[" + participantPath + ", token=" + fencingToken + ", session=0x"
                 + Long.toHexString(sessionId) + ", since=" + since + ", "
                 + owner.map(LockOwner::toString).orElse("no owner known") + "]";
     }

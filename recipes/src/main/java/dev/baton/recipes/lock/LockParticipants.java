@@ -36,14 +36,14 @@ final class LockParticipants {
      */
     static CompletableFuture<LockParticipant> revoke(BatonClient client, LockParticipant holder) {
         CompletableFuture<Stat> asked = holder.owner()
-                .map(owner -> ParticipantInspector.requestRevocationAsync(client, holder.path(), owner.encode()))
-                .orElseGet(() -> ParticipantInspector.requestRevocationAsync(client, holder.path()));
+                .map(owner -> ParticipantInspector.requestRevocationAsync(client, holder.participantPath(), owner.encode()))
+                .orElseGet(() -> ParticipantInspector.requestRevocationAsync(client, holder.participantPath()));
         return Futures.unwrapFailures(asked.thenApply(stat -> holder));
     }
 
     /** Deletes a participant's znode if it still has the same token. The result is false if it no longer exists. */
     static CompletableFuture<Boolean> remove(BatonClient client, LockParticipant holder) {
-        return client.existsAsync(holder.path())
+        return client.existsAsync(holder.participantPath())
                 .thenCompose(found -> found.filter(stat -> stat.czxid() == holder.fencingToken())
                         .map(stat -> delete(client, holder, stat.version()))
                         .orElse(CompletableFuture.completedFuture(false)));
@@ -55,7 +55,7 @@ final class LockParticipants {
      * name.
      */
     private static CompletableFuture<Boolean> delete(BatonClient client, LockParticipant holder, int version) {
-        return client.deleteAsync(holder.path(), DeleteOptions.DEFAULT.withVersion(version))
+        return client.deleteAsync(holder.participantPath(), DeleteOptions.DEFAULT.withVersion(version))
                 .thenApply(done -> true)
                 .exceptionallyCompose(error -> {
                     Throwable cause = CallbackFuture.unwrapped(error);

@@ -1,5 +1,8 @@
 package dev.baton.recipes.lock;
 
+import dev.baton.recipes.internal.hook.BlockingLockHook;
+import java.util.concurrent.locks.Lock;
+import java.util.Objects;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.RecipeContext;
 import dev.baton.client.error.Applied;
@@ -28,87 +31,148 @@ import org.jspecify.annotations.Nullable;
  * The handle is held as long as all the locks are. If one of them is lost, the client releases the others and the
  * handle is lost.
  *
- * <p>Each part has its own fencing token: pass {@link LockHandle#fencingToken(String)} to the resource that the part
- * protects. With more than one part, {@link LockHandle#fencingToken()} throws an {@link IllegalStateException}.
+ * <p>The methods behave like those of a {@link FencedLock}. The handle has a fencing token for each part instead of a
+ * single one: pass {@link MultiLockHandle#fencingToken(String)} to the resource that the part protects.
  */
-public final class MultiLock implements FencedLock {
-    private final List<FencedLock> locks;
+public final class MultiLock {
+    /** The parts, in acquisition order. */
+    private final List<AbstractLock> locks;
 
-    private MultiLock(List<FencedLock> locks) {
+    private final List<String> paths;
+
+    /** The parts can belong to different clients, so all their results are handled in this one context. */
+    private final RecipeContext context;
+
+    private MultiLock(List<AbstractLock> locks) {
         this.locks = locks;
+        this.paths = locks.stream().map(FencedLock::path).toList();
+        // If the application implements any part, use that part's context, which is not a client's event loop.
+        this.context = locks.stream()
+                .filter(lock -> !lock.isBuiltIn())
+                .findFirst()
+                .orElse(locks.get(0))
+                .context();
     }
 
     /**
-     * Returns a lock that combines several locks with distinct paths. Nested multi-locks are flattened. Paths are
-     * compared as the server sees them, including the chroot and the namespace.
+     * Returns a lock that combines several locks. Sends no request.
      *
-     * @param locks at least one lock. A {@link CohortLock} that wraps a multi-lock is not allowed, since its parts
-     *     cannot be sorted among the others
+     * @param locks at least one lock. Their paths must differ as the server sees them, including the chroot and the
+     *     namespace
      */
     public static MultiLock of(Collection<? extends FencedLock> locks) {
-        List<FencedLock> ordered = new ArrayList<>();
-        for (FencedLock lock : locks) {
-            if (lock instanceof CohortLock cohort && cohort.wrapsMultiLock()) {
-                throw new IllegalArgumentException("a cohort of several locks cannot be part of a multi-lock: " + lock);
-            }
-            ordered.addAll(lock instanceof MultiLock several ? several.locks : List.of(lock));
-        }
-        ordered.sort(Comparator.comparing(QueueLock::serverPathOf));
-        long paths = ordered.stream().map(QueueLock::serverPathOf).distinct().count();
+        List<AbstractLock> ordered = locks.stream()
+                .map(AbstractLock::of)
+                .sorted(Comparator.comparing(AbstractLock::serverPath))
+                .toList();
+        long paths = ordered.stream().map(AbstractLock::serverPath).distinct().count();
         if (ordered.isEmpty() || paths != ordered.size()) {
             throw new IllegalArgumentException(
                     "a multi-lock needs at least one lock, and must not contain a path twice: " + locks);
         }
-        return new MultiLock(List.copyOf(ordered));
-    }
-
-    /** Returns the locks in the order of their acquisition. */
-    List<FencedLock> locks() {
-        return locks;
-    }
-
-    MultiLock forCaller(boolean keptByCaller) {
-        return new MultiLock(locks.stream()
-                .map(lock -> QueueLock.forCaller(lock, keptByCaller))
-                .toList());
-    }
-
-    /** Returns all paths in the order of acquisition, separated by commas. */
-    @Override
-    public String path() {
-        return locks.stream().map(FencedLock::path).collect(Collectors.joining(","));
+        return new MultiLock(ordered);
     }
 
     /**
-     * Acquires all locks. The timeout applies to all of them together. If the client loses one lock while it waits for
-     * the next, it releases the others, and the acquisition fails with {@link LockLostException}.
+     * Acquires all locks, waiting if necessary. See {@link FencedLock#acquire}.
+     *
+     * @param timeout the maximum time to wait for all of them together; positive
+     * @throws LockLostException if the client loses one lock while it waits for the next. It releases the others
      */
-    @Override
     @CheckReturnValue
-    public CompletableFuture<LockHandle> acquireAsync(Duration timeout) {
-        Arguments.positive(timeout);
-        long deadline = System.nanoTime() + RecipeContext.nanos(timeout);
+    public MultiLockHandle acquire(Duration timeout) throws InterruptedException {
+        checkBlockingCall();
+        return context.await(() -> acquireAsync(timeout));
+    }
+
+    /** Asynchronous version of {@link #acquire}. Cancel the future to stop waiting. */
+    @CheckReturnValue
+    public CompletableFuture<MultiLockHandle> acquireAsync(Duration timeout) {
+        return context.call(waiting(timeout)::start, MultiLockHandle::release);
+    }
+
+    /** Acquires all locks if they are free. See {@link FencedLock#tryAcquire()}. */
+    @CheckReturnValue
+    public Optional<MultiLockHandle> tryAcquire() {
+        checkBlockingCall();
+        return context.awaitRead("lock", allPaths(), this::tryAcquireAsync);
+    }
+
+    /** Asynchronous version of {@link #tryAcquire()}. */
+    @CheckReturnValue
+    public CompletableFuture<Optional<MultiLockHandle>> tryAcquireAsync() {
+        Step step = lock -> {
+            CompletableFuture<Optional<LockHandle>> one = CallbackFuture.sourceOf(lock.tryAcquireAsync());
+            return new Pending(one, one);
+        };
+        var all = new SequentialAcquisition<>(step, Optional::of, Optional.<MultiLockHandle>empty());
+        return context.call(all::start, taken -> taken.ifPresent(MultiLockHandle::release));
+    }
+
+    /** Acquires all locks if they become available before the timeout. See {@link FencedLock#tryAcquire(Duration)}. */
+    @CheckReturnValue
+    public Optional<MultiLockHandle> tryAcquire(Duration timeout) throws InterruptedException {
+        checkBlockingCall();
+        return context.await(() -> tryAcquireAsync(timeout));
+    }
+
+    /** Asynchronous version of {@link #tryAcquire(Duration)}. Cancel the future to stop waiting. */
+    @CheckReturnValue
+    public CompletableFuture<Optional<MultiLockHandle>> tryAcquireAsync(Duration timeout) {
+        if (timeout.isZero()) {
+            return tryAcquireAsync();
+        }
+        SequentialAcquisition<MultiLockHandle> all = waiting(timeout);
+        return context.call(
+                () -> LockFailures.emptyAfterTimeout(all.start(), MultiLockHandle::release),
+                taken -> taken.ifPresent(MultiLockHandle::release));
+    }
+
+    /** Acquires all locks, runs a task on the calling thread, and releases them. See {@link FencedLock#withLock}. */
+    public <T, E extends Exception> T withLock(Duration timeout, MultiLockedTask<T, E> task)
+            throws E, InterruptedException {
+        Objects.requireNonNull(task, "task");
+        try (MultiLockHandle handle = acquire(timeout)) {
+            return handle.run(task);
+        }
+    }
+
+    /**
+     * Returns a view of this lock that is reentrant and owned by a thread. It behaves like a {@link JavaLock}, but offers
+     * no fencing tokens.
+     */
+    public Lock asJavaLock() {
+        Object identity = locks.stream().map(AbstractLock::identity).toList();
+        return new ThreadOwnedLock<MultiLockHandle>(allPaths(), identity) {
+            @Override
+            Optional<MultiLockHandle> tryAcquire(Duration timeout) throws InterruptedException {
+                return MultiLock.this.tryAcquire(timeout);
+            }
+
+            @Override
+            void release(MultiLockHandle handle) {
+                handle.release();
+            }
+        };
+    }
+
+    private String allPaths() {
+        return String.join(",", paths);
+    }
+
+    private void checkBlockingCall() {
+        BlockingLockHook.run(allPaths());
+        locks.forEach(lock -> lock.context().checkMayBlock());
+    }
+
+    private SequentialAcquisition<MultiLockHandle> waiting(Duration timeout) {
+        long deadline = System.nanoTime() + RecipeContext.nanos(Arguments.positive(timeout));
         Step step = lock -> {
             CompletableFuture<LockHandle> one = CallbackFuture.sourceOf(
                     lock.acquireAsync(Duration.ofNanos(Math.max(1, deadline - System.nanoTime()))));
             return new Pending(one, one.thenApply(Optional::of));
         };
-        RecipeContext context = QueueLock.contextOf(this);
-        var all = new SequentialAcquisition<LockHandle>(context, forCaller(true).locks, step, handle -> handle, null);
-        return context.call(all::start, LockHandle::release);
-    }
-
-    @Override
-    @CheckReturnValue
-    public CompletableFuture<Optional<LockHandle>> tryAcquireAsync() {
-        Step step = lock -> {
-            CompletableFuture<Optional<LockHandle>> one = CallbackFuture.sourceOf(lock.tryAcquireAsync());
-            return new Pending(one, one);
-        };
-        RecipeContext context = QueueLock.contextOf(this);
-        var all = new SequentialAcquisition<>(
-                context, forCaller(true).locks, step, Optional::of, Optional.<LockHandle>empty());
-        return context.call(all::start, taken -> taken.ifPresent(LockHandle::release));
+        return new SequentialAcquisition<>(step, handle -> handle, null);
     }
 
     /**
@@ -122,27 +186,19 @@ public final class MultiLock implements FencedLock {
     }
 
     /** Acquires the locks one at a time, and releases them all if an acquisition fails or a lock is lost. */
-    private static final class SequentialAcquisition<T> {
-        private final List<FencedLock> locks;
+    private final class SequentialAcquisition<T> {
+        /** The locks, with the owner and trace id of the thread that creates this object. */
+        private final List<FencedLock> parts =
+                locks.stream().map(lock -> lock.forCaller(true)).toList();
+
         private final Step step;
-        private final Function<LockHandle, T> granted;
+        private final Function<MultiLockHandle, T> granted;
         private final @Nullable T whenBusy;
         private final CompletableFuture<T> result = new CompletableFuture<>();
-
-        /** The parts can belong to different clients, so all their results are handled in this one context. */
-        private final RecipeContext context;
-
         private final List<LockHandle> acquired = new ArrayList<>();
         private @Nullable CompletableFuture<?> current;
 
-        SequentialAcquisition(
-                RecipeContext context,
-                List<FencedLock> locks,
-                Step step,
-                Function<LockHandle, T> granted,
-                @Nullable T whenBusy) {
-            this.context = context;
-            this.locks = locks;
+        SequentialAcquisition(Step step, Function<MultiLockHandle, T> granted, @Nullable T whenBusy) {
             this.step = step;
             this.granted = granted;
             this.whenBusy = whenBusy;
@@ -160,12 +216,11 @@ public final class MultiLock implements FencedLock {
 
         private void next() {
             if (acquired.size() == locks.size()) {
-                handOver(new MultiHandle(
-                        acquired, locks.stream().map(FencedLock::path).toList()));
+                handOver(new MultiHandle(paths, context, acquired));
                 return;
             }
             try {
-                Pending pending = step.acquire(locks.get(acquired.size()));
+                Pending pending = step.acquire(parts.get(acquired.size()));
                 current = pending.acquisition();
                 pending.result().whenComplete((handle, error) -> context.execute(() -> answered(handle, error)));
             } catch (Throwable e) {
@@ -194,21 +249,22 @@ public final class MultiLock implements FencedLock {
                 handle.release();
                 return;
             }
+            String path = paths.get(acquired.size());
             acquired.add(handle);
             CallbackFuture.sourceOf(handle.lost())
                     .thenAccept(reason -> context.execute(() -> {
                         if (reason != LostReason.CLIENT_CLOSED) {
-                            lost(handle.path(), reason.toString());
+                            lost(path, reason.toString());
                         } else if (!result.isDone()) {
-                            fail(new ClientClosedException(new ErrorContext("lock", handle.path(), 0), Applied.NO));
+                            fail(new ClientClosedException(new ErrorContext("lock", path, 0), Applied.NO));
                         }
                     }));
             next();
         }
 
-        private void handOver(LockHandle all) {
+        private void handOver(MultiLockHandle all) {
             if (all.state() == LockState.LOST) {
-                lost(all.path(), "one part of the multi-lock");
+                lost(allPaths(), "one part of the multi-lock");
             } else if (!result.complete(granted.apply(all))) {
                 all.release();
             }
@@ -240,6 +296,6 @@ public final class MultiLock implements FencedLock {
 
     @Override
     public String toString() {
-        return "MultiLock[" + path() + "]";
+        return "MultiLock[" + allPaths() + "]";
     }
 }

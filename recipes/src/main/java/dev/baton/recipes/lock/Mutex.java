@@ -47,13 +47,8 @@ import java.util.concurrent.CompletableFuture;
  * the path.
  */
 public final class Mutex extends QueueLock {
-    private final RecipeContext context;
-    private final BatonClient client;
-
     private Mutex(SessionMonitor monitor, String path, LockOptions options) {
         super(monitor, path, options.layout().label(), AdmissionRule.MUTEX, options);
-        this.client = monitor.client();
-        this.context = monitor.context();
     }
 
     /**
@@ -72,13 +67,13 @@ public final class Mutex extends QueueLock {
 
     /** Returns the holder followed by the waiting participants in order, as seen by the connected server. */
     public List<LockParticipant> participants() {
-        return context.awaitRead("participants", path(), this::participantsAsync);
+        return context().awaitRead("participants", path(), this::participantsAsync);
     }
 
     /** Asynchronous version of {@link #participants()}. */
     @CheckReturnValue
     public CompletableFuture<List<LockParticipant>> participantsAsync() {
-        return context.call(() -> LockParticipants.list(client, path()));
+        return context().call(() -> LockParticipants.list(monitor.client(), path()));
     }
 
     /**
@@ -88,12 +83,12 @@ public final class Mutex extends QueueLock {
      * @return the holder that received the request, or empty if there is none
      */
     public Optional<LockParticipant> requestRevocation() {
-        return context.awaitWrite("requestRevocation", path(), this::requestRevocationAsync);
+        return context().awaitWrite("requestRevocation", path(), this::requestRevocationAsync);
     }
 
     /** Asynchronous version of {@link #requestRevocation()}. */
     @CheckReturnValue
     public CompletableFuture<Optional<LockParticipant>> requestRevocationAsync() {
-        return context.call(view -> LockParticipants.revokeFirst(view, path()));
+        return context().call(view -> LockParticipants.revokeFirst(view, path()));
     }
 }

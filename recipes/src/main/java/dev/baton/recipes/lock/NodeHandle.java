@@ -1,5 +1,7 @@
 package dev.baton.recipes.lock;
 
+import dev.baton.wire.path.ZnodePath;
+import java.util.concurrent.Executor;
 import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.Transaction;
 import dev.baton.client.event.ListenerRegistration;
@@ -16,16 +18,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** The handle of a lock or permit that is backed by a single znode. */
-final class NodeHandle implements LockHandle {
+final class NodeHandle extends AbstractHandle implements LockHandle {
     final HeldNode held;
 
     private NodeHandle(HeldNode held) {
+        super(ZnodePath.parent(held.path()), held.context());
         this.held = held;
     }
 
     /** Returns the handle for the znodes of one acquisition, and starts the configured time limits and health check. */
     static LockHandle of(List<HeldNode> nodes, LockOptions options) {
-        List<LockHandle> parts = new ArrayList<>(nodes.size());
+        List<NodeHandle> parts = new ArrayList<>(nodes.size());
         for (HeldNode node : nodes) {
             NodeHandle part = new NodeHandle(node);
             Duration grace = options.revocationGrace();
@@ -38,7 +41,7 @@ final class NodeHandle implements LockHandle {
             }
             parts.add(part);
         }
-        return parts.size() == 1 ? parts.get(0) : new MultiHandle(parts, List.of());
+        return parts.size() == 1 ? parts.get(0) : new PermitsHandle(parts);
     }
 
     private void limitHold(LockOptions options) {
@@ -48,7 +51,7 @@ final class NodeHandle implements LockHandle {
         }
         HealthCheck check = options.healthCheck();
         if (check != null) {
-            HealthChecker checker = new HealthChecker(held.context(), check, this, healthy -> {
+            HealthChecker checker = new HealthChecker(context, check, this, healthy -> {
                 if (!healthy) {
                     held.giveUp(LostReason.UNHEALTHY);
                 }
@@ -59,12 +62,12 @@ final class NodeHandle implements LockHandle {
     }
 
     private void giveUpAfter(Duration wait, LostReason reason) {
-        Timer timer = held.context().schedule(wait, () -> held.giveUp(reason));
+        Timer timer = context.schedule(wait, () -> held.giveUp(reason));
         whenOver(timer::cancel);
     }
 
     private void whenOver(Runnable action) {
-        var unused = held.addListener(held.context()::execute, state -> {
+        var unused = held.addListener(context::execute, state -> {
             if (state == LockState.LOST || state == LockState.RELEASED) {
                 action.run();
             }
@@ -82,7 +85,7 @@ final class NodeHandle implements LockHandle {
     }
 
     @Override
-    public String path() {
+    public String participantPath() {
         return held.path();
     }
 
@@ -115,22 +118,32 @@ final class NodeHandle implements LockHandle {
 
     @Override
     public CompletableFuture<LostReason> lost() {
-        return held.context().observe(held.lost());
+        return context.observe(held.lost());
     }
 
     @Override
     public CompletableFuture<Void> revocationRequested() {
-        return held.context().observe(held.revocation());
+        return context.observe(held.revocation());
     }
 
     @Override
-    public ListenerRegistration addListener(Consumer<LockState> listener) {
-        return held.addListener(held.context()::callback, listener);
+    ListenerRegistration follow(Executor thread, Consumer<LockState> listener) {
+        return held.addListener(thread, listener);
+    }
+
+    @Override
+    void delayCloseUntil(CompletableFuture<?> returned) {
+        context.delayCloseUntil(returned);
     }
 
     @Override
     public Transaction fence(Transaction transaction) {
         return transaction.prepend(held.client().transaction().check(held.path()));
+    }
+
+    @Override
+    public <T, E extends Exception> T run(LockedTask<T, E> task) throws E, InterruptedException {
+        return LockContext.run(this, task);
     }
 
     @Override
@@ -141,7 +154,7 @@ final class NodeHandle implements LockHandle {
     @Override
     public CompletableFuture<Void> releaseAsync() {
         release();
-        return held.context().observe(held.gone());
+        return context.observe(held.gone());
     }
 
     @Override

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * A lock whose participants wait in a queue of znodes: a {@link Mutex}, or one side of a
  * {@link DistributedReadWriteLock}. These differ only in the names of their znodes and in the {@link AdmissionRule}.
  */
-sealed class QueueLock implements FencedLock permits Mutex {
+sealed class QueueLock extends AbstractLock permits Mutex {
     final SessionMonitor monitor;
     final LockOptions options;
     private final String path;
@@ -94,90 +94,39 @@ sealed class QueueLock implements FencedLock permits Mutex {
         return new QueueLock(monitor, path, label, rule, newOptions);
     }
 
-    /** Returns a key that is equal for all instances that represent this lock on the same client. */
+    @Override
+    RecipeContext context() {
+        return monitor.context();
+    }
+
+    @Override
+    boolean isBuiltIn() {
+        return true;
+    }
+
+    @Override
+    String serverPath() {
+        return context().serverPath(path);
+    }
+
+    @Override
     Object identity() {
-        return List.of(rule, monitor.context().nodeKey(path));
+        return List.of(rule, context().nodeKey(path));
     }
 
-    /** Returns the queue locks that a lock consists of. A lock that the application implements has none. */
-    private static List<QueueLock> partsOf(FencedLock lock) {
-        if (lock instanceof QueueLock one) {
-            return List.of(one);
-        }
-        if (lock instanceof CohortLock cohort) {
-            return partsOf(cohort.shared());
-        }
-        return lock instanceof MultiLock several
-                ? several.locks().stream()
-                        .flatMap(part -> partsOf(part).stream())
-                        .toList()
-                : List.of();
+    @Override
+    Duration replyTimeout() {
+        return Waits.replyTimeout(monitor.client());
     }
 
-    /**
-     * Throws an exception if called on the callback thread of the lock's client, which must not block, or if the
-     * {@link BlockingLockHook} rejects the lock.
-     */
-    static void checkBlockingCall(FencedLock lock) {
-        BlockingLockHook.run(lock.path());
-        for (QueueLock part : partsOf(lock)) {
-            part.monitor.context().checkMayBlock();
-        }
+    @Override
+    FencedLock forCaller(boolean keptByCaller) {
+        return with(keptByCaller ? options.forCaller() : options.forCaller(options.ownerForCurrentThread(), null));
     }
 
-    /** Returns the path of a single lock on the server, or just its path if the application implements it. */
-    static String serverPathOf(FencedLock lock) {
-        List<QueueLock> parts = partsOf(lock);
-        return parts.isEmpty() ? lock.path() : parts.get(0).monitor.context().serverPath(lock.path());
-    }
-
-    /** Returns {@link Waits#replyTimeout} for the client of a lock, or zero if that is not known. */
-    static Duration replyTimeoutOf(FencedLock lock) {
-        List<QueueLock> parts = partsOf(lock);
-        return parts.isEmpty()
-                ? Duration.ZERO
-                : Waits.replyTimeout(parts.get(0).monitor.client());
-    }
-
-    /**
-     * Returns the context in which to combine a lock with others: that of its first part. A lock that the application
-     * implements is user code, so it must not be called on a client's event loop.
-     */
-    static RecipeContext contextOf(FencedLock lock) {
-        return isBuiltIn(lock) ? partsOf(lock).get(0).monitor.context() : RecipeContext.withoutClient();
-    }
-
-    /** Returns whether a lock consists only of Baton's own implementations, with no application-provided parts. */
-    static boolean isBuiltIn(FencedLock lock) {
-        if (lock instanceof CohortLock cohort) {
-            return isBuiltIn(cohort.shared());
-        }
-        return lock instanceof MultiLock several
-                ? several.locks().stream().allMatch(QueueLock::isBuiltIn)
-                : lock instanceof QueueLock;
-    }
-
-    /**
-     * Returns a copy of a lock that records the calling thread and its trace id as the owner, for an acquisition that
-     * continues on another thread; see {@link LockOptions#forCaller()}.
-     *
-     * @param keptByCaller whether the calling thread keeps the lock, rather than passing it on to other threads
-     */
-    static FencedLock forCaller(FencedLock lock, boolean keptByCaller) {
-        if (lock instanceof QueueLock one) {
-            return one.with(
-                    keptByCaller
-                            ? one.options.forCaller()
-                            : one.options.forCaller(one.options.ownerForCurrentThread(), null));
-        }
-        return lock instanceof MultiLock several ? several.forCaller(keptByCaller) : lock;
-    }
-
-    /** Describes who holds the given lock, for a thread that is waiting for it as a member of a cohort. */
-    static CompletableFuture<String> describeHolder(FencedLock lock, Thread caller) {
-        return isBuiltIn(lock)
-                ? TimeoutReport.ofFirstBlocked(partsOf(lock), caller)
-                : CompletableFuture.completedFuture("this process is still waiting for " + lock);
+    @Override
+    CompletableFuture<String> describeHolder(Thread caller) {
+        return TimeoutReport.ofLongestWaiting(monitor.client(), path, caller);
     }
 
     @Override

@@ -74,24 +74,19 @@ final class TimeoutReport {
     }
 
     /**
-     * Describes who holds the first of several locks that this process is waiting for. May be called from any thread.
-     * The future never fails.
+     * Describes who holds a lock that this process is waiting for. May be called from any thread. The future never
+     * fails.
      */
-    static CompletableFuture<String> ofFirstBlocked(List<QueueLock> locks, Object thread) {
-        if (locks.isEmpty()) {
-            return CompletableFuture.completedFuture("the lock became free just as the timeout expired");
-        }
-        QueueLock lock = locks.get(0);
-        BatonClient client = lock.monitor.client();
+    static CompletableFuture<String> ofLongestWaiting(BatonClient client, String path, Object thread) {
         RecipeContext context = RecipeContext.of(client);
         // Start from a zero-delay timer, which fires after the tasks already queued, so that an acquisition that has
         // only just begun sends its requests first.
         CompletableFuture<Boolean> begun = new CompletableFuture<>();
         CompletableFuture<String> report = begun.thenCompose(unused -> {
-            ContentionDriver waiter = ContentionDriver.longestWaiting(context, lock.path());
+            ContentionDriver waiter = ContentionDriver.longestWaiting(context, path);
             return waiter == null
-                    ? ofFirstBlocked(locks.subList(1, locks.size()), thread)
-                    : ofLock(client, lock.path(), waiter, thread);
+                    ? CompletableFuture.completedFuture("the lock became free just as the timeout expired")
+                    : ofLock(client, path, waiter, thread);
         });
         context.scheduleNanos(0, () -> begun.complete(true));
         return report;
@@ -137,8 +132,8 @@ final class TimeoutReport {
                 }));
     }
 
-    /** Describes a member of this process that holds a {@link CohortLock}. */
-    static String ofCohortMember(Thread holder, Thread caller, Duration heldFor, int othersWaiting) {
+    /** Describes the thread of this process that holds a {@link CohortLock}. */
+    static String ofCohort(Thread holder, Thread caller, Duration heldFor, int othersWaiting) {
         return holder == caller
                 ? "held by the calling thread itself; the lock is not reentrant, so release the first handle"
                 : "held by this process, acquired on thread '" + holder.getName() + "'" + forAtLeast(heldFor) + ", "

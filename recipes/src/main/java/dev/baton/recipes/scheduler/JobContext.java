@@ -75,7 +75,7 @@ public final class JobContext implements FencedLease {
     }
 
     /**
-     * Fences a transaction, so that it fails as a whole unless this instance holds the job's lock when the leader
+     * Fences a transaction, so that it fails as a whole unless this instance holds the job's lock when the ensemble
      * executes it.
      */
     @Override

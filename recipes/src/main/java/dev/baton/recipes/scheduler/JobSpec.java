@@ -66,22 +66,11 @@ public final class JobSpec {
      * ends, a time that occurs twice runs once. If the job is scheduled in every hour of that day, neither rule
      * applies, and the intervals stay the same.
      *
-     * <p>The scheduler cannot compare functions. A changed function does not run times that have already passed, but
-     * while instances with the old and the new function are both up, the job follows both schedules. To avoid that, use
-     * {@link #of(String, Function, String, ZoneId)}.
-     *
      * @param nextTime returns the first time after its argument, in whole seconds, or null if there is none. It runs on
      *     a worker thread. If it fails, the scheduler logs a warning, starts no run, and calls it again within ten
      *     minutes
-     */
-    public static JobSpec of(String name, Function<LocalDateTime, @Nullable LocalDateTime> nextTime, ZoneId zone) {
-        return of(name, nextTime, "times", zone);
-    }
-
-    /**
-     * Like {@link #of(String, Function, ZoneId)}, but with a description by which the scheduler can compare schedules.
-     *
-     * @param description for example a cron expression. It must change whenever the times change, and be the same on
+     * @param description the text by which the scheduler compares schedules, for example a cron expression. It
+     *     must change whenever the times change, and be the same on
      *     all instances that have the same times
      */
     public static JobSpec of(

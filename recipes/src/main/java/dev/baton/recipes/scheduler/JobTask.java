@@ -4,10 +4,10 @@ package dev.baton.recipes.scheduler;
 @FunctionalInterface
 public interface JobTask {
     /**
-     * Runs the job, on its own thread. The scheduler records any exception in the history.
+     * Runs the job, on its own thread. The scheduler interrupts the thread if the task must stop.
      *
      * @param run provides the fencing token and the scheduled time, and indicates whether the task must stop
-     * @throws InterruptedException if the scheduler has interrupted the thread because the task must stop
+     * @throws Exception if the job fails. The scheduler logs it, and records it in the history
      */
-    void run(JobContext run) throws InterruptedException;
+    void run(JobContext run) throws Exception;
 }

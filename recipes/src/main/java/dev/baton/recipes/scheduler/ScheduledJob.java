@@ -493,7 +493,7 @@ public final class ScheduledJob implements AutoCloseable {
 
         /** Reads the server's time from the timestamp of the lock's newly created znode. */
         private void readServerTime(LockHandle held, long requestedMillis, long grantedMillis) {
-            client.getDataAsync(held.path())
+            client.getDataAsync(held.participantPath())
                     .whenComplete((node, error) -> steps.execute(() -> {
                         if (error != null) {
                             held.release();

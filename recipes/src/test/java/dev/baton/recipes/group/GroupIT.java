@@ -48,8 +48,8 @@ class GroupIT extends RecipeSuite {
         GroupView view = closing(ProcessGroup.on(client(kind), path).view());
         FaultProxy link = link(kind);
         BatonClient client = client(link, SESSION_TO_LOSE);
-        Membership a = ProcessGroup.on(client, path).join("a", bytes("one"));
-        Membership b = ProcessGroup.on(client(kind), path).join("b", bytes("two"));
+        GroupMembership a = ProcessGroup.on(client, path).join("a", bytes("one"));
+        GroupMembership b = ProcessGroup.on(client(kind), path).join("b", bytes("two"));
         assertThat(a.awaitJoined(LIMIT)).isTrue();
         get(b.joined());
         await().atMost(LIMIT).until(() -> view.snapshot().ids().equals(List.of("a", "b")));
@@ -63,7 +63,7 @@ class GroupIT extends RecipeSuite {
                         .filter(member -> text(member.data()).equals("again"))
                         .isPresent());
         assertThat(view.snapshot().find("a").orElseThrow().fencingToken()).isEqualTo(a.fencingToken());
-        Membership rival = ProcessGroup.on(client(kind), path).join("b", bytes("rival"));
+        GroupMembership rival = ProcessGroup.on(client(kind), path).join("b", bytes("rival"));
         get(a.closeAsync());
         await().atMost(LIMIT).until(() -> view.snapshot().ids().equals(List.of("b")));
         assertThat(rival.isPresent()).isFalse();
@@ -85,8 +85,8 @@ class GroupIT extends RecipeSuite {
         List<GroupSnapshot> neverReceived = Collections.synchronizedList(new ArrayList<>());
         closing(quiet.addListener(received::add));
         closing(never.addListener(neverReceived::add));
-        Membership a = ProcessGroup.on(observer(kind), path).join("a", bytes("one"));
-        Membership b = ProcessGroup.on(observer(kind), path).join("b", bytes("two"));
+        GroupMembership a = ProcessGroup.on(observer(kind), path).join("a", bytes("one"));
+        GroupMembership b = ProcessGroup.on(observer(kind), path).join("b", bytes("two"));
         await().atMost(LIMIT).until(() -> names.snapshot().ids().equals(List.of("a", "b")));
         assertThat(names.snapshot().members())
                 .allMatch(member -> member.data().length == 0 && member.fencingToken() == 0);
@@ -112,7 +112,7 @@ class GroupIT extends RecipeSuite {
         GroupView view = closing(ProcessGroup.on(client(kind), path).view());
         GroupMember theirs = closing(new GroupMember(curator(kind), path, "theirs", bytes("x")));
         theirs.start();
-        Membership ours = ProcessGroup.on(client(kind), path).join("ours", bytes("y"));
+        GroupMembership ours = ProcessGroup.on(client(kind), path).join("ours", bytes("y"));
         get(ours.joined());
         await().atMost(LIMIT).until(() -> view.snapshot().ids().equals(List.of("ours", "theirs")));
         await().atMost(LIMIT).until(() -> theirs.getCurrentMembers().containsKey("ours"));
@@ -132,7 +132,7 @@ class GroupIT extends RecipeSuite {
         PersistentNode first = persistentNode(curator, "first");
         await().atMost(LIMIT).until(() -> dataOf(view).equals("first"));
         long firstToken = view.snapshot().find("one").orElseThrow().fencingToken();
-        Membership ours = ProcessGroup.on(client(kind), path).join("one", bytes("ours"));
+        GroupMembership ours = ProcessGroup.on(client(kind), path).join("one", bytes("ours"));
         first.setData(bytes("still first"));
         await().atMost(LIMIT).until(() -> dataOf(view).equals("still first"));
         assertThat(ours.isPresent()).isFalse();
@@ -290,11 +290,11 @@ class GroupIT extends RecipeSuite {
     void membersOfOneClientWithTheSameIdTakeTurns(BackEnd on) throws Exception {
         BatonClient client = client(on);
         ProcessGroup group = ProcessGroup.on(client, path + "/group");
-        Membership first = group.join("worker", bytes("first"));
+        GroupMembership first = group.join("worker", bytes("first"));
         get(first.joined());
 
-        Membership impatient = group.join("worker", bytes("impatient"));
-        Membership next = ProcessGroup.on(client.namespace(path), "/group").join("worker", bytes("next"));
+        GroupMembership impatient = group.join("worker", bytes("impatient"));
+        GroupMembership next = ProcessGroup.on(client.namespace(path), "/group").join("worker", bytes("next"));
         get(impatient.closeAsync());
         for (int i = 0; i < 5; i++) { // gives the members time to overwrite each other
             awaitAnswer(client);

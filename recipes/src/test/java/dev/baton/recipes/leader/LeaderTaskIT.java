@@ -80,7 +80,7 @@ class LeaderTaskIT extends RecipeSuite {
         get(work.interrupted);
         assertThat(get(leadership.ended())).isEqualTo(EndReason.CLOSED);
         assertThat(leadership.isHeld()).isFalse();
-        assertThat(get(client.existsAsync(leadership.path()))).as("the node").isPresent();
+        assertThat(get(client.existsAsync(leadership.participantPath()))).as("the node").isPresent();
         assertThat(closed).isNotDone();
         assertThat(next.isLeader()).isFalse();
         work.end.countDown();
@@ -146,7 +146,7 @@ class LeaderTaskIT extends RecipeSuite {
         healthy.set(false);
         get(work.interrupted);
         assertThat(get(leadership.ended())).isEqualTo(EndReason.UNHEALTHY);
-        assertThat(get(client.existsAsync(leadership.path()))).as("the node").isPresent();
+        assertThat(get(client.existsAsync(leadership.participantPath()))).as("the node").isPresent();
         assertThat(next.isLeader()).isFalse();
         work.end.countDown();
         get(next.elected());
@@ -192,7 +192,7 @@ class LeaderTaskIT extends RecipeSuite {
         leader(client(kind), LeaderOptions.of("one"));
         Leadership leadership = get(work.begun);
         LeaderLatch next = nextInLine(kind);
-        get(observer(kind).deleteAsync(leadership.path()));
+        get(observer(kind).deleteAsync(leadership.participantPath()));
         get(work.interrupted);
         get(next.elected());
         assertThat(childCount(kind, path)).as("the next leader alone").isOne();

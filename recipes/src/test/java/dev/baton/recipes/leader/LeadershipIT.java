@@ -1,5 +1,6 @@
 package dev.baton.recipes.leader;
 
+import java.util.concurrent.Callable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -187,7 +188,7 @@ class LeadershipIT extends RecipeSuite {
         closing(() -> answer.complete(false));
         Thread caller = Thread.currentThread();
         AtomicBoolean onCaller = new AtomicBoolean();
-        BooleanSupplier hanging = () -> {
+        Callable<Boolean> hanging = () -> {
             onCaller.compareAndSet(false, Thread.currentThread() == caller);
             return !onCaller.get() && answer.join();
         };
@@ -227,7 +228,7 @@ class LeadershipIT extends RecipeSuite {
         Leadership leadership = get(first.start().elected());
         LeaderLatch second = latch(client(kind), LeaderOptions.of("two")).start();
         awaitChildren(kind, path, 2);
-        get(observer(kind).deleteAsync(leadership.path()));
+        get(observer(kind).deleteAsync(leadership.participantPath()));
         assertThat(get(leadership.ended())).isEqualTo(EndReason.NODE_DELETED);
         assertThat(get(second.elected()).fencingToken()).isGreaterThan(leadership.fencingToken());
         awaitChildren(kind, path, 2);
@@ -245,7 +246,7 @@ class LeadershipIT extends RecipeSuite {
         link.refuse();
         link.cut();
         await().atMost(LIMIT).until(() -> !leadership.isHeld());
-        get(observer(kind).deleteAsync(leadership.path()));
+        get(observer(kind).deleteAsync(leadership.participantPath()));
         get(observer(kind).deleteAsync(path).exceptionally(reapedAlready -> null));
         link.heal();
         assertThat(get(leadership.ended())).isEqualTo(EndReason.NODE_DELETED);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class AcquisitionTest {
     private final CompletableFuture<LockHandle> acquisition = new CompletableFuture<>();
-    private final CompletableFuture<Optional<LockHandle>> result = LockFailures.emptyAfterTimeout(acquisition);
+    private final CompletableFuture<Optional<LockHandle>> result = LockFailures.emptyAfterTimeout(acquisition, LockHandle::release);
     private final LockHandle handle = mock(LockHandle.class);
 
     @Test
@@ -57,7 +57,7 @@ class AcquisitionTest {
                 return false;
             }
         };
-        LockFailures.emptyAfterTimeout(tooLateToCancel).complete(Optional.empty());
+        LockFailures.emptyAfterTimeout(tooLateToCancel, LockHandle::release).complete(Optional.empty());
         tooLateToCancel.complete(handle);
         verify(handle).release();
     }

@@ -54,7 +54,7 @@ final class BatonRaceParticipant implements RaceParticipant {
     }
 
     private static Held held(LockHandle handle, boolean alone) {
-        return new Held(handle.fencingToken(), handle.path(), alone, handle.lost()::isDone, handle::release);
+        return new Held(handle.fencingToken(), handle.participantPath(), alone, handle.lost()::isDone, handle::release);
     }
 
     static Entry semaphore(String path, int limit) {
@@ -62,7 +62,7 @@ final class BatonRaceParticipant implements RaceParticipant {
             DistributedSemaphore semaphore = DistributedSemaphore.on(client, path, limit);
             return () -> {
                 LockHandle permit = semaphore.acquire(PATIENCE);
-                return new Held(permit.fencingToken(), permit.path(), false, permit.lost()::isDone, permit::release);
+                return new Held(permit.fencingToken(), permit.participantPath(), false, permit.lost()::isDone, permit::release);
             };
         });
     }
@@ -74,7 +74,7 @@ final class BatonRaceParticipant implements RaceParticipant {
             try {
                 Leadership leadership = latch.elected().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
                 return new Held(
-                        leadership.fencingToken(), leadership.path(), true, leadership.ended()::isDone, latch::close);
+                        leadership.fencingToken(), leadership.participantPath(), true, leadership.ended()::isDone, latch::close);
             } catch (Exception e) {
                 latch.close();
                 throw e;
@@ -92,7 +92,7 @@ final class BatonRaceParticipant implements RaceParticipant {
             });
             LeaderLatch.on(client, path, LeaderOptions.of(BATON).withLayout(LeaderOptions.Layout.SELECTOR))
                     .runWhileLeader(
-                            won -> leadership.lead(won.fencingToken(), won.path(), won.ended()::isDone), threads);
+                            won -> leadership.lead(won.fencingToken(), won.participantPath(), won.ended()::isDone), threads);
             return leadership::await;
         });
     }

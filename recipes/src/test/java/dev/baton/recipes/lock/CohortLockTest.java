@@ -1,5 +1,8 @@
 package dev.baton.recipes.lock;
 
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.Mockito.when;
+import static org.mockito.Mockito.mock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -19,30 +22,21 @@ class CohortLockTest {
     private Runnable whenAsked = () -> {};
 
     /** A lock that only records its acquisitions. */
-    private final FencedLock noted = new FencedLock() {
-        @Override
-        public String path() {
-            return "/noted";
-        }
+    private final FencedLock noted = mock(FencedLock.class);
 
-        @Override
-        public CompletableFuture<LockHandle> acquireAsync(Duration timeout) {
-            asked.add(timeout);
+    CohortLockTest() {
+        when(noted.acquireAsync(any())).then(call -> {
+            asked.add(call.getArgument(0));
             whenAsked.run();
             return acquisition;
-        }
-
-        @Override
-        public CompletableFuture<Optional<LockHandle>> tryAcquireAsync() {
-            throw new UnsupportedOperationException();
-        }
-    };
+        });
+    }
 
     /**
-     * A member with a practically infinite timeout must still join the queue, which requires capping its timer's delay.
+     * A contender with a practically infinite timeout must still join the queue, which requires capping its timer's delay.
      */
     @Test
-    void aMemberWithoutATimeoutEntersTheQueue() {
+    void aContenderWithoutATimeoutEntersTheQueue() {
         CompletableFuture<LockHandle> patient =
                 CohortLock.of(noted, 1).acquireAsync(Duration.ofSeconds(Long.MAX_VALUE));
         await().atMost(Duration.ofSeconds(60))
@@ -52,11 +46,11 @@ class CohortLockTest {
     }
 
     /**
-     * An acquisition can throw, for example from the user's trace id supplier. The other members must not keep waiting
+     * An acquisition can throw, for example from the user's trace id supplier. The other contenders must not keep waiting
      * for it.
      */
     @Test
-    void theNextMemberTriesAgainAfterALockThatThrows() {
+    void theNextContenderTriesAgainAfterALockThatThrows() {
         CohortLock cohort = CohortLock.of(noted, 1);
         whenAsked = () -> {
             throw new IllegalStateException("on purpose");
@@ -71,11 +65,11 @@ class CohortLockTest {
     }
 
     /**
-     * The shared lock may be acquired on any member's thread, but must carry the trace id of the member that it is
+     * The shared lock may be acquired on any contender's thread, but must carry the trace id of the contender that it is
      * acquired for.
      */
     @Test
-    void eachMemberHasTheTraceOfItsOwnCall() throws IOException {
+    void eachContenderHasTheTraceOfItsOwnCall() throws IOException {
         List<String> tracedOn = new CopyOnWriteArrayList<>();
         LockOptions options = LockOptions.DEFAULT.withTrace(() -> {
             tracedOn.add(Thread.currentThread().getName());

@@ -16,9 +16,9 @@ class CohortMachineTest {
 
     private final List<String> out = new ArrayList<>();
     private final CohortMachine<Long> machine = new CohortMachine<>(
-            2, new Recorder((command, member) -> out.add(member < 0 ? command : command + " " + member)));
+            2, new Recorder((command, contender) -> out.add(contender < 0 ? command : command + " " + contender)));
 
-    /** Passes the name of each command to a consumer, together with its member or -1 if it has none. */
+    /** Passes the name of each command to a consumer, together with its contender or -1 if it has none. */
     private record Recorder(BiConsumer<String, Long> commands) implements CohortMachine.Commands<Long> {
         @Override
         public void acquire(Long first) {
@@ -36,20 +36,20 @@ class CohortMachineTest {
         }
 
         @Override
-        public void grant(Long member) {
-            commands.accept("grant", member);
+        public void grant(Long contender) {
+            commands.accept("grant", contender);
         }
 
         @Override
-        public void refuse(Long member, Throwable error) {
-            commands.accept("refuse", member);
+        public void refuse(Long contender, Throwable error) {
+            commands.accept("refuse", contender);
         }
     }
 
     @Test
     void releasesTheLockAfterTheLastHandOver() {
-        for (long member = 0; member < 5; member++) {
-            machine.join(member);
+        for (long contender = 0; contender < 5; contender++) {
+            machine.join(contender);
         }
         machine.granted();
         machine.leave(0L);
@@ -60,8 +60,8 @@ class CohortMachineTest {
 
     @Test
     void releasesTheLockAfterARecall() {
-        for (long member = 0; member < 3; member++) {
-            machine.join(member);
+        for (long contender = 0; contender < 3; contender++) {
+            machine.join(contender);
         }
         machine.granted();
         machine.recall();
@@ -72,14 +72,14 @@ class CohortMachineTest {
     }
 
     @Test
-    void aFailedAcquisitionFailsAllMembers() {
+    void aFailedAcquisitionFailsAllContenders() {
         machine.join(1L);
         machine.join(2L);
         machine.refused(REFUSAL);
         assertThat(out).containsExactly("acquire 1", "refuse 1", "refuse 2");
     }
 
-    /** Tests every order of three members' calls and of the ensemble's results. */
+    /** Tests every order of three contenders' calls and of the ensemble's results. */
     @Test
     void everyOrder() {
         Set<String> seen = new HashSet<>();
@@ -100,7 +100,7 @@ class CohortMachineTest {
         assertThat(seen).hasSizeGreaterThan(100);
     }
 
-    /** A model of three members that each join and leave once, and of the remote lock. */
+    /** A model of three contenders that each join and leave once, and of the remote lock. */
     private static final class World {
         private final CohortMachine<Long> machine = new CohortMachine<>(1, new Recorder(this::execute));
         private final List<String> history = new ArrayList<>();
@@ -119,11 +119,11 @@ class CohortMachineTest {
 
         List<String> possible() {
             List<String> facts = new ArrayList<>();
-            for (long member = 0; member < 3; member++) {
-                if (!joined.contains(member)) {
-                    facts.add("join " + member);
-                } else if (!left.contains(member)) {
-                    facts.add("leave " + member);
+            for (long contender = 0; contender < 3; contender++) {
+                if (!joined.contains(contender)) {
+                    facts.add("join " + contender);
+                } else if (!left.contains(contender)) {
+                    facts.add("leave " + contender);
                 }
             }
             if (acquiring) {
@@ -140,16 +140,16 @@ class CohortMachineTest {
         void tell(String text) {
             history.add(text);
             String[] fact = text.split(" ");
-            long member = fact[1].equals("-") ? -1 : Long.parseLong(fact[1]);
+            long contender = fact[1].equals("-") ? -1 : Long.parseLong(fact[1]);
             switch (fact[0]) {
                 case "join" -> {
-                    joined.add(member);
-                    machine.join(member);
+                    joined.add(contender);
+                    machine.join(contender);
                 }
                 case "leave" -> {
-                    left.add(member);
-                    holder = holder == member ? -1 : holder;
-                    machine.leave(member);
+                    left.add(contender);
+                    holder = holder == contender ? -1 : holder;
+                    machine.leave(contender);
                 }
                 case "granted" -> {
                     acquiring = false;
@@ -175,7 +175,7 @@ class CohortMachineTest {
             }
         }
 
-        private void execute(String command, long member) {
+        private void execute(String command, long contender) {
             switch (command) {
                 case "acquire" -> {
                     assertThat(acquiring || remote).as("%s", history).isFalse();
@@ -189,17 +189,17 @@ class CohortMachineTest {
                     assertThat(remote && holder == -1 && !recalled)
                             .as("%s", history)
                             .isTrue();
-                    assertThat(joined.contains(member) && !left.contains(member))
+                    assertThat(joined.contains(contender) && !left.contains(contender))
                             .as("%s", history)
                             .isTrue();
-                    holder = member;
+                    holder = contender;
                 }
-                case "refuse" -> left.add(member);
+                case "refuse" -> left.add(contender);
                 default -> assertThat(acquiring).as("%s", history).isTrue();
             }
         }
 
-        /** Checks that each waiting member gets the lock, and that no lock stays held. */
+        /** Checks that each waiting contender gets the lock, and that no lock stays held. */
         void settles() {
             for (int i = 0; i < 30; i++) {
                 if (holder != -1) {

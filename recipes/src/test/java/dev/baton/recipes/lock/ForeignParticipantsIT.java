@@ -46,7 +46,7 @@ class ForeignParticipantsIT extends RecipeSuite {
         LockHandle held = get(ours);
         // kazoo orders by the number after the last label, which must put Baton's participant before kazoo's next one.
         List<String> inOrder = QueuePosition.inOrder(children(kind, path));
-        assertThat(held.path()).endsWith(inOrder.get(0));
+        assertThat(held.participantPath()).endsWith(inOrder.get(0));
         assertThat(last).endsWith(inOrder.get(1));
         assertThat(number(inOrder.get(0))).isLessThan(number(inOrder.get(1)));
         get(held.releaseAsync());

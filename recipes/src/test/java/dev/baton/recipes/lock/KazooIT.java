@@ -79,7 +79,7 @@ class KazooIT extends RecipeSuite {
         for (int i = 0; i < TURNS; i++) {
             try (LockHandle held = mutex.acquire(LIMIT)) {
                 Files.createFile(witness);
-                get(client.existsAsync(held.path()));
+                get(client.existsAsync(held.participantPath()));
                 Files.delete(witness);
             }
         }

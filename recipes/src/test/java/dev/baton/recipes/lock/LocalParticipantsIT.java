@@ -113,7 +113,7 @@ class LocalParticipantsIT extends RecipeSuite {
         CompletableFuture<LockHandle> second = queueUp(kind, client, 2);
         CompletableFuture<LockHandle> third = queueUp(kind, client, 3);
 
-        get(observer(kind).deleteAsync(held.path()));
+        get(observer(kind).deleteAsync(held.participantPath()));
 
         LockHandle next = get(second);
         assertThat(held.isHeld()).isFalse();

@@ -45,7 +45,7 @@ class LockFeaturesIT extends RecipeSuite {
     void anOwnerWhoseLockWasLostAcquiresANewOne(BackEnd kind) throws Exception {
         Mutex locks = Mutex.on(client(kind), path);
         LockHandle first = locks.acquire(LIMIT);
-        get(observer(kind).deleteAsync(first.path()));
+        get(observer(kind).deleteAsync(first.participantPath()));
         assertThat(get(first.lost())).isEqualTo(LostReason.NODE_DELETED);
         LockHandle second = locks.acquire(LIMIT);
         assertThat(second.fencingToken()).isGreaterThan(first.fencingToken());
@@ -85,7 +85,7 @@ class LockFeaturesIT extends RecipeSuite {
         assertThatThrownBy(lock::unlock).isInstanceOf(IllegalMonitorStateException.class);
         assertThatThrownBy(lock::newCondition).isInstanceOf(UnsupportedOperationException.class);
         String node =
-                get(Mutex.on(observer(kind), path).participantsAsync()).get(0).path();
+                get(Mutex.on(observer(kind), path).participantsAsync()).get(0).participantPath();
         get(observer(kind).deleteAsync(node));
         awaitChildren(kind, path, 0);
         // Until this client learns that its znode was deleted, tryLock re-enters the old lock; afterwards, tryLock
@@ -135,7 +135,6 @@ class LockFeaturesIT extends RecipeSuite {
         BatonClient two = client(kind);
         MultiLock forward = MultiLock.of(List.of(Mutex.on(one, path + "/a"), Mutex.on(one, path + "/b")));
         MultiLock backward = MultiLock.of(List.of(Mutex.on(two, path + "/b"), Mutex.on(two, path + "/a")));
-        assertThat(backward.path()).isEqualTo(forward.path());
         List<CompletableFuture<Boolean>> turns = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             turns.add((i % 2 == 0 ? forward : backward).acquireAsync(LIMIT).thenApply(all -> {
@@ -151,18 +150,56 @@ class LockFeaturesIT extends RecipeSuite {
         assertThat(backward.tryAcquire()).isEmpty();
         assertThatThrownBy(() -> backward.acquire(SOON)).isInstanceOf(LockTimeoutException.class);
         awaitChildren(kind, path + "/a", 0);
-        CompletableFuture<LockHandle> waiting = backward.acquireAsync(LIMIT);
+        CompletableFuture<MultiLockHandle> waiting = backward.acquireAsync(LIMIT);
         awaitChildren(kind, path + "/a", 1);
         waiting.cancel(false);
         awaitChildren(kind, path + "/a", 0);
         b.release();
-        LockHandle all = forward.acquire(LIMIT);
-        get(observer(kind).deleteAsync(all.path()));
+        MultiLockHandle all = forward.acquire(LIMIT);
+        get(observer(kind).deleteAsync(Mutex.on(one, path + "/b").participants().get(0).participantPath()));
         assertThat(get(all.lost())).isEqualTo(LostReason.NODE_DELETED);
         assertThat(all.state()).isEqualTo(LockState.LOST);
         awaitChildren(kind, path + "/a", 0);
         assertThatThrownBy(() -> MultiLock.of(List.of(Mutex.on(one, path), Mutex.on(two, path))))
                 .isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void aMultiLockIsReentrantAsAJavaLock(BackEnd kind) {
+        BatonClient client = client(kind);
+        Mutex a = Mutex.on(client, path + "/a");
+        Mutex b = Mutex.on(client, path + "/b");
+        Lock outer = MultiLock.of(List.of(a, b)).asJavaLock();
+        Lock inner = MultiLock.of(List.of(b, a)).asJavaLock();
+
+        assertThat(outer.tryLock()).isTrue();
+        assertThat(inner.tryLock()).isTrue();
+        inner.unlock();
+        assertThat(b.tryAcquire()).isEmpty();
+        outer.unlock();
+
+        awaitChildren(kind, a.path(), 0);
+        awaitChildren(kind, b.path(), 0);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void theClientOfAnyPartWaitsForTheTaskOfAMultiLock(BackEnd kind) throws Exception {
+        BatonClient ofSecondPart = client(kind);
+        Mutex rival = Mutex.on(client(kind), path + "/b");
+        MultiLock both = MultiLock.of(List.of(Mutex.on(client(kind), path + "/a"), Mutex.on(ofSecondPart, rival.path())));
+
+        assertThatThrownBy(() -> both.withLock(LIMIT, locks -> {
+                    assertThat(locks.fencingToken(rival.path()))
+                            .isEqualTo(rival.participants().get(0).fencingToken());
+                    var closed = ofSecondPart.closeAsync();
+                    assertThatThrownBy(new CountDownLatch(1)::await).isInstanceOf(InterruptedException.class);
+                    assertThat(rival.tryAcquire(SOON)).isEmpty();
+                    return closed;
+                }))
+                .isInstanceOf(LockLostException.class)
+                .hasNoCause();
     }
 
     @ParameterizedTest
@@ -211,7 +248,7 @@ class LockFeaturesIT extends RecipeSuite {
         assertThat(cohort.tryAcquire()).isEmpty();
         held.release();
         LockHandle lost = cohort.acquire(LIMIT);
-        get(observer(kind).deleteAsync(lost.path()));
+        get(observer(kind).deleteAsync(lost.participantPath()));
         assertThat(get(lost.lost())).isEqualTo(LostReason.NODE_DELETED);
         assertHeld(cohort.acquire(LIMIT));
     }
@@ -332,7 +369,7 @@ class LockFeaturesIT extends RecipeSuite {
     void revocationIsSharedWithCurator(BackEnd kind) throws Exception {
         CuratorFramework curator = curator(kind);
         LockHandle held = Mutex.on(client(kind), path).acquire(LIMIT);
-        Revoker.attemptRevoke(curator, held.path());
+        Revoker.attemptRevoke(curator, held.participantPath());
         get(held.revocationRequested());
         held.release();
         InterProcessMutex theirs = new InterProcessMutex(curator, path);
@@ -356,7 +393,7 @@ class LockFeaturesIT extends RecipeSuite {
         // a request for revocation changes the version of the node, but the lock is still held
         get(Mutex.on(observer(kind), path + "/lock").requestRevocationAsync());
         get(held.fence(write).commitAsync());
-        get(observer(kind).deleteAsync(held.path()));
+        get(observer(kind).deleteAsync(held.participantPath()));
         assertThatThrownBy(() -> get(held.fence(client.transaction().setData(data, new byte[] {3}))
                         .commitAsync()))
                 .isInstanceOf(ExecutionException.class)
@@ -464,14 +501,14 @@ class LockFeaturesIT extends RecipeSuite {
         Mutex billing = Mutex.on(client.namespace(path + "/billing"), "/z");
         BatonClient orders = client.namespace(path + "/orders");
 
-        LockHandle all = MultiLock.of(List.of(Mutex.on(orders, "/a"), CohortLock.of(billing, 1)))
+        MultiLockHandle all = MultiLock.of(List.of(Mutex.on(orders, "/a"), CohortLock.of(billing, 1)))
                 .acquire(LIMIT);
         assertThat(all.exclusiveHolds())
-                .extracting(ExclusiveHold::path)
+                .extracting(ExclusiveHold::serverPath)
                 .containsExactly(path + "/billing/z", path + "/orders/a");
         all.release();
 
-        LockHandle namesakes =
+        MultiLockHandle namesakes =
                 MultiLock.of(List.of(billing, Mutex.on(orders, "/z"))).acquire(LIMIT);
         assertThatThrownBy(() -> namesakes.fencingToken("/z")).hasMessageContaining("exclusiveHolds()");
         assertThatThrownBy(() -> MultiLock.of(List.of(billing, Mutex.on(client, path + "/billing/z"))))

@@ -35,7 +35,7 @@ class LockInspectorIT extends RecipeSuite {
         assertThat(holder.owner().orElseThrow().trace()).isEqualTo("request-4711");
         assertThat(holder.fencingToken()).isEqualTo(stuck.fencingToken());
         LockParticipant other = new LockParticipant(
-                holder.path(), holder.fencingToken() + 1, holder.sessionId(), holder.since(), holder.owner());
+                holder.participantPath(), holder.fencingToken() + 1, holder.sessionId(), holder.since(), holder.owner());
         assertThat(get(inspector.forceUnlockAsync(other)))
                 .as("not the one that was seen")
                 .isFalse();
@@ -73,7 +73,7 @@ class LockInspectorIT extends RecipeSuite {
         assertThat(locks)
                 .extracting(LockInspector.LockStatus::path)
                 .containsExactly(
-                        mine.path().substring(0, mine.path().lastIndexOf('/')),
+                        mine.participantPath().substring(0, mine.participantPath().lastIndexOf('/')),
                         path + "/permits/leases",
                         shared.path(),
                         path + "/theirs");
@@ -159,7 +159,7 @@ class LockInspectorIT extends RecipeSuite {
                 .satisfies(semaphore -> {
                     assertThat(semaphore.path()).isEqualTo(path + "/leases");
                     assertThat(semaphore.holders()).hasSize(2);
-                    assertThat(semaphore.holders().get(1).path()).isEqualTo(held.path());
+                    assertThat(semaphore.holders().get(1).participantPath()).isEqualTo(held.participantPath());
                     assertThat(semaphore.waiters()).hasSize(2);
                     assertThat(semaphore.waiters().get(0).sessionId()).isEqualTo(waiting.sessionId());
                 });

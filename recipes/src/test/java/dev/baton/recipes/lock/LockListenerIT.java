@@ -74,7 +74,7 @@ class LockListenerIT extends RecipeSuite {
         LockHandle held = mutex.tryAcquire().orElseThrow();
         awaitTold("acquired");
         forget();
-        get(observer(kind).deleteAsync(held.path()));
+        get(observer(kind).deleteAsync(held.participantPath()));
         assertThat(get(held.lost())).isEqualTo(LostReason.NODE_DELETED);
         held.release();
         awaitTold("lost NODE_DELETED");

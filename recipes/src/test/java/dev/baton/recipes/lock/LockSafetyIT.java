@@ -35,10 +35,10 @@ class LockSafetyIT extends RecipeSuite {
     void severalLocksOfWhichOneIsLostMeanwhileAreNotAcquired(BackEnd kind) throws Exception {
         LockHandle b = Mutex.on(client(kind), path + "/b").acquire(LIMIT);
         Mutex a = Mutex.on(client(kind), path + "/a");
-        CompletableFuture<LockHandle> waiting =
+        CompletableFuture<MultiLockHandle> waiting =
                 MultiLock.of(List.of(a, Mutex.on(client(kind), path + "/b"))).acquireAsync(LIMIT.multipliedBy(10));
         awaitChildren(kind, path + "/b", 2);
-        get(observer(kind).deleteAsync(get(a.participantsAsync()).get(0).path()));
+        get(observer(kind).deleteAsync(get(a.participantsAsync()).get(0).participantPath()));
         assertThatThrownBy(() -> get(waiting)).cause().isInstanceOf(LockLostException.class);
         awaitChildren(kind, path + "/b", 1);
         assertHeld(b);
@@ -48,7 +48,7 @@ class LockSafetyIT extends RecipeSuite {
     @OnBackEnds
     void noTaskStartsUnderALostLock(BackEnd kind) throws Exception {
         LockHandle held = Mutex.on(client(kind), path).acquire(LIMIT);
-        get(observer(kind).deleteAsync(held.path()));
+        get(observer(kind).deleteAsync(held.participantPath()));
         assertThat(get(held.lost())).isEqualTo(LostReason.NODE_DELETED);
         AtomicBoolean begun = new AtomicBoolean();
         assertThatThrownBy(() -> held.run(context -> {
@@ -71,7 +71,7 @@ class LockSafetyIT extends RecipeSuite {
                         throw new IllegalStateException("on purpose");
                     });
                     context.onCancel(() -> told.set(true));
-                    var unused = observer(kind).deleteAsync(held.path());
+                    var unused = observer(kind).deleteAsync(held.participantPath());
                     try {
                         return new CountDownLatch(1).await(20, TimeUnit.SECONDS);
                     } catch (InterruptedException e) {

@@ -1,5 +1,6 @@
 package dev.baton.recipes.lock;
 
+import dev.baton.client.RecipeContext;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -27,68 +28,38 @@ class MultiLockTest {
 
     private final List<String> asked = new CopyOnWriteArrayList<>();
 
-    /** A lock that only records its acquisitions. */
-    private final class Noted implements FencedLock {
-        private final String path;
-        private final CompletableFuture<LockHandle> acquisition = new CompletableFuture<>();
-
-        Noted(String path) {
-            this.path = path;
-        }
-
-        @Override
-        public String path() {
-            return path;
-        }
-
-        @Override
-        public CompletableFuture<LockHandle> acquireAsync(Duration timeout) {
+    /** Returns a lock that only records its acquisitions. */
+    private FencedLock noted(String path, CompletableFuture<LockHandle> acquisition) {
+        FencedLock lock = mock(FencedLock.class);
+        when(lock.path()).thenReturn(path);
+        when(lock.acquireAsync(any())).then(call -> {
             asked.add(path);
             return acquisition;
-        }
-
-        @Override
-        public CompletableFuture<Optional<LockHandle>> tryAcquireAsync() {
-            asked.add(path);
-            throw new NoClassDefFoundError("on purpose");
-        }
+        });
+        when(lock.tryAcquireAsync()).thenThrow(new NoClassDefFoundError("on purpose"));
+        return lock;
     }
 
-    @Test
-    void nestedLocksAreSortedAmongTheOthers() {
-        MultiLock inner = MultiLock.of(List.of(new Noted("/c"), new Noted("/a")));
-        MultiLock outer = MultiLock.of(List.of(new Noted("/b"), inner));
-        assertThat(outer.path()).isEqualTo("/a,/b,/c");
-        assertThatThrownBy(() -> MultiLock.of(List.of(new Noted("/c"), inner)))
-                .as("a path twice")
-                .isInstanceOf(IllegalArgumentException.class);
-    }
-
-    @Test
-    void locksThatCannotBeSortedAreRejected() {
-        MultiLock inner = MultiLock.of(List.of(new Noted("/c"), new Noted("/a")));
-        CohortLock cohort = CohortLock.of(CohortLock.of(inner, 1), 1);
-        assertThatThrownBy(() -> MultiLock.of(List.of(cohort, new Noted("/b"))))
-                .isInstanceOf(IllegalArgumentException.class);
-        CohortLock ofOne = CohortLock.of(new Noted("/d"), 1);
-        assertThat(MultiLock.of(List.of(ofOne, new Noted("/b"))).path()).isEqualTo("/b,/d");
+    private FencedLock noted(String path) {
+        return noted(path, new CompletableFuture<>());
     }
 
     @Test
     void locksAreAcquiredOneAfterTheOther() {
-        Noted first = new Noted("/a");
-        CompletableFuture<LockHandle> both =
-                MultiLock.of(List.of(new Noted("/b"), first)).acquireAsync(LIMIT);
+        CompletableFuture<LockHandle> acquisition = new CompletableFuture<>();
+FencedLock first = noted("/a", acquisition);
+        CompletableFuture<MultiLockHandle> both =
+                MultiLock.of(List.of(noted("/b"), first)).acquireAsync(LIMIT);
         await().atMost(LIMIT).until(() -> !asked.isEmpty());
         both.cancel(false);
-        await().atMost(LIMIT).until(first.acquisition::isCancelled);
+        await().atMost(LIMIT).until(acquisition::isCancelled);
         assertThat(asked).containsExactly("/a");
     }
 
     @Test
     void aLockThatThrowsFailsTheAcquisition() {
-        CompletableFuture<Optional<LockHandle>> both =
-                MultiLock.of(List.of(new Noted("/b"), new Noted("/a"))).tryAcquireAsync();
+        CompletableFuture<Optional<MultiLockHandle>> both =
+                MultiLock.of(List.of(noted("/b"), noted("/a"))).tryAcquireAsync();
 
         assertThatThrownBy(both::get)
                 .isInstanceOf(ExecutionException.class)
@@ -101,7 +72,7 @@ class MultiLockTest {
         CompletableFuture<LostReason> loss = new CompletableFuture<>();
         LockHandle releasedLast = part(loss, LockState.LOST);
         LockHandle releasedFirst = part(new CompletableFuture<>(), LockState.RELEASED);
-        MultiHandle both = new MultiHandle(List.of(releasedLast, releasedFirst), List.of("/a", "/b"));
+        MultiHandle both = new MultiHandle(List.of("/a", "/b"), RecipeContext.withoutClient(), List.of(releasedLast, releasedFirst));
 
         both.release();
         loss.complete(LostReason.NODE_DELETED);
@@ -142,15 +113,16 @@ class MultiLockTest {
             return "order 7";
         });
         try (SilentServer silent = new SilentServer()) {
-            Noted first = new Noted("/a");
+            CompletableFuture<LockHandle> acquisition = new CompletableFuture<>();
+FencedLock first = noted("/a", acquisition);
             FencedLock second = Mutex.on(silent.client(), "/b", options);
             FencedLock third =
                     DistributedReadWriteLock.on(silent.client(), "/c", options).readLock();
-            CompletableFuture<LockHandle> all =
+            CompletableFuture<MultiLockHandle> all =
                     MultiLock.of(List.of(first, second, third)).acquireAsync(LIMIT);
-            LockHandle handle = mock(NodeHandle.class);
+            LockHandle handle = mock(LockHandle.class);
             when(handle.lost()).thenReturn(new CompletableFuture<>());
-            CompletableFuture.runAsync(() -> first.acquisition.complete(handle)).join();
+            CompletableFuture.runAsync(() -> acquisition.complete(handle)).join();
             assertThat(tracedOn).containsExactly(Thread.currentThread(), Thread.currentThread());
             all.cancel(false);
         }

@@ -44,7 +44,7 @@ class MutexIT extends RecipeSuite {
         assertHeld(held);
         assertThat(held.state()).isEqualTo(LockState.HELD);
         assertThat(held.remainingLease()).isPositive();
-        assertThat(held.path()).startsWith(path + "/_c_").containsPattern("-lock-\\d{10}$");
+        assertThat(held.participantPath()).startsWith(path + "/_c_").containsPattern("-lock-\\d{10}$");
         CompletableFuture<LockHandle> waiting = second.acquireAsync(LIMIT);
         awaitChildren(kind, path, 2);
         assertThat(waiting).isNotDone();
@@ -116,7 +116,7 @@ class MutexIT extends RecipeSuite {
         await().atMost(LIMIT).until(() -> second.state() == LockState.SUSPENDED);
         link.heal();
         await().atMost(LIMIT).until(second::isHeld);
-        get(observer(kind).deleteAsync(second.path()));
+        get(observer(kind).deleteAsync(second.participantPath()));
         await().atMost(LIMIT).until(() -> threads.stream().anyMatch(name -> name.startsWith("lost")));
         assertThat(threads)
                 .hasSizeGreaterThanOrEqualTo(6)
@@ -241,7 +241,7 @@ class MutexIT extends RecipeSuite {
         LockHandle held = Mutex.on(client(kind), path).acquire(LIMIT);
         CompletableFuture<LockHandle> waiting = Mutex.on(client(kind), path).acquireAsync(LIMIT);
         awaitChildren(kind, path, 2);
-        observer(kind).deleteAsync(held.path()).get(30, TimeUnit.SECONDS);
+        observer(kind).deleteAsync(held.participantPath()).get(30, TimeUnit.SECONDS);
         assertThat(get(held.lost())).isEqualTo(LostReason.NODE_DELETED);
         assertThat(held.isHeld()).isFalse();
         assertHeld(get(waiting));
@@ -255,7 +255,7 @@ class MutexIT extends RecipeSuite {
         LockHandle held = Mutex.on(client(kind), path).acquire(LIMIT);
         CompletableFuture<LockHandle> waiting = Mutex.on(client(kind), path).acquireAsync(LIMIT);
         awaitChildren(kind, path, 2);
-        String ownName = held.path().substring(path.length() + 1);
+        String ownName = held.participantPath().substring(path.length() + 1);
         for (String name :
                 observer(kind).getChildrenAsync(path).get(30, TimeUnit.SECONDS).names()) {
             if (!name.equals(ownName)) {

@@ -81,7 +81,7 @@ class ReadWriteLockIT extends RecipeSuite {
         assertThat(waitingWriter).isNotDone();
         assertThat(get(lock.participantsAsync()))
                 .first()
-                .matches(first -> first.path().equals(reader.path()));
+                .matches(first -> first.participantPath().equals(reader.participantPath()));
         reader.release();
         assertHeld(get(waitingWriter));
     }
@@ -113,7 +113,7 @@ class ReadWriteLockIT extends RecipeSuite {
     void aLostLockCannotBeDowngraded(BackEnd kind) throws Exception {
         DistributedReadWriteLock lock = DistributedReadWriteLock.on(client(kind), path);
         LockHandle writer = lock.writeLock().acquire(LIMIT);
-        get(observer(kind).deleteAsync(writer.path()));
+        get(observer(kind).deleteAsync(writer.participantPath()));
         assertThatThrownBy(() -> get(lock.downgradeAsync(writer)))
                 .isInstanceOf(ExecutionException.class)
                 .hasCauseInstanceOf(LockLostException.class);
@@ -301,19 +301,16 @@ class ReadWriteLockIT extends RecipeSuite {
 
     @ParameterizedTest
     @OnBackEnds
-    void aHandleOfACohortOrAMultiLockCannotBeDowngraded(BackEnd on) throws Exception {
+    void aHandleOfACohortCannotBeDowngraded(BackEnd on) throws Exception {
         BatonClient client = client(on);
         DistributedReadWriteLock lock = DistributedReadWriteLock.on(client, path + "/rw");
         FencedLock cohort = CohortLock.of(lock.writeLock(), 64);
-        FencedLock both = MultiLock.of(List.of(Mutex.on(client, path + "/a"), lock.writeLock()));
 
-        for (FencedLock derived : List.of(cohort, MultiLock.of(List.of(cohort)), both)) {
-            try (LockHandle writer = derived.acquire(LIMIT)) {
-                assertThatThrownBy(() -> lock.downgrade(writer).release())
-                        .isInstanceOf(IllegalArgumentException.class)
-                        .hasMessageContaining("cannot downgrade");
-                assertHeld(writer);
-            }
+        try (LockHandle writer = cohort.acquire(LIMIT)) {
+            assertThatThrownBy(() -> lock.downgrade(writer).release())
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("cannot downgrade");
+            assertHeld(writer);
         }
     }
 

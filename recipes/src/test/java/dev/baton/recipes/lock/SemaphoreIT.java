@@ -121,9 +121,9 @@ class SemaphoreIT extends RecipeSuite {
     @OnBackEnds
     void aChangedLimitReachesWaiters(BackEnd kind) throws Exception {
         DistributedSemaphore semaphore =
-                DistributedSemaphore.on(client(kind), path, path + "-limit", 1).start();
+                DistributedSemaphore.on(client(kind), path, path + "-limit", 1);
         DistributedSemaphore other =
-                DistributedSemaphore.on(client(kind), path, path + "-limit", 1).start();
+                DistributedSemaphore.on(client(kind), path, path + "-limit", 1);
         LockHandle first = semaphore.acquire(LIMIT);
         CompletableFuture<LockHandle> waiting = other.acquireAsync(LIMIT);
         awaitChildren(kind, path + "/leases", 2);
@@ -154,7 +154,7 @@ class SemaphoreIT extends RecipeSuite {
                 new byte[] {0, 0, 0, 1},
                 CreateOptions.DEFAULT.withAcl(List.of(new Acl(Perms.ADMIN, AclId.ANYONE)))));
         DistributedSemaphore semaphore = closing(
-                DistributedSemaphore.on(client(kind), path, limitPath, 3).start());
+                DistributedSemaphore.on(client(kind), path, limitPath, 3));
         assertThatThrownBy(() -> semaphore.acquire(SOON))
                 .isInstanceOf(LockTimeoutException.class)
                 .hasMessageContaining(limitPath);
@@ -205,7 +205,7 @@ class SemaphoreIT extends RecipeSuite {
         LockHandle one = semaphore.acquire(LIMIT);
         assertThat(one.fencingToken()).isGreaterThan(two.fencingToken());
         List<LockParticipant> participants = get(semaphore.participantsAsync());
-        assertThat(participants).extracting(LockParticipant::path).hasSize(3).endsWith(two.path(), one.path());
+        assertThat(participants).extracting(LockParticipant::participantPath).hasSize(3).endsWith(two.participantPath(), one.participantPath());
         assertThat(participants.get(1).fencingToken()).isEqualTo(two.fencingToken());
         assertThat(participants.get(2).fencingToken()).isEqualTo(one.fencingToken());
         assertThat(participants)
@@ -220,7 +220,7 @@ class SemaphoreIT extends RecipeSuite {
                 .hasMessageContaining("RELEASED")
                 .hasStackTraceContaining("SemaphoreIT");
         await().atMost(LIMIT).until(() -> told.equals(List.of(LockState.HELD, LockState.RELEASED)));
-        get(observer(kind).deleteAsync(one.path()));
+        get(observer(kind).deleteAsync(one.participantPath()));
         assertThat(get(one.lost())).isEqualTo(LostReason.NODE_DELETED);
     }
 
@@ -243,11 +243,11 @@ class SemaphoreIT extends RecipeSuite {
                 DistributedSemaphore.on(client(kind), path, 3, options).acquire(LIMIT);
         LockParticipant oldest = semaphore.participants().get(0);
         assertThat(oldest.fencingToken()).isLessThan(first.fencingToken());
-        assertThat(get(semaphore.requestRevocationAsync()).orElseThrow().path()).isEqualTo(oldest.path());
+        assertThat(get(semaphore.requestRevocationAsync()).orElseThrow().participantPath()).isEqualTo(oldest.participantPath());
         get(first.revocationRequested());
         assertHeld(first); // the holder may ignore a revocation request
         get(first.releaseAsync());
-        assertThat(get(semaphore.requestRevocationAsync()).orElseThrow().path()).isEqualTo(second.path());
+        assertThat(get(semaphore.requestRevocationAsync()).orElseThrow().participantPath()).isEqualTo(second.participantPath());
         assertThat(get(second.lost())).isEqualTo(LostReason.REVOKED);
         awaitChildren(kind, path + "/leases", 0);
     }
@@ -257,7 +257,7 @@ class SemaphoreIT extends RecipeSuite {
     @OnBackEnds(slow = true)
     void aClosedSemaphoreGrantsNothing(BackEnd kind) throws Exception {
         DistributedSemaphore semaphore =
-                DistributedSemaphore.on(client(kind), path, path + "-limit", 1).start();
+                DistributedSemaphore.on(client(kind), path, path + "-limit", 1);
         LockHandle held = semaphore.acquire(LIMIT);
         CompletableFuture<LockHandle> waiting = semaphore.acquireAsync(LIMIT);
         awaitChildren(kind, path + "/leases", 2);
@@ -274,7 +274,7 @@ class SemaphoreIT extends RecipeSuite {
         Duration patience = Duration.ofMinutes(10);
         BatonClient client = client(kind);
         DistributedSemaphore semaphore =
-                DistributedSemaphore.on(client, path, path + "-limit", 1).start();
+                DistributedSemaphore.on(client, path, path + "-limit", 1);
         LockHandle held = semaphore.acquire(LIMIT);
         assertThat(get(client.checkWatchesAsync(path + "-limit", WatcherType.ANY)))
                 .isTrue();
@@ -283,7 +283,7 @@ class SemaphoreIT extends RecipeSuite {
         CompletableFuture<LockHandle> second = semaphore.acquireAsync(patience);
         awaitChildren(kind, path + "/locks", 2);
         DistributedSemaphore others = closing(
-                DistributedSemaphore.on(client(kind), path, path + "-limit", 1).start());
+                DistributedSemaphore.on(client(kind), path, path + "-limit", 1));
         CompletableFuture<LockHandle> next = others.acquireAsync(patience);
         awaitChildren(kind, path + "/locks", 3);
         semaphore.close();
@@ -325,7 +325,7 @@ class SemaphoreIT extends RecipeSuite {
     @OnBackEnds(simulated = false)
     void theLimitIsCuratorsSharedCount(BackEnd kind) throws Exception {
         DistributedSemaphore semaphore =
-                DistributedSemaphore.on(client(kind), path, path + "-limit", 1).start();
+                DistributedSemaphore.on(client(kind), path, path + "-limit", 1);
         try (SharedCount count = new SharedCount(curator(kind), path + "-limit", 5)) {
             count.start();
             await().atMost(LIMIT).until(() -> semaphore.maxPermits() == 5);
@@ -339,7 +339,7 @@ class SemaphoreIT extends RecipeSuite {
     void permitsAreLostTogether(BackEnd kind) throws Exception {
         DistributedSemaphore semaphore = DistributedSemaphore.on(client(kind), path, 3);
         LockHandle three = semaphore.acquire(3, LIMIT);
-        get(observer(kind).deleteAsync(semaphore.participants().get(1).path()));
+        get(observer(kind).deleteAsync(semaphore.participants().get(1).participantPath()));
         assertThat(get(three.lost())).isEqualTo(LostReason.NODE_DELETED);
         assertThat(three.state()).isEqualTo(LockState.LOST);
         assertThat(three.isHeld()).isFalse();
@@ -484,7 +484,7 @@ class SemaphoreIT extends RecipeSuite {
         CompletableFuture<Optional<LockHandle>> second = semaphore.tryAcquireAsync(LIMIT);
         CompletableFuture<LostReason> lost = new CompletableFuture<>();
         first.onLost(lost::complete);
-        get(observer(kind).deleteAsync(first.path()));
+        get(observer(kind).deleteAsync(first.participantPath()));
         assertThat(get(lost)).isEqualTo(LostReason.NODE_DELETED);
         assertHeld(get(second).orElseThrow());
     }

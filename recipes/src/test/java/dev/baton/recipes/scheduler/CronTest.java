@@ -173,6 +173,6 @@ class CronTest {
 
     @Test
     void aFunctionWithoutANextTimeNeverRuns() {
-        assertThat(JobSpec.of("job", time -> null, UTC).nextAfter(0)).isEqualTo(Long.MAX_VALUE);
+        assertThat(JobSpec.of("job", time -> null, "times", UTC).nextAfter(0)).isEqualTo(Long.MAX_VALUE);
     }
 }

@@ -284,7 +284,7 @@ class JobOperationsIT extends RecipeSuite {
         AtomicBoolean ran = new AtomicBoolean();
 
         job.complete(DistributedScheduler.on(client, path, "a")
-                .schedule(JobSpec.of("job", times, ZoneOffset.UTC), run -> ran.set(true)));
+                .schedule(JobSpec.of("job", times, "times", ZoneOffset.UTC), run -> ran.set(true)));
 
         await().atMost(LIMIT).until(() -> !get(job).history().isEmpty());
         get(get(job).closeAsync());

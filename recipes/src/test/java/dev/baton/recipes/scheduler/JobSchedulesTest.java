@@ -48,7 +48,7 @@ class JobSchedulesTest {
     }
 
     private static JobSpec function(String cron) {
-        return JobSpec.of("job", new Cron(cron)::nextAfter, ZoneOffset.UTC);
+        return JobSpec.of("job", new Cron(cron)::nextAfter, "times", ZoneOffset.UTC);
     }
 
     static Stream<Arguments> changes() {
@@ -218,7 +218,7 @@ class JobSchedulesTest {
     @Test
     @Timeout(value = 20, threadMode = ThreadMode.SEPARATE_THREAD)
     void aScheduleFunctionThatOutrunsEveryClockChangeDoesNotBlockTheJob() {
-        new Instance(JobSpec.of("job", time -> time.plusYears(1), ZoneId.of("Europe/Berlin")));
+        new Instance(JobSpec.of("job", time -> time.plusYears(1), "times", ZoneId.of("Europe/Berlin")));
 
         assertThat(locked).isFalse();
     }
@@ -232,7 +232,7 @@ class JobSchedulesTest {
             }
             return cron.nextAfter(time);
         };
-        return JobSpec.of("job", times, ZoneOffset.UTC);
+        return JobSpec.of("job", times, "times", ZoneOffset.UTC);
     }
 
     private JobStatus status() {

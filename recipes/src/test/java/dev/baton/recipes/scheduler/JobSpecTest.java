@@ -19,7 +19,7 @@ class JobSpecTest {
     @Test
     void aFunctionGivesTheLocalTimes() {
         JobSpec job =
-                JobSpec.of("report", time -> time.toLocalDate().plusDays(1).atStartOfDay(), ZoneOffset.ofHours(2));
+                JobSpec.of("report", time -> time.toLocalDate().plusDays(1).atStartOfDay(), "times", ZoneOffset.ofHours(2));
         assertThat(job.nextAfter(0)).isEqualTo(Duration.ofHours(22).toMillis());
     }
 
@@ -29,9 +29,9 @@ class JobSpecTest {
      */
     @Test
     void aFunctionThatFailsOrDoesNotAdvanceHasNoTimes() {
-        assertThat(JobSpec.of("report", time -> time, ZoneOffset.UTC).nextAfter(0))
+        assertThat(JobSpec.of("report", time -> time, "times", ZoneOffset.UTC).nextAfter(0))
                 .isEqualTo(Long.MAX_VALUE);
-        assertThat(JobSpec.of("report", time -> time.plusYears(Integer.MAX_VALUE), ZoneOffset.UTC)
+        assertThat(JobSpec.of("report", time -> time.plusYears(Integer.MAX_VALUE), "times", ZoneOffset.UTC)
                         .nextAfter(0))
                 .isEqualTo(Long.MAX_VALUE);
     }
@@ -47,6 +47,7 @@ class JobSpecTest {
                 time -> {
                     throw new NoClassDefFoundError("calendar");
                 },
+"times",
                 ZoneOffset.UTC);
 
         assertThat(spec.nextAfter(0)).isEqualTo(Long.MAX_VALUE);

@@ -7,7 +7,7 @@ import dev.baton.client.internal.SafeLogger;
 import dev.baton.recipes.HealthCheck;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,7 +21,7 @@ public final class HealthChecker {
 
     private final RecipeContext context;
     private final HealthCheck check;
-    private final BooleanSupplier healthy;
+    private final Callable<Boolean> healthy;
     private final Object subject;
     private final Consumer<Boolean> results;
     private Timer next = Timer.NONE;
@@ -55,7 +55,7 @@ public final class HealthChecker {
     /** Runs a check, and schedules the next one when it has returned. */
     public void start() {
         CompletableFuture<Boolean> timedOut = new CompletableFuture<>();
-        CompletableFuture<Boolean> result = context.offload(healthy::getAsBoolean, timedOut);
+        CompletableFuture<Boolean> result = context.offload(() -> Objects.requireNonNull(healthy.call(), "the health check returned null"), timedOut);
         context.onTimeout(result, check.timeout(), () -> {
             timedOut.complete(true);
             failed("health check took longer than " + Durations.format(check.timeout()) + " of={}", null);

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 public record ZnodeHold(BatonClient client, String recipePath, String holderPath, long fencingToken)
         implements ExclusiveHold {
     @Override
-    public String path() {
+    public String serverPath() {
         return RecipeContext.of(client).serverPath(recipePath);
     }
 

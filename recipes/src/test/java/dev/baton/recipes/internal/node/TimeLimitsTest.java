@@ -110,7 +110,7 @@ class TimeLimitsTest {
                 of(
                         "shared limit",
                         LockTimeoutException.class,
-                        c -> DistributedSemaphore.on(c, PATH, "/n", 1).start().acquireAsync(BRIEF)),
+                        c -> DistributedSemaphore.on(c, PATH, "/n", 1).acquireAsync(BRIEF)),
                 of(
                         "double barrier",
                         DeadlineExceededException.class,

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.group.GroupView;
 import dev.baton.recipes.group.GroupViewOptions;
-import dev.baton.recipes.group.Membership;
+import dev.baton.recipes.group.GroupMembership;
 import dev.baton.recipes.group.Partition;
 import dev.baton.recipes.group.PartitionAssigner;
 import dev.baton.recipes.group.PartitionAssignerOptions;
@@ -34,7 +34,7 @@ final class GroupExamples {
     void group() throws InterruptedException {
         // tag::group[]
         ProcessGroup workers = ProcessGroup.on(client, "/groups/workers");
-        Membership mine = workers.join("worker-1", "10.0.0.7".getBytes(UTF_8));
+        GroupMembership mine = workers.join("worker-1", "10.0.0.7".getBytes(UTF_8));
         GroupView view = workers.view();
         view.addListener(members -> System.out.println(members.ids())); // the current members first, then each change
         // end::group[]

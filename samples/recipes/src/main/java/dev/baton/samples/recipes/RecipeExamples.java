@@ -1,5 +1,6 @@
 package dev.baton.samples.recipes;
 
+import dev.baton.recipes.lock.MultiLockHandle;
 import dev.baton.client.BatonClient;
 import dev.baton.client.Transaction;
 import dev.baton.recipes.HealthCheck;
@@ -151,7 +152,7 @@ final class RecipeExamples {
         // tag::multi[]
         MultiLock both =
                 MultiLock.of(List.of(Mutex.on(client, "/locks/accounts/17"), Mutex.on(client, "/locks/accounts/4")));
-        try (LockHandle lock = both.acquire(Duration.ofSeconds(10))) {
+        try (MultiLockHandle lock = both.acquire(Duration.ofSeconds(10))) {
             store.write(lock.fencingToken("/locks/accounts/17"), "a transfer from account 17");
         }
         // end::multi[]
@@ -178,8 +179,7 @@ final class RecipeExamples {
 
     void semaphore() throws InterruptedException {
         // tag::semaphore[]
-        DistributedSemaphore reports = DistributedSemaphore.on(client, "/limits/reports", "/limits/reports-max", 3)
-                .start();
+        DistributedSemaphore reports = DistributedSemaphore.on(client, "/limits/reports", "/limits/reports-max", 3);
         try (LockHandle permits = reports.acquire(Duration.ofSeconds(10))) {
             store.read();
         }

@@ -263,7 +263,7 @@ final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource, Sma
                 .forEach(listener -> recipes().forEach(listener::onStarted));
     }
 
-    private void run(Job job, JobContext run) throws InterruptedException {
+    private void run(Job job, JobContext run) throws Exception {
         Observation observation = Observation.createNotStarted("baton.job.run", observations.get())
                 .contextualName("run job " + job.name())
                 .lowCardinalityKeyValue("job", job.name());
@@ -274,7 +274,7 @@ final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource, Sma
                 observation.observeChecked(() -> invoke(job, observation));
                 return null;
             });
-        } catch (InterruptedException | RuntimeException | Error e) {
+        } catch (Exception | Error e) {
             throw e;
         } catch (Throwable e) {
             throw new UndeclaredThrowableException(e, e.toString());

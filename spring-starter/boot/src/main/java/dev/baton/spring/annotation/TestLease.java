@@ -1,5 +1,7 @@
 package dev.baton.spring.annotation;
 
+import dev.baton.recipes.ExclusiveHold;
+import java.util.List;
 import dev.baton.client.Transaction;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.recipes.FencedLease;
@@ -46,6 +48,12 @@ public final class TestLease implements FencedLease, AutoCloseable {
     @Override
     public long fencingToken() {
         return fencingToken;
+    }
+
+    /** Always throws an {@link IllegalStateException}, because a fence cannot confirm a lease without a znode. */
+    @Override
+    public List<ExclusiveHold> exclusiveHolds() {
+        throw new IllegalStateException("cannot fence a TestLease; use a real lock, for example with @BatonTest");
     }
 
     @Override

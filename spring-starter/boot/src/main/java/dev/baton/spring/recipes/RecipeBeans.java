@@ -1,7 +1,7 @@
 package dev.baton.spring.recipes;
 
 import dev.baton.recipes.discovery.ServiceRegistration;
-import dev.baton.recipes.group.Membership;
+import dev.baton.recipes.group.GroupMembership;
 import dev.baton.recipes.group.PartitionAssigner;
 import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.recipes.queue.WorkQueueConsumer;
@@ -42,7 +42,7 @@ final class RecipeBeans implements RecipeSource {
         found.add(LeaderLatch.class, LeaderLatch::closeAsync);
         found.addGraceful(ScheduledJob.class, ScheduledJob::closeAsync);
         found.add(PartitionAssigner.class, PartitionAssigner::closeAsync);
-        found.add(Membership.class, Membership::closeAsync);
+        found.add(GroupMembership.class, GroupMembership::closeAsync);
         found.add(ServiceRegistration.class, ServiceRegistration::closeAsync);
         found.addGraceful(WorkQueueConsumer.class, WorkQueueConsumer::closeAsync);
         if (restart && !found.recipes.isEmpty()) {

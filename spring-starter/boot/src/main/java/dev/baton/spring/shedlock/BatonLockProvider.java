@@ -94,7 +94,7 @@ public final class BatonLockProvider implements ExtensibleLockProvider {
         } catch (NoNodeException e) {
             return true;
         }
-        return client.exists(handle.path())
+        return client.exists(handle.participantPath())
                 .filter(own -> own.ctime() >= MinimumCleaner.endOf(minimum))
                 .isPresent();
     }

@@ -123,7 +123,7 @@ final class MinimumCleaner {
         }
         try (LockHandle lock = acquired.get()) {
             // As when acquiring a task's lock, only the server's clock decides whether lockAtLeastFor has elapsed.
-            long now = client.getData(lock.path()).stat().ctime();
+            long now = client.getData(lock.participantPath()).stat().ctime();
             long next = MAX_DELAY_MILLIS;
             for (String name : names) {
                 next = Math.min(next, deleteIfOver(prefix + name, now, lock));

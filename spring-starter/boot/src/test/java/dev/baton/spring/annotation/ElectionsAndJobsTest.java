@@ -188,7 +188,7 @@ class ElectionsAndJobsTest {
 
         @ClusterLock(name = "stock")
         public String lock() {
-            return ((LockHandle) CurrentLease.get()).path();
+            return ((LockHandle) CurrentLease.get()).participantPath();
         }
     }
 
@@ -320,7 +320,7 @@ class ElectionsAndJobsTest {
                     .getPropertySources()
                     .addFirst(new MapPropertySource("refresh", Map.of("election", "second")));
             List<String> paths = new ArrayList<>();
-            application.getBean(LazyLeader.class).run(() -> paths.add(((Leadership) CurrentLease.get()).path()));
+            application.getBean(LazyLeader.class).run(() -> paths.add(((Leadership) CurrentLease.get()).participantPath()));
             assertThat(paths).singleElement().asString().startsWith("/scopes/lazy/leaders/first/");
         }
     }

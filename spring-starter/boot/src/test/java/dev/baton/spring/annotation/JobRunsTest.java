@@ -461,7 +461,7 @@ class JobRunsTest {
                 leadership.ended().get();
 
                 assertThat(call(kind).apply(leader).get()).as("a skipped call").isNull();
-                assertThat(other.exists(leadership.path())).isPresent();
+                assertThat(other.exists(leadership.participantPath())).isPresent();
                 work.result().complete("done");
                 assertThat(result.get()).isEqualTo("done");
                 assertThat(next.await(PATIENCE)).isTrue();
@@ -476,7 +476,7 @@ class JobRunsTest {
             CompletableFuture<String> result = call(kind).apply(context.getBean(Leader.class));
             Work work = works.next();
 
-            other.delete(((Leadership) work.lease()).path());
+            other.delete(((Leadership) work.lease()).participantPath());
 
             soon().until(work.result()::isCancelled);
             assertThatThrownBy(result::get).hasCauseInstanceOf(LockLostException.class);

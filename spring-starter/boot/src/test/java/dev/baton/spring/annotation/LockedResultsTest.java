@@ -189,7 +189,7 @@ class LockedResultsTest {
     void aChangedPropertyDoesNotRenameALock() {
         set("lock.name", "second");
 
-        assertThat(((LockHandle) service.named()).path()).startsWith("/locks/first/");
+        assertThat(((LockHandle) service.named()).participantPath()).startsWith("/locks/first/");
     }
 
     @Test
@@ -286,7 +286,7 @@ class LockedResultsTest {
                 .onErrorResume(LockLostException.class, e -> Mono.just(thread()))
                 .toFuture();
 
-        client.delete(held.get().path());
+        client.delete(held.get().participantPath());
 
         assertThat(List.of(outcome.get(), cancelled.get(20, TimeUnit.SECONDS)))
                 .noneMatch(thread -> thread.contains("baton"));

@@ -58,7 +58,7 @@ public final class LocksCommand implements Callable<Integer> {
          */
         @Nullable
         String heldSince(Function<Instant, String> format) {
-            boolean neverWaited = holder.path().endsWith("0000000000") || holder.fencingToken() == childrenZxid;
+            boolean neverWaited = holder.participantPath().endsWith("0000000000") || holder.fencingToken() == childrenZxid;
             return neverWaited ? format.apply(holder.since()) : null;
         }
 
@@ -137,7 +137,7 @@ public final class LocksCommand implements Callable<Integer> {
                 .field("service", held -> held.owner(LockOwner::service))
                 .field("instance", held -> held.owner(LockOwner::instance))
                 .field("fencingToken", held -> held.holder().fencingToken())
-                .field("znode", held -> held.holder().path());
+                .field("znode", held -> held.holder().participantPath());
     }
 
     static String ago(Instant since) {

@@ -57,7 +57,7 @@ class ApiConventionsTest {
     /**
      * Methods that wait but take no timeout, because they run a task that may wait or take their timeouts from a plan.
      */
-    private static final Set<String> WAITING_WITHOUT_DURATION = Set.of("LockHandle.run", "ConfigStore.rollOut");
+    private static final Set<String> WAITING_WITHOUT_DURATION = Set.of("LockHandle.run", "MultiLockHandle.run", "ConfigStore.rollOut");
 
     private static final int OPTIONS_IN_CONSTRUCTOR_MAX = 2;
 

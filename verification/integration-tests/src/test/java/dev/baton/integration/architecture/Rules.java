@@ -35,13 +35,13 @@ final class Rules {
             // A lease and its listeners must not depend on the event loop.
             "HeldNode",
             "CohortHandle",
-            "MultiHandle",
+            "CompositeHandle",
             "WorkItem",
             "LeaseWatchdog",
             "Listeners",
             "LeaderEvents",
             // These classes run user code on separate threads, and may interrupt it.
-            "LockContext",
+            "TaskContext",
             "LeaderTaskRunner",
             "WorkQueueConsumer",
             // These classes can complete a call directly on the caller's thread.

@@ -11,7 +11,8 @@ import java.util.Set;
 /**
  * Checks that a method does not declare Exception or Throwable. Declaring a type variable is allowed, since the
  * caller's function determines the actual type. The check uses reflection for that case, because the erased signature
- * shows only the variable's bound.
+ * shows only the variable's bound. The method of a functional interface is exempt, because the application implements
+ * it and Baton calls it.
  */
 final class ThrowsNothingGeneral extends ArchCondition<JavaMethod> {
     private static final Set<String> GENERAL = Set.of("java.lang.Exception", "java.lang.Throwable");
@@ -23,7 +24,8 @@ final class ThrowsNothingGeneral extends ArchCondition<JavaMethod> {
     @Override
     public void check(JavaMethod method, ConditionEvents events) {
         boolean ok = method.getModifiers().contains(JavaModifier.BRIDGE)
-                || method.getExceptionTypes().stream().noneMatch(type -> GENERAL.contains(type.getName()))
+                || method.getModifiers().contains(JavaModifier.ABSTRACT) && method.getOwner().isAnnotatedWith(FunctionalInterface.class)
+ || method.getExceptionTypes().stream().noneMatch(type -> GENERAL.contains(type.getName()))
                 || Arrays.stream(method.reflect().getGenericExceptionTypes())
                         .noneMatch(type -> GENERAL.contains(type.getTypeName()));
         events.add(

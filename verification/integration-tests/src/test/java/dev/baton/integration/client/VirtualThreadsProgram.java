@@ -140,10 +140,11 @@ final class VirtualThreadsProgram {
         for (FencedLock lock : List.of(
                 mutex,
                 CohortLock.of(mutex, 8),
-                MultiLock.of(List.of(mutex, Mutex.on(client, "/other"))),
                 DistributedReadWriteLock.on(client, "/shared").writeLock())) {
             waitsFor(lock.toString(), () -> lock.acquire(LIMIT).release(), lock.acquire(LIMIT)::release);
         }
+        MultiLock both = MultiLock.of(List.of(mutex, Mutex.on(client, "/other")));
+        waitsFor(both.toString(), () -> both.acquire(LIMIT).release(), both.acquire(LIMIT)::release);
         CountDownLatch end = new CountDownLatch(1);
         waitsFor("withLock", () -> mutex.withLock(LIMIT, lock -> true), mutex.acquire(LIMIT)::release);
         try (LockHandle held = mutex.acquire(LIMIT)) {
@@ -168,7 +169,7 @@ final class VirtualThreadsProgram {
         waitsFor("JavaLock", lockAndUnlock, unlock::countDown);
         owner.join();
         DistributedSemaphore permits =
-                DistributedSemaphore.on(client, "/permits", 1).start();
+                DistributedSemaphore.on(client, "/permits", 1);
         waitsFor("semaphore", () -> permits.acquire(LIMIT).release(), permits.acquire(LIMIT)::release);
     }
 
@@ -201,7 +202,7 @@ final class VirtualThreadsProgram {
         assertThatThrownBy(waiter::join).hasCauseInstanceOf(InterruptedException.class);
 
         Running task = waiting("task", () -> held.run(lock -> new CountDownLatch(1).await(1, TimeUnit.HOURS)));
-        client.delete(held.path());
+        client.delete(held.participantPath());
         assertThatThrownBy(task::join).hasCauseInstanceOf(LockLostException.class);
         mutex.acquire(LIMIT).release(); // proves that the interrupted waiter left no znode behind
     }

@@ -2,7 +2,7 @@ package dev.baton.simulation.recipe;
 
 import dev.baton.recipes.group.GroupMember;
 import dev.baton.recipes.group.GroupView;
-import dev.baton.recipes.group.Membership;
+import dev.baton.recipes.group.GroupMembership;
 import dev.baton.recipes.group.ProcessGroup;
 import dev.baton.recipes.node.PersistentNode;
 import dev.baton.simulation.client.SimClient;
@@ -20,7 +20,7 @@ final class GroupWorkload extends RecipeProgram implements MembershipChecker.Vie
     private final Map<String, Long> tokens = new HashMap<>();
     private @Nullable ProcessGroup group;
     private @Nullable GroupView view;
-    private @Nullable Membership membership;
+    private @Nullable GroupMembership membership;
     private @Nullable PersistentNode kept;
     private boolean leaving;
 
@@ -55,7 +55,7 @@ final class GroupWorkload extends RecipeProgram implements MembershipChecker.Vie
 
     private void join(ProcessGroup now) {
         leaving = false;
-        Membership made = now.join(id(), new byte[] {0});
+        GroupMembership made = now.join(id(), new byte[] {0});
         membership = made;
         made.joined().thenAccept(done -> recipeWorkloads.reached(CoveragePoint.RECIPE_MEMBER_JOINED));
     }
@@ -63,7 +63,7 @@ final class GroupWorkload extends RecipeProgram implements MembershipChecker.Vie
     @Override
     void deed() {
         ProcessGroup all = group;
-        Membership now = membership;
+        GroupMembership now = membership;
         if (all == null || now == null || leaving) {
             return;
         }
@@ -102,7 +102,7 @@ final class GroupWorkload extends RecipeProgram implements MembershipChecker.Vie
 
     @Override
     void stop() {
-        Membership now = membership;
+        GroupMembership now = membership;
         GroupView seen = view;
         PersistentNode own = kept;
         if (now != null && seen != null && own != null) {

@@ -81,7 +81,7 @@ final class LeaderWorkload extends RecipeProgram {
                     this,
                     leadership);
             ViolationError.unless(
-                    !recipeWorkloads.exists(leadership.path(), leadership.fencingToken())
+                    !recipeWorkloads.exists(leadership.participantPath(), leadership.fencingToken())
                             || leadership.fencingToken() > election.newestWork,
                     "G16",
                     "%s ran its task in term %x after a task of term %x",
@@ -114,12 +114,12 @@ final class LeaderWorkload extends RecipeProgram {
         ViolationError.unless(leading == null, "G16", "%s was elected while it was already the leader", this);
         Hold hold = new Hold(
                         this,
-                        leadership.path(),
+                        leadership.participantPath(),
                         leadership.fencingToken(),
                         1,
                         leadership::isHeld,
-                        () -> recipeWorkloads.exists(leadership.path(), leadership.fencingToken()))
-                .at(leadership.path());
+                        () -> recipeWorkloads.exists(leadership.participantPath(), leadership.fencingToken()))
+                .at(leadership.participantPath());
         leading = hold;
         election.holderChecker.admitted(TERM, hold);
     }

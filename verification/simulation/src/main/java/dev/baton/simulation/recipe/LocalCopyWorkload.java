@@ -164,8 +164,7 @@ public final class LocalCopyWorkload implements RestoreWorkload {
                         NearCache.on(client, ROOT).start(),
                         NodeValue.on(client, FIRST, NUMBER).start(),
                         ProcessGroup.on(client, ROOT).view(),
-                        DistributedSemaphore.on(client, ROOT + "-permits", FIRST, NO_LIMIT)
-                                .start());
+                        DistributedSemaphore.on(client, ROOT + "-permits", FIRST, NO_LIMIT));
                 act(client, DistributedCounter.on(client, COUNTER));
             });
         }

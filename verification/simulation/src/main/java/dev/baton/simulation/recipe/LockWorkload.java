@@ -1,5 +1,11 @@
 package dev.baton.simulation.recipe;
 
+import java.util.stream.Stream;
+import java.util.function.Supplier;
+import java.util.function.Function;
+import java.util.function.Consumer;
+import dev.baton.recipes.LostReason;
+import dev.baton.recipes.lock.MultiLockHandle;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.recipes.lock.CohortLock;
 import dev.baton.recipes.lock.DistributedReadWriteLock;
@@ -85,23 +91,22 @@ final class LockWorkload extends KeyedProgram {
         }
         Mutex a = locks.first();
         Mutex b = locks.second();
-        List<String> first = List.of(name);
         switch (recipeWorkloads.recipe) {
             case READ_WRITE_LOCK -> {
                 boolean writes = random.oneIn(2);
                 DistributedReadWriteLock shared = locks.readWrite();
-                contend(locks, writes ? shared.writeLock() : shared.readLock(), first, writes ? WHOLE : 1);
+                contend(locks, writes ? shared.writeLock() : shared.readLock(), name, writes ? WHOLE : 1);
             }
             case MULTI_LOCK -> {
                 switch (random.nextInt(4)) {
-                    case 0 -> contend(locks, a, first, WHOLE);
-                    case 1 -> contend(locks, b, List.of(name + SECOND), WHOLE);
-                    default -> contend(locks, MultiLock.of(List.of(b, a)), List.of(name, name + SECOND), WHOLE);
+                    case 0 -> contend(locks, a, name, WHOLE);
+                    case 1 -> contend(locks, b, name + SECOND, WHOLE);
+                    default -> contendForBoth(locks);
                 }
             }
-            case COHORT_LOCK -> contend(locks, locks.cohort(), first, WHOLE);
+            case COHORT_LOCK -> contend(locks, locks.cohort(), name, WHOLE);
             default -> {
-                contend(locks, a, first, WHOLE);
+                contend(locks, a, name, WHOLE);
                 if (recipeWorkloads.recipe == Recipe.MUTEX && random.oneIn(6)) {
                     track(a.requestRevocationAsync());
                 }
@@ -109,20 +114,47 @@ final class LockWorkload extends KeyedProgram {
         }
     }
 
-    private void contend(Locks locks, FencedLock lock, List<String> names, int weight) {
+    private void contend(Locks locks, FencedLock lock, String name, int weight) {
         long since = recipeWorkloads.context.now();
+        acquire(
+                lock::tryAcquireAsync,
+                lock::acquireAsync,
+                this::checkHandOver,
+                handle -> held(locks, handle, name, weight, since));
+    }
+
+    private void contendForBoth(Locks locks) {
+        long since = recipeWorkloads.context.now();
+        MultiLock both = MultiLock.of(List.of(locks.second(), locks.first()));
+        acquire(both::tryAcquireAsync, both::acquireAsync, handle -> {}, handle -> {
+            List<Hold> mine = Stream.of(locks.name(), locks.name() + SECOND)
+                    .map(name -> admit(name, holdOfPart(handle, name), since))
+                    .toList();
+            follow(locks, handle.lost(), mine);
+            soon(2, () -> release(handle::releaseAsync, mine));
+        });
+    }
+
+    /**
+     * Acquires a lock with or without waiting.
+     *
+     * @param granted runs at the moment of the grant
+     * @param held runs when the user's callback would
+     */
+    private <H> void acquire(
+            Supplier<CompletableFuture<Optional<H>>> withoutWaiting,
+            Function<Duration, CompletableFuture<H>> waiting,
+            Consumer<H> granted,
+            Consumer<H> held) {
         if (random.oneIn(5)) {
-            CompletableFuture<Optional<LockHandle>> attempt = lock.tryAcquireAsync();
-            CallbackFuture.sourceOf(attempt).thenAccept(found -> found.ifPresent(this::checkHandOver));
-            track(
-                    attempt,
-                    found -> found.ifPresent(handle -> held(locks, handle, names, weight, since)),
-                    this::checkFailure);
+            CompletableFuture<Optional<H>> attempt = withoutWaiting.get();
+            CallbackFuture.sourceOf(attempt).thenAccept(found -> found.ifPresent(granted));
+            track(attempt, found -> found.ifPresent(held), this::checkFailure);
             return;
         }
-        CompletableFuture<LockHandle> call = lock.acquireAsync(patience());
-        CallbackFuture.sourceOf(call).thenAccept(this::checkHandOver);
-        track(call, handle -> held(locks, handle, names, weight, since), error -> {
+        CompletableFuture<H> call = waiting.apply(patience());
+        CallbackFuture.sourceOf(call).thenAccept(granted);
+        track(call, held, error -> {
             checkFailure(error);
             if (error instanceof LockTimeoutException) {
                 recipeWorkloads.reached(CoveragePoint.RECIPE_LOCK_TIMEOUT);
@@ -130,7 +162,24 @@ final class LockWorkload extends KeyedProgram {
         });
     }
 
-    private void held(Locks locks, LockHandle handle, List<String> names, int weight, long since) {
+    private void held(Locks locks, LockHandle handle, String name, int weight, long since) {
+        List<Hold> mine = List.of(admit(name, holdOf(handle, weight), since));
+        follow(locks, handle.lost(), mine);
+        soon(2, () -> finished(locks, handle, mine, weight));
+    }
+
+    private Hold admit(String name, Hold hold, long since) {
+        if (recipeWorkloads.recipe != Recipe.COHORT_LOCK) {
+            // The start of the wait is not recorded for a cohort lock, whose waiting time includes waiting for other
+            // threads of the same process.
+            hold.since(since);
+        }
+        holderChecker.admitted(name, hold);
+        return hold;
+    }
+
+    /** Records an acquisition, and ends its holds if it is lost. */
+    private void follow(Locks locks, CompletableFuture<LostReason> lost, List<Hold> mine) {
         admitted(locks.name());
         recipeWorkloads.reached(
                 switch (recipeWorkloads.recipe) {
@@ -140,22 +189,10 @@ final class LockWorkload extends KeyedProgram {
                     case LIMITED_LOCK -> CoveragePoint.RECIPE_LIMITED_HELD;
                     default -> CoveragePoint.RECIPE_MUTEX_HELD;
                 });
-        List<Hold> mine = new ArrayList<>();
-        for (String name : names) {
-            Hold hold = holdOf(handle, name, weight, names.size() > 1);
-            if (recipeWorkloads.recipe != Recipe.COHORT_LOCK) {
-                // The start of the wait is not recorded for a cohort lock, whose waiting time includes waiting for
-                // other threads of the same process.
-                hold.since(since);
-            }
-            mine.add(hold);
-            holderChecker.admitted(name, hold);
-        }
-        handle.lost().thenAccept(reason -> {
+        lost.thenAccept(reason -> {
             recipeWorkloads.reached(CoveragePoint.RECIPE_LOCK_LOST);
             mine.forEach(Hold::end);
         });
-        soon(2, () -> finished(locks, handle, mine, weight));
     }
 
     /**
@@ -175,24 +212,18 @@ final class LockWorkload extends KeyedProgram {
         cohortToken = handle.fencingToken();
     }
 
-    /**
-     * Returns the hold for one lock. A part of a multi-lock is identified by its fencing token, because the handle does
-     * not expose that part's znode.
-     */
-    private Hold holdOf(LockHandle handle, String name, int weight, boolean part) {
+    /** A part of a multi-lock is identified by its fencing token, because the handle does not expose its znode. */
+    private Hold holdOfPart(MultiLockHandle handle, String name) {
         String lock = root + "/" + name;
         long token = handle.fencingToken(lock);
-        if (part) {
-            return new Hold(
-                    this,
-                    name + "/" + token,
-                    token,
-                    weight,
-                    handle::isHeld,
-                    () -> recipeWorkloads.existsBelow(lock, token));
-        }
+        return new Hold(
+                this, name + "/" + token, token, WHOLE, handle::isHeld, () -> recipeWorkloads.existsBelow(lock, token));
+    }
+
+    private Hold holdOf(LockHandle handle, int weight) {
+        long token = handle.fencingToken();
         // A downgraded lock keeps the writer's token, so the token does not identify its znode.
-        String node = handle.path();
+        String node = handle.participantPath();
         return new Hold(
                         this,
                         node,
@@ -210,16 +241,16 @@ final class LockWorkload extends KeyedProgram {
                     reader -> {
                         recipeWorkloads.reached(CoveragePoint.RECIPE_DOWNGRADED);
                         mine.forEach(Hold::yield);
-                        held(locks, reader, List.of(locks.name()), 1, recipeWorkloads.context.now());
+                        held(locks, reader, locks.name(), 1, recipeWorkloads.context.now());
                     },
-                    error -> release(handle, mine));
+                    error -> release(handle::releaseAsync, mine));
         } else {
-            release(handle, mine);
+            release(handle::releaseAsync, mine);
         }
     }
 
-    private void release(LockHandle handle, List<Hold> mine) {
+    private void release(Supplier<CompletableFuture<Void>> release, List<Hold> mine) {
         mine.forEach(Hold::end);
-        track(handle.releaseAsync());
+        track(release.get());
     }
 }

@@ -40,7 +40,6 @@ final class SemaphoreWorkload extends KeyedProgram {
         begunZxid = recipeWorkloads.historyChecker.lastZxid();
         semaphore = sharedLimitHistory != null
                 ? DistributedSemaphore.on(client(), root + "/" + FIXED_NAME, root + "/limit", most)
-                        .start()
                 : DistributedSemaphore.on(client(), root + "/" + FIXED_NAME, most);
     }
 
@@ -99,7 +98,7 @@ final class SemaphoreWorkload extends KeyedProgram {
 
     /** Returns the znodes of the permits. A handle's string form lists all of them, but its path is only the newest. */
     private List<String> pathsOf(LockHandle permits) {
-        List<String> paths = Pattern.compile(Pattern.quote(ZnodePath.parent(permits.path())) + "/\\S+")
+        List<String> paths = Pattern.compile(Pattern.quote(ZnodePath.parent(permits.participantPath())) + "/\\S+")
                 .matcher(permits.toString())
                 .results()
                 .map(MatchResult::group)

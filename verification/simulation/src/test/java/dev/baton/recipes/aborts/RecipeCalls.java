@@ -1,5 +1,6 @@
 package dev.baton.recipes.aborts;
 
+import static org.assertj.core.api.Assertions.fail;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -29,7 +30,7 @@ import dev.baton.recipes.discovery.ServiceDiscovery;
 import dev.baton.recipes.discovery.ServiceInstance;
 import dev.baton.recipes.discovery.ServiceRegistration;
 import dev.baton.recipes.discovery.ServiceType;
-import dev.baton.recipes.group.Membership;
+import dev.baton.recipes.group.GroupMembership;
 import dev.baton.recipes.group.Partition;
 import dev.baton.recipes.group.PartitionAssigner;
 import dev.baton.recipes.group.PartitionAssignerOptions;
@@ -122,9 +123,20 @@ public final class RecipeCalls {
         lock(
                 "write",
                 (client, path) -> DistributedReadWriteLock.on(client, path).writeLock());
-        lock(
-                "MultiLock.acquire MultiLock.tryAcquire",
-                (client, path) -> MultiLock.of(List.of(Mutex.on(client, path), Mutex.on(client, path + "2"))));
+        Maker<MultiLock> both = c -> MultiLock.of(List.of(Mutex.on(c.client, c.path), Mutex.on(c.client, c.path + "2")));
+        add("MultiLock.acquire, free", both, (c, m) -> c.is(() -> m.acquire(c.timeout), () -> m.acquireAsync(c.timeout)));
+        add("MultiLock.tryAcquire, free", both, (c, m) -> c.is(m::tryAcquire, m::tryAcquireAsync));
+        add("MultiLock.tryAcquire, held", c -> {
+            MultiLock lock = both.make(c);
+            c.is(() -> lock.tryAcquire(c.timeout), () -> lock.tryAcquireAsync(c.timeout))
+                    .unblockedBy(Mutex.on(c.other, c.path + "2").acquire(LIMIT)::release);
+        });
+        add("MultiLock.withLock", c -> {
+            MultiLock lock = both.make(c);
+            c.is(() -> lock.withLock(c.timeout, locks -> fail("the task has started")), null)
+                    .unblockedBy(Mutex.on(c.other, c.path + "2").acquire(LIMIT)::release);
+        });
+        add("MultiLockHandle.release", c -> c.is(null, both.make(c).acquire(LIMIT)::releaseAsync));
         lock("CohortLock.acquire CohortLock.tryAcquire", (client, path) -> CohortLock.of(Mutex.on(client, path), 3));
         add(
                 "FencedLock.withLock",
@@ -879,8 +891,8 @@ public final class RecipeCalls {
         });
 
         Maker<ProcessGroup> group = c -> ProcessGroup.on(c.client, c.path);
-        Maker<Membership> member = c -> {
-            Membership membership = group.make(c).join("a", DATA);
+        Maker<GroupMembership> member = c -> {
+            GroupMembership membership = group.make(c).join("a", DATA);
             membership.awaitJoined(LIMIT);
             return membership;
         };
@@ -892,18 +904,18 @@ public final class RecipeCalls {
                                 () -> c.recipe(g.view()).ready())
                         .createsRecipe());
         add(
-                "Membership.awaitJoined Membership.joined",
+                "GroupMembership.awaitJoined GroupMembership.joined",
                 group,
                 (c, g) -> c.is(
                                 () -> c.recipe(g.join("a", DATA)).awaitJoined(c.timeout),
                                 () -> c.recipe(g.join("a", DATA)).joined())
                         .createsRecipe());
         add(
-                "Membership.setData",
+                "GroupMembership.setData",
                 member,
                 (c, m) -> c.isVoid(() -> m.setData(new byte[2]), () -> m.setDataAsync(new byte[2]))
                         .recipe(m));
-        add("Membership.close", member, (c, m) -> c.is(null, m::closeAsync));
+        add("GroupMembership.close", member, (c, m) -> c.is(null, m::closeAsync));
         add("PartitionAssigner.close", c -> {
             var assigner = PartitionAssigner.join(
                     c.client, c.path, List.of("p"), PartitionAssignerOptions.of("a"), new PartitionListener() {

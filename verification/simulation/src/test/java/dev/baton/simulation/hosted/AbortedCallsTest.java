@@ -32,15 +32,17 @@ class AbortedCallsTest {
             // These methods are implemented by the application.
             "Task.run",
             "LockedTask.run",
-            "LeaderTask.lead",
-            "JobTask.run",
+            "MultiLockedTask.run",
             "ItemHandler.handle",
             // These methods only run application code, on the caller's thread or through its future.
             "LockHandle.run",
+            "MultiLockHandle.run",
             "LoadBalancer.call",
             // These methods only deliver notifications.
             "LockHandle.lost",
             "LockHandle.revocationRequested",
+            "MultiLockHandle.lost",
+            "MultiLockHandle.revocationRequested",
             "Leadership.ended");
 
     /** All cases take about ten minutes. Shorter runs test only the queues, where an abort can lose data, and jobs, whose lock parent shares its ancestors with permanent znodes. */

@@ -14,7 +14,7 @@ import dev.baton.recipes.barrier.DoubleBarrierEntry;
 import dev.baton.recipes.discovery.LoadBalancer;
 import dev.baton.recipes.discovery.ServiceDiscovery;
 import dev.baton.recipes.discovery.ServiceInstance;
-import dev.baton.recipes.group.Membership;
+import dev.baton.recipes.group.GroupMembership;
 import dev.baton.recipes.group.ProcessGroup;
 import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.recipes.leader.LeaderOptions;
@@ -171,7 +171,7 @@ final class WithBaton {
     void groupMember() {
         // tag::groupMember[]
         ProcessGroup group = ProcessGroup.on(client, "/groups/shops");
-        Membership member = group.join("berlin", new byte[0]);
+        GroupMembership member = group.join("berlin", new byte[0]);
         group.view().addListener(members -> shop.log("members: " + members.ids()));
         // end::groupMember[]
         shop.awaitShutdown();

@@ -1,5 +1,6 @@
 package dev.baton.spring.interop.features;
 
+import dev.baton.recipes.lock.MultiLockHandle;
 import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
 import dev.baton.recipes.atomic.DistributedCounter;
@@ -71,7 +72,7 @@ class WithBaton {
     void multiLock() throws InterruptedException {
         // tag::multiLock[]
         MultiLock both = MultiLock.of(List.of(Mutex.on(client, "/locks/berlin"), Mutex.on(client, "/locks/paris")));
-        try (LockHandle lock = both.acquire(Duration.ofSeconds(10))) {
+        try (MultiLockHandle lock = both.acquire(Duration.ofSeconds(10))) {
             orders.moveStock();
         }
         // end::multiLock[]

@@ -24,13 +24,13 @@ import java.util.concurrent.CompletableFuture;
  *   <li><b>If the outcome of a request is unknown</b>, the client reads the znode's owner to find out.
  * </ul>
  */
-public final class Membership implements AutoCloseable {
+public final class GroupMembership implements AutoCloseable {
     private final BatonClient client;
     private final String path;
     private final String id;
     private final PersistentNode node;
 
-    Membership(BatonClient client, String group, String id, byte[] data) {
+    GroupMembership(BatonClient client, String group, String id, byte[] data) {
         this.client = client;
         this.path = ZnodePath.child(group, id);
         this.id = id;
@@ -99,6 +99,6 @@ public final class Membership implements AutoCloseable {
 
     @Override
     public String toString() {
-        return "Membership[" + id + (isPresent() ? ", present" : ", not present") + "]";
+        return "GroupMembership[" + id + (isPresent() ? ", present" : ", not present") + "]";
     }
 }

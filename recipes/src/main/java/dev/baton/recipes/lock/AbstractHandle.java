@@ -1,0 +1,54 @@
+package dev.baton.recipes.lock;
+
+import dev.baton.client.RecipeContext;
+import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.SafeLogger;
+import dev.baton.recipes.Lease;
+import dev.baton.recipes.LockState;
+import dev.baton.recipes.LostReason;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/** What the implementations of {@link LockHandle} and {@link MultiLockHandle} have in common. */
+abstract class AbstractHandle implements Lease {
+    /** The path of the lock, for error messages. */
+    final String lockPath;
+
+    final RecipeContext context;
+
+    AbstractHandle(String lockPath, RecipeContext context) {
+        this.lockPath = lockPath;
+        this.context = context;
+    }
+
+    /** Listens to any handle like {@link #follow(Executor, Consumer)}, even to one that the application implements. */
+    static ListenerRegistration follow(LockHandle handle, Executor thread, Consumer<LockState> listener) {
+        return handle instanceof AbstractHandle own
+                ? own.follow(thread, listener)
+                : handle.addListener(state -> thread.execute(() -> listener.accept(state)));
+    }
+
+    /**
+     * Listens to the state, bypassing the callback thread. The listener receives the current state first.
+     *
+     * @param thread the executor that runs the listener
+     */
+    abstract ListenerRegistration follow(Executor thread, Consumer<LockState> listener);
+
+    /** Keeps the sessions behind this handle open until a task has returned; see {@link RecipeContext#delayCloseUntil}. */
+    abstract void delayCloseUntil(CompletableFuture<?> returned);
+
+    public abstract CompletableFuture<LostReason> lost();
+
+    public final ListenerRegistration addListener(Consumer<LockState> listener) {
+        return follow(context::callback, listener);
+    }
+
+    public final void onLost(Consumer<LostReason> action) {
+        lost().thenAccept(action).exceptionally(error -> {
+            SafeLogger.of(LockHandle.class).warn("an onLost callback threw an exception lock={}", this, error);
+            return null;
+        });
+    }
+}
