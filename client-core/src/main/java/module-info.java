@@ -1,5 +1,5 @@
 /** The Baton client. Exports its API to everyone, and its internal hooks only to Baton's own modules. */
-@SuppressWarnings("module") // the recipes, bindings and test kit modules are built later
+@SuppressWarnings("module") // the modules that get the internal packages are built later
 module dev.baton.client {
     requires transitive dev.baton.wire;
     requires com.github.benmanes.caffeine;
@@ -27,5 +27,9 @@ module dev.baton.client {
             dev.baton.testing;
     exports dev.baton.client.internal.mirror to
             dev.baton.recipes;
+    exports dev.baton.client.internal.recipe to
+            dev.baton.recipes,
+            dev.baton.spring,
+            dev.baton.testing;
     exports dev.baton.client.stream;
 }

@@ -9,6 +9,7 @@ import dev.baton.client.event.Watcher;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.client.internal.access.CloseSequence;
 import dev.baton.client.session.QuorumCheck;
 import dev.baton.client.session.WatchUpdate;
 import dev.baton.client.transport.SessionDriver;
@@ -81,7 +82,7 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
 
     final CloseSequence closing;
 
-    /** See {@link RecipeContext#shared}. All views of a client share this map, and only the event loop uses it. */
+    /** See {@code RecipeContext.shared}. All views of a client share this map, and only the event loop uses it. */
     final Map<Class<?>, Object> sharedByRecipes;
 
     /**
@@ -435,10 +436,6 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
         return Duration.ofNanos(driver.timeoutNanos());
     }
 
-    int maxFrameBytes() {
-        return options.maxFrameBytes();
-    }
-
     /** Returns the timeout of each request; see {@link ClientOptions#withOperationTimeout} and {@link #withTimeout}. */
     public Duration operationTimeout() {
         return requests.timeout();
@@ -510,7 +507,7 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
         // Listen on the event loop, so that a slow application callback cannot delay the result.
         try (ListenerRegistration unused = driver.addRecipeListener(change -> decide.accept(change.state()))) {
             decide.accept(state());
-            return connected.get(RecipeContext.nanos(timeout), TimeUnit.NANOSECONDS);
+            return connected.get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
             return false;
         } catch (ExecutionException e) {
@@ -600,7 +597,7 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
         return closing.isStarted() ? System.nanoTime() - 1 : driver.leaseExpiryNanos();
     }
 
-    /** See {@link RecipeContext#quorumSync}. The path is used only in error messages. */
+    /** See {@code RecipeContext.quorumSync}. The path is used only in error messages. */
     CompletableFuture<Void> quorumSyncAsync(String path) {
         return requests.call(path, at -> QuorumCheck.REQUEST, (body, zxid) -> NOTHING);
     }

@@ -2,9 +2,12 @@ package dev.baton.client;
 
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.BatonException;
+import dev.baton.client.error.ErrorContext;
 import dev.baton.client.error.OverloadedException;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.event.Watcher;
+import dev.baton.client.internal.Futures;
+import dev.baton.client.internal.access.ClientAccess;
 import dev.baton.client.transport.SessionDriver;
 import dev.baton.data.Acl;
 import dev.baton.data.AddWatchMode;
@@ -29,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * nothing is sent; otherwise the server may still execute the request. A call that has already succeeded returns its
  * result and leaves the interrupt flag set.
  */
-abstract sealed class BlockingOperations permits BatonClient {
+abstract sealed class BlockingOperations extends ClientAccess.Source<BatonClient, ClientOptions> permits BatonClient {
     /**
      * How long a blocking call must have waited for pending watchers to run before it reports the callback thread as
      * blocked. A shorter wait proves nothing: the callback thread may merely be busy, and the request may have left
@@ -41,6 +44,16 @@ abstract sealed class BlockingOperations permits BatonClient {
 
     BlockingOperations(SessionDriver driver) {
         this.driver = driver;
+    }
+
+    /**
+     * Not part of the API.
+     *
+     * @hidden
+     */
+    @Override
+    protected final ClientAccess<BatonClient, ClientOptions> access() {
+        return new ViewAccess((BatonClient) this);
     }
 
     /** Throws an exception if called on the client's callback thread or event loop. */
@@ -245,16 +258,18 @@ abstract sealed class BlockingOperations permits BatonClient {
         BatonClient client = (BatonClient) this;
         refuseOnCallbackThread();
         if (Thread.interrupted()) {
-            throw RecipeContext.of(client).interrupted(operation, path, Applied.NO);
+            throw Futures.interrupted(new ErrorContext(operation, path, client.lastZxid()), Applied.NO);
         }
         try {
             // This view's futures complete on the event loop, so a busy callback thread cannot hold up the result.
             return await(request.apply(client.view(Caller.WAITING_USER)));
         } catch (InterruptedException e) {
-            throw RecipeContext.of(client).interrupted(operation, path, ifInterrupted);
+            throw Futures.interrupted(new ErrorContext(operation, path, client.lastZxid()), ifInterrupted);
         } catch (OverloadedException e) {
             // With OverloadPolicy.AWAIT, an interrupt aborts the wait for capacity before anything is sent.
-            throw Thread.interrupted() ? RecipeContext.of(client).interrupted(operation, path, Applied.NO) : e;
+            throw Thread.interrupted()
+                    ? Futures.interrupted(new ErrorContext(operation, path, client.lastZxid()), Applied.NO)
+                    : e;
         }
     }
 

@@ -6,6 +6,7 @@ import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.internal.Futures;
 import dev.baton.client.session.QuorumCheck;
+import dev.baton.client.transport.BackgroundThreads;
 import dev.baton.wire.op.Sync;
 import dev.baton.wire.path.ZnodePath;
 import java.util.Objects;
@@ -88,16 +89,14 @@ public record ConsistencyToken(long zxid) {
      */
     private static <T> CompletableFuture<T> inTime(BatonClient client, CompletableFuture<T> answer) {
         CompletableFuture<T> result = Futures.unwrapFailures(answer);
-        RecipeContext.of(client)
-                .onTimeout(
-                        result,
-                        client.operationTimeout(),
-                        () -> result.completeExceptionally(new DeadlineExceededException(
-                                new ErrorContext("read", null, client.lastZxid()),
-                                Applied.NO,
-                                true,
-                                "the server has not replied, or a callback is blocking the callback thread of "
-                                        + client)));
+        Runnable fail = () -> result.completeExceptionally(new DeadlineExceededException(
+                new ErrorContext("read", null, client.lastZxid()),
+                Applied.NO,
+                true,
+                "the server has not replied, or a callback is blocking the callback thread of " + client));
+        var timer =
+                BackgroundThreads.afterNanos(client.operationTimeout().toNanos(), () -> client.driver.execute(fail));
+        result.whenComplete((value, error) -> timer.cancel(false));
         return result;
     }
 

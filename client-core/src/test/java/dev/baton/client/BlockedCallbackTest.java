@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.event.ConnectionState;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.data.AddWatchMode;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -12,6 +12,7 @@ import dev.baton.client.error.ResponseTooLargeException;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ConnectionStateChange;
 import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.client.session.Operation;
 import dev.baton.client.transport.DriverConfig;
 import dev.baton.client.transport.SessionDriver;

@@ -9,6 +9,7 @@ import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.error.OutcomeUnknownException;
 import dev.baton.client.error.RequestDiagnostics;
 import dev.baton.client.error.RequestTooLargeException;
+import dev.baton.client.internal.recipe.RecipeContext;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -86,14 +86,15 @@ class ApplicationTasksIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void theHistoryHasTheExceptionOfAJob(BackEnd on) {
-        ScheduledJob job = closing(
-                DistributedScheduler.on(client(on), path, "one").schedule("job", Duration.ofDays(1000), run -> query()));
+        ScheduledJob job = closing(DistributedScheduler.on(client(on), path, "one")
+                .schedule("job", Duration.ofDays(1000), run -> query()));
         job.runNow();
 
-        await().atMost(LIMIT).untilAsserted(() -> assertThat(job.history()).anySatisfy(run -> {
-            assertThat(run.outcome()).isEqualTo(JobOutcome.FAILED);
-            assertThat(run.message()).isEqualTo(FAILURE.toString());
-        }));
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(job.history()).anySatisfy(run -> {
+                    assertThat(run.outcome()).isEqualTo(JobOutcome.FAILED);
+                    assertThat(run.message()).isEqualTo(FAILURE.toString());
+                }));
     }
 
     @ParameterizedTest

@@ -76,7 +76,8 @@ class BackgroundFailuresIT extends RecipeSuite {
                 PersistentNode.on(client, path + "/node/ephemeral", new byte[0]).start());
         PersistentNode ttl = closing(PersistentNode.withTtl(client, path + "/node/ttl", new byte[0], LIMIT)
                 .start());
-        GroupMembership member = closing(ProcessGroup.on(client, path + "/group").join("a", new byte[0]));
+        GroupMembership member =
+                closing(ProcessGroup.on(client, path + "/group").join("a", new byte[0]));
         closing(ConfigStore.on(client, path + "/config").subscribe(ConfigInstance.of("a"), version -> {}));
         LeaderLatch latch = closing(LeaderLatch.on(client, path + "/election").start());
         PartitionAssigner claiming = assigner(client, path + "/claiming");
@@ -196,7 +197,8 @@ class BackgroundFailuresIT extends RecipeSuite {
         }
         Mutex.on(client, path + "/lock").acquire(LIMIT).release();
         try (LeaderLatch latch = LeaderLatch.on(client, path + "/election").start();
-                GroupMembership member = ProcessGroup.on(client, path + "/group").join("a", new byte[0]);
+                GroupMembership member =
+                        ProcessGroup.on(client, path + "/group").join("a", new byte[0]);
                 PersistentNode node = PersistentNode.on(client, path + "/nodes/a", new byte[0])
                         .start()) {
             await().atMost(LIMIT).until(() -> latch.isLeader() && member.isPresent() && node.isPresent());

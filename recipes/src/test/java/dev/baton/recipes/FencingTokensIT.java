@@ -1,6 +1,5 @@
 package dev.baton.recipes;
 
-import dev.baton.recipes.lock.MultiLockHandle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +7,7 @@ import dev.baton.client.BatonClient;
 import dev.baton.recipes.lock.DistributedReadWriteLock;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.MultiLock;
+import dev.baton.recipes.lock.MultiLockHandle;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.testing.harness.BackEnd;
 import dev.baton.testing.harness.OnBackEnds;

@@ -76,11 +76,7 @@ class FieldReportsIT extends RecipeSuite {
         DistributedSemaphore semaphore = DistributedSemaphore.on(client, path + "/s", 1);
         LeaderLatch latch = LeaderLatch.on(client, path + "/l", LeaderOptions.of("late"));
         client.close();
-        List<FencedLock> locks = List.of(
-                mutex,
-                readWrite.readLock(),
-                readWrite.writeLock(),
-                CohortLock.of(mutex, 2));
+        List<FencedLock> locks = List.of(mutex, readWrite.readLock(), readWrite.writeLock(), CohortLock.of(mutex, 2));
         for (FencedLock lock : locks) {
             assertThatThrownBy(() -> lock.acquire(LIMIT)).as("%s", lock).isInstanceOf(ClientClosedException.class);
             assertThatThrownBy(lock::tryAcquire).as("%s", lock).isInstanceOf(ClientClosedException.class);

@@ -11,7 +11,6 @@ import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.recipes.lock.CohortLock;
 import dev.baton.recipes.lock.DistributedReadWriteLock;
 import dev.baton.recipes.lock.DistributedSemaphore;
-import dev.baton.recipes.lock.FencedLock;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.MultiLock;
 import dev.baton.recipes.lock.Mutex;

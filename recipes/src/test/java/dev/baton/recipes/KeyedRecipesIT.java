@@ -1,6 +1,5 @@
 package dev.baton.recipes;
 
-import dev.baton.recipes.lock.MultiLockHandle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -28,6 +27,7 @@ import dev.baton.recipes.lock.DistributedSemaphore;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.LockOptions;
 import dev.baton.recipes.lock.MultiLock;
+import dev.baton.recipes.lock.MultiLockHandle;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.testing.FaultProxy;
 import dev.baton.testing.FaultProxy.Direction;
@@ -611,7 +611,9 @@ class KeyedRecipesIT extends RecipeSuite {
                         batonWinner.fencingToken(),
                         ownAgain.fencingToken()))
                 .allMatch(token -> token > lastToken);
-        assertThat(get(batonLoser).participantPath()).as("the numbers start again").endsWith("0000000000");
+        assertThat(get(batonLoser).participantPath())
+                .as("the numbers start again")
+                .endsWith("0000000000");
 
         // The client that created a parent znode deletes it even if another client was the last to hold the lock.
         curatorWinner.release();

@@ -20,8 +20,8 @@ import dev.baton.recipes.config.ConfigView;
 import dev.baton.recipes.discovery.ServiceDiscovery;
 import dev.baton.recipes.discovery.ServiceInstance;
 import dev.baton.recipes.discovery.ServiceView;
-import dev.baton.recipes.group.GroupView;
 import dev.baton.recipes.group.GroupMembership;
+import dev.baton.recipes.group.GroupView;
 import dev.baton.recipes.group.Partition;
 import dev.baton.recipes.group.PartitionAssigner;
 import dev.baton.recipes.group.PartitionAssignerOptions;
@@ -175,7 +175,8 @@ class ListenerErrorsIT extends RecipeSuite {
                     return Acl.OPEN;
                 })));
         Mutex mutex = Mutex.on(client, path + "/lock");
-        GroupMembership member = closing(ProcessGroup.on(client, path + "/group").join("one", bytes("")));
+        GroupMembership member =
+                closing(ProcessGroup.on(client, path + "/group").join("one", bytes("")));
         assertThatThrownBy(() -> get(mutex.acquireAsync(LIMIT)))
                 .hasRootCauseInstanceOf(NoClassDefFoundError.class)
                 .hasCauseInstanceOf(IllegalArgumentException.class);

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
 import dev.baton.client.DataCodec;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.error.BatonException;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.atomic.IdempotentExecutor;
 import dev.baton.recipes.barrier.DistributedBarrier;
 import dev.baton.recipes.barrier.DistributedCountDownLatch;
@@ -60,8 +60,9 @@ class ShortTimeoutsIT extends RecipeSuite {
                 acquires(DistributedReadWriteLock.on(client, path).readLock())),
         WRITE_LOCK((client, path) ->
                 acquires(DistributedReadWriteLock.on(client, path).writeLock())),
-        MULTI_LOCK((client, path) ->
-                MultiLock.of(List.of(Mutex.on(client, path + "/a"), Mutex.on(client, path + "/b"))).tryAcquire(TINY).isPresent()),
+        MULTI_LOCK((client, path) -> MultiLock.of(List.of(Mutex.on(client, path + "/a"), Mutex.on(client, path + "/b")))
+                .tryAcquire(TINY)
+                .isPresent()),
         COHORT((client, path) -> acquires(CohortLock.of(Mutex.on(client, path), 3))),
         SEMAPHORE((client, path) ->
                 DistributedSemaphore.on(client, path, 2).tryAcquire(2, TINY).isPresent()),

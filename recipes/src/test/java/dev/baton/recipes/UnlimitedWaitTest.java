@@ -1,6 +1,5 @@
 package dev.baton.recipes;
 
-import dev.baton.recipes.lock.MultiLockHandle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -34,6 +33,7 @@ import dev.baton.recipes.lock.LockContext;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.LockOptions;
 import dev.baton.recipes.lock.MultiLock;
+import dev.baton.recipes.lock.MultiLockHandle;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.recipes.node.PersistentNode;
 import dev.baton.recipes.queue.SimpleQueue;

@@ -108,8 +108,7 @@ class WatchesLeftIT extends RecipeSuite {
         BatonClient client = client(link, LONG_SESSION);
         LeaderView present = LeaderView.on(client, path).start();
         LeaderView absent = LeaderView.on(client, path + "/absent").start();
-        DistributedSemaphore semaphore =
-                DistributedSemaphore.on(client, path + "/s", path + "/limit", 2);
+        DistributedSemaphore semaphore = DistributedSemaphore.on(client, path + "/s", path + "/limit", 2);
         await("watches").atMost(LIMIT).until(() -> watched(kind, client) == 3);
 
         present.close();

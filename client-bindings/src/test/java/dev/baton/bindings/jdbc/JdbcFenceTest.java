@@ -1,7 +1,5 @@
 package dev.baton.bindings.jdbc;
 
-import dev.baton.recipes.leader.Leadership;
-import dev.baton.recipes.lock.MultiLockHandle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -16,11 +14,13 @@ import dev.baton.recipes.group.PartitionAssigner;
 import dev.baton.recipes.group.PartitionAssignerOptions;
 import dev.baton.recipes.group.PartitionListener;
 import dev.baton.recipes.leader.LeaderLatch;
+import dev.baton.recipes.leader.Leadership;
 import dev.baton.recipes.lock.CohortLock;
 import dev.baton.recipes.lock.DistributedReadWriteLock;
 import dev.baton.recipes.lock.DistributedSemaphore;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.MultiLock;
+import dev.baton.recipes.lock.MultiLockHandle;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.recipes.scheduler.DistributedScheduler;

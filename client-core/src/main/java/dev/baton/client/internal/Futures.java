@@ -1,6 +1,9 @@
 package dev.baton.client.internal;
 
+import dev.baton.client.error.Applied;
 import dev.baton.client.error.BatonException;
+import dev.baton.client.error.ErrorContext;
+import dev.baton.client.error.RequestInterruptedException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -126,5 +129,13 @@ public final class Futures {
             error.fillInStackTrace();
         }
         return cause instanceof RuntimeException error ? error : new IllegalStateException("unexpected failure", cause);
+    }
+
+    /** Restores the interrupt flag, and returns the exception for an interrupted request. */
+    public static RequestInterruptedException interrupted(ErrorContext context, Applied applied) {
+        Thread.currentThread().interrupt();
+        var error = new RequestInterruptedException(context, applied);
+        error.fillInStackTrace();
+        return error;
     }
 }

@@ -13,7 +13,8 @@ import java.util.Optional;
  * @param sessionId the session that owns its znode
  * @param value the value it published as leader (see {@link Leadership#publish}); empty for other participants
  */
-public record Participant(String id, String participantPath, long fencingToken, long sessionId, Optional<String> value) {
+public record Participant(
+        String id, String participantPath, long fencingToken, long sessionId, Optional<String> value) {
 
     static Participant of(String path, byte[] data, long token, long sessionId) {
         String id = ParticipantInspector.isRevocationRequested(data) ? "" : new String(data, StandardCharsets.UTF_8);

@@ -1,8 +1,8 @@
 package dev.baton.recipes.lock;
 
-import dev.baton.client.RecipeContext;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.Lease;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.LostReason;

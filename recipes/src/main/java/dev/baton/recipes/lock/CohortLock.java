@@ -1,12 +1,12 @@
 package dev.baton.recipes.lock;
 
 import com.google.errorprone.annotations.CheckReturnValue;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.LockLostException;
 import java.time.Duration;
 import java.util.Objects;
@@ -342,8 +342,8 @@ public final class CohortLock extends AbstractLock {
         public void grant(Contender contender) {
             holder = contender;
             grantedNanos = System.nanoTime();
-            LockHandle own =
-                    new CohortHandle(path(), context, Objects.requireNonNull(sharedHandle), () -> steps.execute(() -> leave(contender)));
+            LockHandle own = new CohortHandle(
+                    path(), context, Objects.requireNonNull(sharedHandle), () -> steps.execute(() -> leave(contender)));
             if (!contender.result().complete(own)) {
                 own.release();
             }

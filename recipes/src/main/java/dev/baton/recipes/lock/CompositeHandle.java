@@ -1,8 +1,8 @@
 package dev.baton.recipes.lock;
 
-import dev.baton.client.RecipeContext;
 import dev.baton.client.Transaction;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.LostReason;

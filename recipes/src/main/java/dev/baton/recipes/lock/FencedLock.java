@@ -3,7 +3,6 @@ package dev.baton.recipes.lock;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.error.RequestInterruptedException;
-import dev.baton.client.internal.CallbackFuture;
 import dev.baton.recipes.LockLostException;
 import java.time.Duration;
 import java.util.Objects;
@@ -119,7 +118,8 @@ public interface FencedLock {
      * @throws LockLostException if the client cancelled the task, or could not start it in time
      * @throws InterruptedException if another thread interrupts this one
      */
-    default <T, E extends Exception> T withLock(Duration timeout, LockedTask<T, E> task) throws E, InterruptedException {
+    default <T, E extends Exception> T withLock(Duration timeout, LockedTask<T, E> task)
+            throws E, InterruptedException {
         Objects.requireNonNull(task, "task");
         try (LockHandle handle = acquire(timeout)) {
             return handle.run(task);

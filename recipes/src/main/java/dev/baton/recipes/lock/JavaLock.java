@@ -1,17 +1,8 @@
 package dev.baton.recipes.lock;
 
-import dev.baton.client.error.ErrorContext;
-import dev.baton.recipes.LockLostException;
-import dev.baton.recipes.LockState;
 import dev.baton.recipes.LostReason;
-import dev.baton.recipes.internal.node.Failures;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.Lock;
 
 /**
  * Adapts a distributed lock to the JDK's {@code Lock} interface; see {@link FencedLock#asJavaLock()}. The lock is

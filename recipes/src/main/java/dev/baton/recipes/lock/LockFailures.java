@@ -1,6 +1,5 @@
 package dev.baton.recipes.lock;
 
-import java.util.function.Consumer;
 import dev.baton.client.BatonClient;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.ClientClosedException;
@@ -18,6 +17,7 @@ import dev.baton.wire.path.ZnodePath;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the exceptions for failed acquisitions and for locks that are no longer held. */

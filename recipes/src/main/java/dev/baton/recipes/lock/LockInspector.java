@@ -3,10 +3,10 @@ package dev.baton.recipes.lock;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
 import dev.baton.recipes.internal.statemachine.QueuePosition;
@@ -187,8 +187,9 @@ public final class LockInspector {
             List<String> queues = new ArrayList<>();
             found.forEach((path, participants) -> {
                 List<LockParticipant> inOrder = inOrder(path);
-                List<String> names =
-                        inOrder.stream().map(one -> ZnodePath.name(one.participantPath())).toList();
+                List<String> names = inOrder.stream()
+                        .map(one -> ZnodePath.name(one.participantPath()))
+                        .toList();
                 if (isPermit(path, names.get(0))) {
                     // A semaphore's waiters queue on a mutex next to its permits, so even the holder of that mutex is a
                     // waiter.

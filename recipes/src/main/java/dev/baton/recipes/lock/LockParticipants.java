@@ -36,7 +36,8 @@ final class LockParticipants {
      */
     static CompletableFuture<LockParticipant> revoke(BatonClient client, LockParticipant holder) {
         CompletableFuture<Stat> asked = holder.owner()
-                .map(owner -> ParticipantInspector.requestRevocationAsync(client, holder.participantPath(), owner.encode()))
+                .map(owner ->
+                        ParticipantInspector.requestRevocationAsync(client, holder.participantPath(), owner.encode()))
                 .orElseGet(() -> ParticipantInspector.requestRevocationAsync(client, holder.participantPath()));
         return Futures.unwrapFailures(asked.thenApply(stat -> holder));
     }

@@ -1,6 +1,6 @@
 package dev.baton.recipes.lock;
 
-import dev.baton.client.RecipeContext;
+import dev.baton.client.internal.recipe.RecipeContext;
 import java.util.List;
 import java.util.Objects;
 

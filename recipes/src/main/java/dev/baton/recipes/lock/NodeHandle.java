@@ -1,20 +1,20 @@
 package dev.baton.recipes.lock;
 
-import dev.baton.wire.path.ZnodePath;
-import java.util.concurrent.Executor;
-import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.Transaction;
 import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.recipe.RecipeContext.Timer;
 import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.HealthCheck;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.contention.HealthChecker;
 import dev.baton.recipes.internal.contention.HeldNode;
+import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /** The handle of a lock or permit that is backed by a single znode. */

@@ -1,7 +1,5 @@
 package dev.baton.recipes.lock;
 
-import java.util.Objects;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.Transaction;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.event.ListenerRegistration;
@@ -16,6 +14,7 @@ import dev.baton.recipes.internal.node.Failures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,8 @@
 package dev.baton.recipes.lock;
 
-import org.jspecify.annotations.Nullable;
-import dev.baton.recipes.Lease;
 import dev.baton.client.error.ErrorContext;
+import dev.baton.recipes.Lease;
 import dev.baton.recipes.LockLostException;
-import dev.baton.recipes.LockState;
-import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.node.Failures;
 import java.time.Duration;
 import java.util.HashMap;
@@ -14,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a distributed lock reentrant and owned by a thread, as {@link JavaLock} describes.

@@ -80,7 +80,9 @@ class LeaderTaskIT extends RecipeSuite {
         get(work.interrupted);
         assertThat(get(leadership.ended())).isEqualTo(EndReason.CLOSED);
         assertThat(leadership.isHeld()).isFalse();
-        assertThat(get(client.existsAsync(leadership.participantPath()))).as("the node").isPresent();
+        assertThat(get(client.existsAsync(leadership.participantPath())))
+                .as("the node")
+                .isPresent();
         assertThat(closed).isNotDone();
         assertThat(next.isLeader()).isFalse();
         work.end.countDown();
@@ -146,7 +148,9 @@ class LeaderTaskIT extends RecipeSuite {
         healthy.set(false);
         get(work.interrupted);
         assertThat(get(leadership.ended())).isEqualTo(EndReason.UNHEALTHY);
-        assertThat(get(client.existsAsync(leadership.participantPath()))).as("the node").isPresent();
+        assertThat(get(client.existsAsync(leadership.participantPath())))
+                .as("the node")
+                .isPresent();
         assertThat(next.isLeader()).isFalse();
         work.end.countDown();
         get(next.elected());

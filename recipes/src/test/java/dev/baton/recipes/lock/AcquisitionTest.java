@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 
 class AcquisitionTest {
     private final CompletableFuture<LockHandle> acquisition = new CompletableFuture<>();
-    private final CompletableFuture<Optional<LockHandle>> result = LockFailures.emptyAfterTimeout(acquisition, LockHandle::release);
+    private final CompletableFuture<Optional<LockHandle>> result =
+            LockFailures.emptyAfterTimeout(acquisition, LockHandle::release);
     private final LockHandle handle = mock(LockHandle.class);
 
     @Test

@@ -62,7 +62,8 @@ final class BatonRaceParticipant implements RaceParticipant {
             DistributedSemaphore semaphore = DistributedSemaphore.on(client, path, limit);
             return () -> {
                 LockHandle permit = semaphore.acquire(PATIENCE);
-                return new Held(permit.fencingToken(), permit.participantPath(), false, permit.lost()::isDone, permit::release);
+                return new Held(
+                        permit.fencingToken(), permit.participantPath(), false, permit.lost()::isDone, permit::release);
             };
         });
     }
@@ -74,7 +75,11 @@ final class BatonRaceParticipant implements RaceParticipant {
             try {
                 Leadership leadership = latch.elected().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
                 return new Held(
-                        leadership.fencingToken(), leadership.participantPath(), true, leadership.ended()::isDone, latch::close);
+                        leadership.fencingToken(),
+                        leadership.participantPath(),
+                        true,
+                        leadership.ended()::isDone,
+                        latch::close);
             } catch (Exception e) {
                 latch.close();
                 throw e;
@@ -92,7 +97,8 @@ final class BatonRaceParticipant implements RaceParticipant {
             });
             LeaderLatch.on(client, path, LeaderOptions.of(BATON).withLayout(LeaderOptions.Layout.SELECTOR))
                     .runWhileLeader(
-                            won -> leadership.lead(won.fencingToken(), won.participantPath(), won.ended()::isDone), threads);
+                            won -> leadership.lead(won.fencingToken(), won.participantPath(), won.ended()::isDone),
+                            threads);
             return leadership::await;
         });
     }

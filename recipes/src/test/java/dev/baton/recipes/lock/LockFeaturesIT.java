@@ -156,7 +156,8 @@ class LockFeaturesIT extends RecipeSuite {
         awaitChildren(kind, path + "/a", 0);
         b.release();
         MultiLockHandle all = forward.acquire(LIMIT);
-        get(observer(kind).deleteAsync(Mutex.on(one, path + "/b").participants().get(0).participantPath()));
+        get(observer(kind)
+                .deleteAsync(Mutex.on(one, path + "/b").participants().get(0).participantPath()));
         assertThat(get(all.lost())).isEqualTo(LostReason.NODE_DELETED);
         assertThat(all.state()).isEqualTo(LockState.LOST);
         awaitChildren(kind, path + "/a", 0);
@@ -188,7 +189,8 @@ class LockFeaturesIT extends RecipeSuite {
     void theClientOfAnyPartWaitsForTheTaskOfAMultiLock(BackEnd kind) throws Exception {
         BatonClient ofSecondPart = client(kind);
         Mutex rival = Mutex.on(client(kind), path + "/b");
-        MultiLock both = MultiLock.of(List.of(Mutex.on(client(kind), path + "/a"), Mutex.on(ofSecondPart, rival.path())));
+        MultiLock both =
+                MultiLock.of(List.of(Mutex.on(client(kind), path + "/a"), Mutex.on(ofSecondPart, rival.path())));
 
         assertThatThrownBy(() -> both.withLock(LIMIT, locks -> {
                     assertThat(locks.fencingToken(rival.path()))

@@ -35,7 +35,11 @@ class LockInspectorIT extends RecipeSuite {
         assertThat(holder.owner().orElseThrow().trace()).isEqualTo("request-4711");
         assertThat(holder.fencingToken()).isEqualTo(stuck.fencingToken());
         LockParticipant other = new LockParticipant(
-                holder.participantPath(), holder.fencingToken() + 1, holder.sessionId(), holder.since(), holder.owner());
+                holder.participantPath(),
+                holder.fencingToken() + 1,
+                holder.sessionId(),
+                holder.since(),
+                holder.owner());
         assertThat(get(inspector.forceUnlockAsync(other)))
                 .as("not the one that was seen")
                 .isFalse();
@@ -73,7 +77,8 @@ class LockInspectorIT extends RecipeSuite {
         assertThat(locks)
                 .extracting(LockInspector.LockStatus::path)
                 .containsExactly(
-                        mine.participantPath().substring(0, mine.participantPath().lastIndexOf('/')),
+                        mine.participantPath()
+                                .substring(0, mine.participantPath().lastIndexOf('/')),
                         path + "/permits/leases",
                         shared.path(),
                         path + "/theirs");

@@ -1,6 +1,5 @@
 package dev.baton.recipes.lock;
 
-import dev.baton.client.RecipeContext;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -9,6 +8,7 @@ import static org.mockito.Mockito.doAnswer;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.node.SilentServer;
@@ -47,7 +47,7 @@ class MultiLockTest {
     @Test
     void locksAreAcquiredOneAfterTheOther() {
         CompletableFuture<LockHandle> acquisition = new CompletableFuture<>();
-FencedLock first = noted("/a", acquisition);
+        FencedLock first = noted("/a", acquisition);
         CompletableFuture<MultiLockHandle> both =
                 MultiLock.of(List.of(noted("/b"), first)).acquireAsync(LIMIT);
         await().atMost(LIMIT).until(() -> !asked.isEmpty());
@@ -72,7 +72,8 @@ FencedLock first = noted("/a", acquisition);
         CompletableFuture<LostReason> loss = new CompletableFuture<>();
         LockHandle releasedLast = part(loss, LockState.LOST);
         LockHandle releasedFirst = part(new CompletableFuture<>(), LockState.RELEASED);
-        MultiHandle both = new MultiHandle(List.of("/a", "/b"), RecipeContext.withoutClient(), List.of(releasedLast, releasedFirst));
+        MultiHandle both = new MultiHandle(
+                List.of("/a", "/b"), RecipeContext.withoutClient(), List.of(releasedLast, releasedFirst));
 
         both.release();
         loss.complete(LostReason.NODE_DELETED);
@@ -114,7 +115,7 @@ FencedLock first = noted("/a", acquisition);
         });
         try (SilentServer silent = new SilentServer()) {
             CompletableFuture<LockHandle> acquisition = new CompletableFuture<>();
-FencedLock first = noted("/a", acquisition);
+            FencedLock first = noted("/a", acquisition);
             FencedLock second = Mutex.on(silent.client(), "/b", options);
             FencedLock third =
                     DistributedReadWriteLock.on(silent.client(), "/c", options).readLock();

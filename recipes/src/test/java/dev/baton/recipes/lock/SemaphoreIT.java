@@ -120,10 +120,8 @@ class SemaphoreIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void aChangedLimitReachesWaiters(BackEnd kind) throws Exception {
-        DistributedSemaphore semaphore =
-                DistributedSemaphore.on(client(kind), path, path + "-limit", 1);
-        DistributedSemaphore other =
-                DistributedSemaphore.on(client(kind), path, path + "-limit", 1);
+        DistributedSemaphore semaphore = DistributedSemaphore.on(client(kind), path, path + "-limit", 1);
+        DistributedSemaphore other = DistributedSemaphore.on(client(kind), path, path + "-limit", 1);
         LockHandle first = semaphore.acquire(LIMIT);
         CompletableFuture<LockHandle> waiting = other.acquireAsync(LIMIT);
         awaitChildren(kind, path + "/leases", 2);
@@ -153,8 +151,7 @@ class SemaphoreIT extends RecipeSuite {
                 limitPath,
                 new byte[] {0, 0, 0, 1},
                 CreateOptions.DEFAULT.withAcl(List.of(new Acl(Perms.ADMIN, AclId.ANYONE)))));
-        DistributedSemaphore semaphore = closing(
-                DistributedSemaphore.on(client(kind), path, limitPath, 3));
+        DistributedSemaphore semaphore = closing(DistributedSemaphore.on(client(kind), path, limitPath, 3));
         assertThatThrownBy(() -> semaphore.acquire(SOON))
                 .isInstanceOf(LockTimeoutException.class)
                 .hasMessageContaining(limitPath);
@@ -205,7 +202,10 @@ class SemaphoreIT extends RecipeSuite {
         LockHandle one = semaphore.acquire(LIMIT);
         assertThat(one.fencingToken()).isGreaterThan(two.fencingToken());
         List<LockParticipant> participants = get(semaphore.participantsAsync());
-        assertThat(participants).extracting(LockParticipant::participantPath).hasSize(3).endsWith(two.participantPath(), one.participantPath());
+        assertThat(participants)
+                .extracting(LockParticipant::participantPath)
+                .hasSize(3)
+                .endsWith(two.participantPath(), one.participantPath());
         assertThat(participants.get(1).fencingToken()).isEqualTo(two.fencingToken());
         assertThat(participants.get(2).fencingToken()).isEqualTo(one.fencingToken());
         assertThat(participants)
@@ -243,11 +243,13 @@ class SemaphoreIT extends RecipeSuite {
                 DistributedSemaphore.on(client(kind), path, 3, options).acquire(LIMIT);
         LockParticipant oldest = semaphore.participants().get(0);
         assertThat(oldest.fencingToken()).isLessThan(first.fencingToken());
-        assertThat(get(semaphore.requestRevocationAsync()).orElseThrow().participantPath()).isEqualTo(oldest.participantPath());
+        assertThat(get(semaphore.requestRevocationAsync()).orElseThrow().participantPath())
+                .isEqualTo(oldest.participantPath());
         get(first.revocationRequested());
         assertHeld(first); // the holder may ignore a revocation request
         get(first.releaseAsync());
-        assertThat(get(semaphore.requestRevocationAsync()).orElseThrow().participantPath()).isEqualTo(second.participantPath());
+        assertThat(get(semaphore.requestRevocationAsync()).orElseThrow().participantPath())
+                .isEqualTo(second.participantPath());
         assertThat(get(second.lost())).isEqualTo(LostReason.REVOKED);
         awaitChildren(kind, path + "/leases", 0);
     }
@@ -256,8 +258,7 @@ class SemaphoreIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds(slow = true)
     void aClosedSemaphoreGrantsNothing(BackEnd kind) throws Exception {
-        DistributedSemaphore semaphore =
-                DistributedSemaphore.on(client(kind), path, path + "-limit", 1);
+        DistributedSemaphore semaphore = DistributedSemaphore.on(client(kind), path, path + "-limit", 1);
         LockHandle held = semaphore.acquire(LIMIT);
         CompletableFuture<LockHandle> waiting = semaphore.acquireAsync(LIMIT);
         awaitChildren(kind, path + "/leases", 2);
@@ -273,8 +274,7 @@ class SemaphoreIT extends RecipeSuite {
     void closeReleasesTheTurnInTheQueue(BackEnd kind) throws Exception {
         Duration patience = Duration.ofMinutes(10);
         BatonClient client = client(kind);
-        DistributedSemaphore semaphore =
-                DistributedSemaphore.on(client, path, path + "-limit", 1);
+        DistributedSemaphore semaphore = DistributedSemaphore.on(client, path, path + "-limit", 1);
         LockHandle held = semaphore.acquire(LIMIT);
         assertThat(get(client.checkWatchesAsync(path + "-limit", WatcherType.ANY)))
                 .isTrue();
@@ -282,8 +282,7 @@ class SemaphoreIT extends RecipeSuite {
         awaitChildren(kind, path + "/leases", 2);
         CompletableFuture<LockHandle> second = semaphore.acquireAsync(patience);
         awaitChildren(kind, path + "/locks", 2);
-        DistributedSemaphore others = closing(
-                DistributedSemaphore.on(client(kind), path, path + "-limit", 1));
+        DistributedSemaphore others = closing(DistributedSemaphore.on(client(kind), path, path + "-limit", 1));
         CompletableFuture<LockHandle> next = others.acquireAsync(patience);
         awaitChildren(kind, path + "/locks", 3);
         semaphore.close();
@@ -324,8 +323,7 @@ class SemaphoreIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds(simulated = false)
     void theLimitIsCuratorsSharedCount(BackEnd kind) throws Exception {
-        DistributedSemaphore semaphore =
-                DistributedSemaphore.on(client(kind), path, path + "-limit", 1);
+        DistributedSemaphore semaphore = DistributedSemaphore.on(client(kind), path, path + "-limit", 1);
         try (SharedCount count = new SharedCount(curator(kind), path + "-limit", 5)) {
             count.start();
             await().atMost(LIMIT).until(() -> semaphore.maxPermits() == 5);

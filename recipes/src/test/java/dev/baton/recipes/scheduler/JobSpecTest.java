@@ -18,8 +18,8 @@ class JobSpecTest {
 
     @Test
     void aFunctionGivesTheLocalTimes() {
-        JobSpec job =
-                JobSpec.of("report", time -> time.toLocalDate().plusDays(1).atStartOfDay(), "times", ZoneOffset.ofHours(2));
+        JobSpec job = JobSpec.of(
+                "report", time -> time.toLocalDate().plusDays(1).atStartOfDay(), "times", ZoneOffset.ofHours(2));
         assertThat(job.nextAfter(0)).isEqualTo(Duration.ofHours(22).toMillis());
     }
 
@@ -47,7 +47,7 @@ class JobSpecTest {
                 time -> {
                     throw new NoClassDefFoundError("calendar");
                 },
-"times",
+                "times",
                 ZoneOffset.UTC);
 
         assertThat(spec.nextAfter(0)).isEqualTo(Long.MAX_VALUE);

@@ -71,6 +71,7 @@ class StarterArchitectureTest {
             "dev.baton.bindings.jdbc",
             "dev.baton.bindings.metrics",
             "dev.baton.client.event",
+            "dev.baton.client.internal.recipe", // exported to the starter
             "dev.baton.client.stream",
             "dev.baton.recipes",
             "dev.baton.recipes.config",

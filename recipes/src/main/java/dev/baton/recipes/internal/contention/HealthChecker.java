@@ -1,13 +1,13 @@
 package dev.baton.recipes.internal.contention;
 
-import dev.baton.client.RecipeContext;
-import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.internal.Durations;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.client.internal.recipe.RecipeContext.Timer;
 import dev.baton.recipes.HealthCheck;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,7 +55,8 @@ public final class HealthChecker {
     /** Runs a check, and schedules the next one when it has returned. */
     public void start() {
         CompletableFuture<Boolean> timedOut = new CompletableFuture<>();
-        CompletableFuture<Boolean> result = context.offload(() -> Objects.requireNonNull(healthy.call(), "the health check returned null"), timedOut);
+        CompletableFuture<Boolean> result = context.offload(
+                () -> Objects.requireNonNull(healthy.call(), "the health check returned null"), timedOut);
         context.onTimeout(result, check.timeout(), () -> {
             timedOut.complete(true);
             failed("health check took longer than " + Durations.format(check.timeout()) + " of={}", null);

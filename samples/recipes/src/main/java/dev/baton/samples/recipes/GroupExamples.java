@@ -3,9 +3,9 @@ package dev.baton.samples.recipes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.baton.client.BatonClient;
+import dev.baton.recipes.group.GroupMembership;
 import dev.baton.recipes.group.GroupView;
 import dev.baton.recipes.group.GroupViewOptions;
-import dev.baton.recipes.group.GroupMembership;
 import dev.baton.recipes.group.Partition;
 import dev.baton.recipes.group.PartitionAssigner;
 import dev.baton.recipes.group.PartitionAssignerOptions;

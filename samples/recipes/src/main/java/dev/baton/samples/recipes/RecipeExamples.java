@@ -1,6 +1,5 @@
 package dev.baton.samples.recipes;
 
-import dev.baton.recipes.lock.MultiLockHandle;
 import dev.baton.client.BatonClient;
 import dev.baton.client.Transaction;
 import dev.baton.recipes.HealthCheck;
@@ -21,6 +20,7 @@ import dev.baton.recipes.lock.LockOptions;
 import dev.baton.recipes.lock.LockOwner;
 import dev.baton.recipes.lock.LockParticipant;
 import dev.baton.recipes.lock.MultiLock;
+import dev.baton.recipes.lock.MultiLockHandle;
 import dev.baton.recipes.lock.Mutex;
 import java.time.Duration;
 import java.util.List;

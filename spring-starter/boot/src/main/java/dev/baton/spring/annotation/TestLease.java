@@ -1,12 +1,12 @@
 package dev.baton.spring.annotation;
 
-import dev.baton.recipes.ExclusiveHold;
-import java.util.List;
 import dev.baton.client.Transaction;
 import dev.baton.client.error.ErrorContext;
+import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.FencedLease;
 import dev.baton.recipes.LockLostException;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -320,7 +320,9 @@ class ElectionsAndJobsTest {
                     .getPropertySources()
                     .addFirst(new MapPropertySource("refresh", Map.of("election", "second")));
             List<String> paths = new ArrayList<>();
-            application.getBean(LazyLeader.class).run(() -> paths.add(((Leadership) CurrentLease.get()).participantPath()));
+            application
+                    .getBean(LazyLeader.class)
+                    .run(() -> paths.add(((Leadership) CurrentLease.get()).participantPath()));
             assertThat(paths).singleElement().asString().startsWith("/scopes/lazy/leaders/first/");
         }
     }

@@ -48,7 +48,8 @@ final class HolderReporter {
             while (true) {
                 try {
                     // Check the known holder first, since listing the participants costs one request each.
-                    if (holder == null || client.exists(holder.participantPath()).isEmpty()) {
+                    if (holder == null
+                            || client.exists(holder.participantPath()).isEmpty()) {
                         holder = report();
                     }
                 } catch (BatonException e) {

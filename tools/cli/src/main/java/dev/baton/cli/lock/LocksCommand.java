@@ -58,7 +58,8 @@ public final class LocksCommand implements Callable<Integer> {
          */
         @Nullable
         String heldSince(Function<Instant, String> format) {
-            boolean neverWaited = holder.participantPath().endsWith("0000000000") || holder.fencingToken() == childrenZxid;
+            boolean neverWaited =
+                    holder.participantPath().endsWith("0000000000") || holder.fencingToken() == childrenZxid;
             return neverWaited ? format.apply(holder.since()) : null;
         }
 

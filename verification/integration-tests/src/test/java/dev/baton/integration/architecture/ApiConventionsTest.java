@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import dev.baton.client.Incubating;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.event.ListenerRegistration;
 import java.lang.reflect.Constructor;
@@ -57,7 +56,8 @@ class ApiConventionsTest {
     /**
      * Methods that wait but take no timeout, because they run a task that may wait or take their timeouts from a plan.
      */
-    private static final Set<String> WAITING_WITHOUT_DURATION = Set.of("LockHandle.run", "MultiLockHandle.run", "ConfigStore.rollOut");
+    private static final Set<String> WAITING_WITHOUT_DURATION =
+            Set.of("LockHandle.run", "MultiLockHandle.run", "ConfigStore.rollOut");
 
     private static final int OPTIONS_IN_CONSTRUCTOR_MAX = 2;
 
@@ -304,7 +304,7 @@ class ApiConventionsTest {
     void compilersWarnIfAFutureIsIgnored(String name) {
         List<String> wrong = new ArrayList<>();
         for (JavaClass type : imported(name)) {
-            if (isPublic(type.reflect()) && !isCallback(type.reflect()) && !type.isEquivalentTo(RecipeContext.class)) {
+            if (isPublic(type.reflect()) && !isCallback(type.reflect())) {
                 type.getMethods().stream()
                         .filter(method -> method.getModifiers().contains(JavaModifier.PUBLIC))
                         .filter(method -> method.getRawReturnType().isEquivalentTo(CompletableFuture.class))
@@ -344,13 +344,8 @@ class ApiConventionsTest {
         return type.isInterface() && type.getSimpleName().matches(".*(Listener|Task|Handler|Provider|Resolver)");
     }
 
-    /**
-     * Returns the methods of a package's types, excluding the toolkit for recipe authors, whose methods schedule and
-     * wrap calls instead of making requests.
-     */
     private static Stream<Method> methods(String name) {
         return types(name)
-                .filter(type -> type != RecipeContext.class)
                 .flatMap(type -> Arrays.stream(type.getDeclaredMethods()))
                 .filter(method -> Modifier.isPublic(method.getModifiers()))
                 .filter(method -> !method.isBridge() && !method.isSynthetic());

@@ -24,8 +24,9 @@ final class ThrowsNothingGeneral extends ArchCondition<JavaMethod> {
     @Override
     public void check(JavaMethod method, ConditionEvents events) {
         boolean ok = method.getModifiers().contains(JavaModifier.BRIDGE)
-                || method.getModifiers().contains(JavaModifier.ABSTRACT) && method.getOwner().isAnnotatedWith(FunctionalInterface.class)
- || method.getExceptionTypes().stream().noneMatch(type -> GENERAL.contains(type.getName()))
+                || method.getModifiers().contains(JavaModifier.ABSTRACT)
+                        && method.getOwner().isAnnotatedWith(FunctionalInterface.class)
+                || method.getExceptionTypes().stream().noneMatch(type -> GENERAL.contains(type.getName()))
                 || Arrays.stream(method.reflect().getGenericExceptionTypes())
                         .noneMatch(type -> GENERAL.contains(type.getTypeName()));
         events.add(

@@ -168,8 +168,7 @@ final class VirtualThreadsProgram {
         start(() -> assertThat(owned.tryLock()).isFalse()).join();
         waitsFor("JavaLock", lockAndUnlock, unlock::countDown);
         owner.join();
-        DistributedSemaphore permits =
-                DistributedSemaphore.on(client, "/permits", 1);
+        DistributedSemaphore permits = DistributedSemaphore.on(client, "/permits", 1);
         waitsFor("semaphore", () -> permits.acquire(LIMIT).release(), permits.acquire(LIMIT)::release);
     }
 

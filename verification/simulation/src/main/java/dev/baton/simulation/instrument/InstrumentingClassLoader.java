@@ -28,7 +28,9 @@ public final class InstrumentingClassLoader extends ClassLoader {
             "dev.baton.client",
             "dev.baton.client.cache",
             "dev.baton.client.internal",
+            "dev.baton.client.internal.access",
             "dev.baton.client.internal.mirror",
+            "dev.baton.client.internal.recipe",
             "dev.baton.client.mirror",
             "dev.baton.client.stream");
 
@@ -58,7 +60,7 @@ public final class InstrumentingClassLoader extends ClassLoader {
     private static final Set<String> WITH_THREADS = Set.of(
             "dev.baton.recipes.scheduler.ScheduledJob",
             "dev.baton.recipes.scheduler.ScheduledJob$Commands",
-            "dev.baton.recipes.lock.LockContext",
+            "dev.baton.recipes.lock.TaskContext",
             "dev.baton.recipes.lock.LockOwner");
 
     static {

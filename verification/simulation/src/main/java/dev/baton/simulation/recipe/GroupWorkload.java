@@ -1,8 +1,8 @@
 package dev.baton.simulation.recipe;
 
 import dev.baton.recipes.group.GroupMember;
-import dev.baton.recipes.group.GroupView;
 import dev.baton.recipes.group.GroupMembership;
+import dev.baton.recipes.group.GroupView;
 import dev.baton.recipes.group.ProcessGroup;
 import dev.baton.recipes.node.PersistentNode;
 import dev.baton.simulation.client.SimClient;

@@ -1,12 +1,7 @@
 package dev.baton.simulation.recipe;
 
-import java.util.stream.Stream;
-import java.util.function.Supplier;
-import java.util.function.Function;
-import java.util.function.Consumer;
-import dev.baton.recipes.LostReason;
-import dev.baton.recipes.lock.MultiLockHandle;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.recipes.LostReason;
 import dev.baton.recipes.lock.CohortLock;
 import dev.baton.recipes.lock.DistributedReadWriteLock;
 import dev.baton.recipes.lock.FencedLock;
@@ -14,6 +9,7 @@ import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.LockOptions;
 import dev.baton.recipes.lock.LockTimeoutException;
 import dev.baton.recipes.lock.MultiLock;
+import dev.baton.recipes.lock.MultiLockHandle;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.simulation.client.Recipe;
 import dev.baton.simulation.client.SimClient;
@@ -22,10 +18,13 @@ import dev.baton.simulation.context.SeededRandom;
 import dev.baton.simulation.context.ViolationError;
 import dev.baton.simulation.recipe.HolderChecker.Hold;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,7 @@
 package dev.baton.recipes.aborts;
 
-import static org.assertj.core.api.Assertions.fail;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
@@ -123,8 +123,12 @@ public final class RecipeCalls {
         lock(
                 "write",
                 (client, path) -> DistributedReadWriteLock.on(client, path).writeLock());
-        Maker<MultiLock> both = c -> MultiLock.of(List.of(Mutex.on(c.client, c.path), Mutex.on(c.client, c.path + "2")));
-        add("MultiLock.acquire, free", both, (c, m) -> c.is(() -> m.acquire(c.timeout), () -> m.acquireAsync(c.timeout)));
+        Maker<MultiLock> both =
+                c -> MultiLock.of(List.of(Mutex.on(c.client, c.path), Mutex.on(c.client, c.path + "2")));
+        add(
+                "MultiLock.acquire, free",
+                both,
+                (c, m) -> c.is(() -> m.acquire(c.timeout), () -> m.acquireAsync(c.timeout)));
         add("MultiLock.tryAcquire, free", both, (c, m) -> c.is(m::tryAcquire, m::tryAcquireAsync));
         add("MultiLock.tryAcquire, held", c -> {
             MultiLock lock = both.make(c);

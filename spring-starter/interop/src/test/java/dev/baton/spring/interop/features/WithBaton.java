@@ -1,6 +1,5 @@
 package dev.baton.spring.interop.features;
 
-import dev.baton.recipes.lock.MultiLockHandle;
 import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
 import dev.baton.recipes.atomic.DistributedCounter;
@@ -12,6 +11,7 @@ import dev.baton.recipes.lock.DistributedReadWriteLock;
 import dev.baton.recipes.lock.DistributedSemaphore;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.MultiLock;
+import dev.baton.recipes.lock.MultiLockHandle;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.recipes.node.NodeValue;
 import dev.baton.spring.annotation.ClusterLock;

@@ -1,4 +1,4 @@
-package dev.baton.client;
+package dev.baton.client.internal.access;
 
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.SafeLogger;
@@ -17,7 +17,7 @@ import org.slf4j.Logger;
  * Closes a client in an order that is safe for lock holders. Closing the session hands its locks to other clients, so
  * the lease is revoked first, then the recipes stop their work, and only then is the session closed. Thread-safe.
  */
-final class CloseSequence {
+public final class CloseSequence {
     private static final Logger LOG = SafeLogger.of(CloseSequence.class);
 
     private final SessionDriver driver;
@@ -28,21 +28,21 @@ final class CloseSequence {
     private final Set<Supplier<CompletableFuture<?>>> steps = new LinkedHashSet<>();
     private volatile boolean started;
 
-    CloseSequence(SessionDriver driver, Duration timeout) {
+    public CloseSequence(SessionDriver driver, Duration timeout) {
         this.driver = driver;
         this.timeout = timeout;
     }
 
-    Duration timeout() {
+    public Duration timeout() {
         return timeout;
     }
 
-    boolean isStarted() {
+    public boolean isStarted() {
         return started;
     }
 
     /** Adds a step to run before the session is closed. It does not run if closing has already started. */
-    synchronized ListenerRegistration add(Supplier<CompletableFuture<?>> step) {
+    public synchronized ListenerRegistration add(Supplier<CompletableFuture<?>> step) {
         steps.add(step);
         return () -> remove(step);
     }
@@ -52,7 +52,7 @@ final class CloseSequence {
     }
 
     /** Starts closing if it has not started yet. The future completes when the client is closed. */
-    CompletableFuture<Void> start() {
+    public CompletableFuture<Void> start() {
         synchronized (this) {
             if (started) {
                 return closed;

@@ -1,6 +1,10 @@
-package dev.baton.client;
+package dev.baton.client.internal.recipe;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.baton.client.BatonClient;
+import dev.baton.client.ClientOptions;
+import dev.baton.client.OverloadPolicy;
+import dev.baton.client.ServerAddress;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.error.RequestInterruptedException;
@@ -12,6 +16,7 @@ import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.LoopTasks;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.SerialWorker;
+import dev.baton.client.internal.access.ClientAccess;
 import dev.baton.client.transport.ApplicationThreads;
 import dev.baton.client.transport.BackgroundThreads;
 import dev.baton.client.transport.SessionDriver;
@@ -32,7 +37,7 @@ import org.slf4j.Logger;
 
 /**
  * The client facilities that recipes and caches are built on: the event loop, timers, the callback thread, worker
- * threads and the session lease. Applications need this class only to implement their own recipes.
+ * threads and the session lease.
  *
  * <p><b>Threading model.</b> A recipe confines its state to the client's event loop. Calls enter the loop through
  * {@link #call} or {@link #execute}; replies and watch events from {@link #client()} and timers from {@link #schedule}
@@ -44,14 +49,12 @@ import org.slf4j.Logger;
  *
  * <p>Unless noted otherwise, the methods of this class may be called from any thread.
  */
-@Incubating
 public final class RecipeContext {
     private static final Logger LOG = SafeLogger.of(RecipeContext.class);
     private static final Duration FOREVER = Duration.ofDays(10_000);
 
     /** A scheduled task. */
     @FunctionalInterface
-    @Incubating
     public interface Timer {
         /** A no-op timer, useful as the initial value of a field. */
         Timer NONE = () -> {};
@@ -89,10 +92,11 @@ public final class RecipeContext {
 
     /** Returns the context for a recipe that was created with this client. */
     public static RecipeContext of(BatonClient client) {
-        SessionDriver driver = client.driver;
-        boolean nested = client.requests.caller() == Caller.LIBRARY;
+        ClientAccess<BatonClient, ClientOptions> access = ClientAccess.to(client);
+        SessionDriver driver = access.driver();
+        boolean nested = access.libraryView() == client;
         return new RecipeContext(
-                client.view(Caller.LIBRARY),
+                access.libraryView(),
                 driver.application(),
                 driver::execute,
                 driver::isOnLoop,
@@ -132,6 +136,10 @@ public final class RecipeContext {
         return client;
     }
 
+    private ClientAccess<BatonClient, ClientOptions> access() {
+        return ClientAccess.to(client());
+    }
+
     /**
      * Returns a view of {@link #client()} for the requests of one call. Once the call is abandoned, requests that have
      * not been sent yet fail with a {@link java.util.concurrent.CancellationException}. Requests already sent complete
@@ -140,7 +148,7 @@ public final class RecipeContext {
      * @param abandoned tells whether the call has been abandoned; runs on the event loop
      */
     public BatonClient clientUntil(BooleanSupplier abandoned) {
-        return client().until(abandoned);
+        return access().until(abandoned);
     }
 
     /**
@@ -148,7 +156,7 @@ public final class RecipeContext {
      * background work that all recipes of a client {@linkplain #shared share}.
      */
     public RecipeContext root() {
-        return of(client().owner.view(Caller.LIBRARY));
+        return of(ClientAccess.to(access().owner()).libraryView());
     }
 
     // ---- the event loop ----
@@ -245,7 +253,7 @@ public final class RecipeContext {
      */
     public <T> T shared(Class<T> type, Supplier<T> factory) {
         checkOnLoop();
-        return type.cast(client().sharedByRecipes.computeIfAbsent(type, absent -> factory.get()));
+        return type.cast(access().sharedByRecipes().computeIfAbsent(type, absent -> factory.get()));
     }
 
     // ---- calls ----
@@ -318,13 +326,13 @@ public final class RecipeContext {
     /** Throws an {@link IllegalStateException} on the event loop and on the callback thread, which must not block. */
     public void checkMayBlock() {
         if (client != null) {
-            client.refuseOnCallbackThread();
+            access().refuseOnCallbackThread();
         }
     }
 
     /** Returns whether the caller is the event loop or the callback thread of the client, which must not block. */
     public boolean isCallbackThread() {
-        return client != null && client.driver.isCallbackThread();
+        return client != null && access().driver().isCallbackThread();
     }
 
     /**
@@ -391,11 +399,7 @@ public final class RecipeContext {
 
     /** Restores the interrupt flag, and returns the exception for an interrupted request. */
     public RequestInterruptedException interrupted(String operation, @Nullable String path, Applied applied) {
-        Thread.currentThread().interrupt();
-        var error = new RequestInterruptedException(
-                new ErrorContext(operation, path, client == null ? 0 : client.lastZxid()), applied);
-        error.fillInStackTrace();
-        return error;
+        return Futures.interrupted(new ErrorContext(operation, path, client == null ? 0 : client.lastZxid()), applied);
     }
 
     // ---- off the loop ----
@@ -479,7 +483,7 @@ public final class RecipeContext {
      * expired the session. The result is in the past if there is no session or the client is closing.
      */
     public long leaseExpiryNanos() {
-        return client().leaseExpiryNanos();
+        return access().leaseExpiryNanos();
     }
 
     /**
@@ -488,7 +492,7 @@ public final class RecipeContext {
      * recipes of a session share the renewals.
      */
     public void renewLease() {
-        client().driver.renewLease();
+        access().driver().renewLease();
     }
 
     /**
@@ -500,7 +504,7 @@ public final class RecipeContext {
      * @param path the znode that the caller is about to read, for error messages
      */
     public CompletableFuture<Void> quorumSync(String path) {
-        return client().quorumSyncAsync(path);
+        return access().quorumSync(path);
     }
 
     /**
@@ -508,7 +512,7 @@ public final class RecipeContext {
      * listeners.
      */
     public ListenerRegistration addStateListener(ConnectionStateListener listener) {
-        return client().driver.addRecipeListener(listener);
+        return access().driver().addRecipeListener(listener);
     }
 
     /**
@@ -516,7 +520,7 @@ public final class RecipeContext {
      * events for znodes that a client may not read, so a cache must read again at that point.
      */
     public ListenerRegistration addAuthListener(Runnable listener) {
-        Queue<Runnable> listeners = client().authListeners;
+        Queue<Runnable> listeners = access().authListeners();
         listeners.add(listener);
         return () -> listeners.remove(listener);
     }
@@ -527,7 +531,7 @@ public final class RecipeContext {
      * client {@linkplain #isClosing is already closing}.
      */
     public ListenerRegistration beforeClose(Supplier<CompletableFuture<?>> step) {
-        return client().closing.add(step);
+        return access().closing().add(step);
     }
 
     /**
@@ -544,31 +548,31 @@ public final class RecipeContext {
 
     /** Returns how long a closing client waits for the steps of {@link #beforeClose}. */
     public Duration closeTimeout() {
-        return client().closing.timeout();
+        return access().closing().timeout();
     }
 
     /** Returns whether the application has started to close the client. */
     public boolean isClosing() {
-        return client().closing.isStarted();
+        return access().closing().isStarted();
     }
 
     /** Returns the size in bytes of the largest reply that the client accepts. */
     public int maxFrameBytes() {
-        return client().maxFrameBytes();
+        return access().options().maxFrameBytes();
     }
 
     /** Returns the {@linkplain ClientOptions#servers servers} that the client was created with. */
     public List<ServerAddress> initialServers() {
-        return client().options.servers();
+        return access().options().servers();
     }
 
     /** Returns a path as the server sees it, with the client's chroot and namespace. */
     public String serverPath(String path) {
-        return client().requests.chroot().toServer(path);
+        return access().serverPath(path);
     }
 
     /** Returns a key that identifies a znode across all views of one client, regardless of their roots and timeouts. */
     public Object nodeKey(String path) {
-        return List.of(client().owner, serverPath(path));
+        return List.of(access().owner(), serverPath(path));
     }
 }

@@ -1,4 +1,4 @@
-package dev.baton.client;
+package dev.baton.client.internal.recipe;
 
 import dev.baton.client.internal.TaskThread;
 import java.util.concurrent.Callable;
