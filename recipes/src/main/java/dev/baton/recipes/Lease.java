@@ -5,17 +5,18 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Something that a client holds and may lose, such as a lock, semaphore permits, a leadership, a partition or a job run.
- * Every lease is a {@link FencedLease} with one fencing token, except that of a multi-lock, which has one for each part.
+ * Something that a client holds and may lose, such as a lock, semaphore permits, a leadership, a partition or a job
+ * run. Every lease is a {@link FencedLease} with one fencing token, except that of a multi-lock, which has one for each
+ * part.
  *
  * <p>The client can lose it at any time, for example when its process pauses for longer than the session timeout. There
  * are three ways to protect shared data from a former holder, listed from strongest to weakest:
  *
  * <ol>
  *   <li>Pass the {@linkplain FencedLease#fencingToken() fencing token} to the resource <em>before your first read</em>,
- *       and again with each write. The resource rejects tokens that are smaller than the largest one it has seen. If it sees the token only with the
- *       write, a former holder can still commit between your read and your write. For a database, {@code JdbcFence} in
- *       {@code baton-client-bindings} does this.
+ *       and again with each write. The resource rejects tokens that are smaller than the largest one it has seen. If it
+ *       sees the token only with the write, a former holder can still commit between your read and your write. For a
+ *       database, {@code JdbcFence} in {@code baton-client-bindings} does this.
  *   <li>For data in the same ensemble, use {@link #fence}. The ensemble rejects the transaction if this client is no
  *       longer the holder.
  *   <li>Call {@link #isHeld()} or {@link #requireHeld()} before each step, and compare {@link #remainingLease()} with

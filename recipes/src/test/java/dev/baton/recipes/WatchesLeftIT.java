@@ -109,6 +109,7 @@ class WatchesLeftIT extends RecipeSuite {
         LeaderView present = LeaderView.on(client, path).start();
         LeaderView absent = LeaderView.on(client, path + "/absent").start();
         DistributedSemaphore semaphore = DistributedSemaphore.on(client, path + "/s", path + "/limit", 2);
+        assertThat(semaphore.maxPermits()).isEqualTo(2); // the first use sets the watch
         await("watches").atMost(LIMIT).until(() -> watched(kind, client) == 3);
 
         present.close();

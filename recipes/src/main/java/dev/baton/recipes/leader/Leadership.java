@@ -21,8 +21,8 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A term of leadership: one continuous period during which this process is the leader. See {@link dev.baton.recipes.Lease} for how
- * to use it to protect shared data. Thread-safe.
+ * A term of leadership: one continuous period during which this process is the leader. See
+ * {@link dev.baton.recipes.Lease} for how to use it to protect shared data. Thread-safe.
  */
 public final class Leadership implements FencedLease {
     private static final Duration PUBLISH_LIMIT = Duration.ofMinutes(1);

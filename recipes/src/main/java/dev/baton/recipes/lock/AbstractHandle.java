@@ -36,7 +36,9 @@ abstract class AbstractHandle implements Lease {
      */
     abstract ListenerRegistration follow(Executor thread, Consumer<LockState> listener);
 
-    /** Keeps the sessions behind this handle open until a task has returned; see {@link RecipeContext#delayCloseUntil}. */
+    /**
+     * Keeps the sessions behind this handle open until a task has returned; see {@link RecipeContext#delayCloseUntil}.
+     */
     abstract void delayCloseUntil(CompletableFuture<?> returned);
 
     public abstract CompletableFuture<LostReason> lost();

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Implements the blocking methods of a lock, and declares what a {@link CohortLock} or a {@link MultiLock} needs to know
- * about the locks that it is made of.
+ * Implements the blocking methods of a lock, and declares what a {@link CohortLock} or a {@link MultiLock} needs to
+ * know about the locks that it is made of.
  */
 abstract class AbstractLock implements FencedLock {
     /** Returns the lock itself, or an adapter if the application implements it. */
@@ -34,8 +34,8 @@ abstract class AbstractLock implements FencedLock {
     abstract Duration replyTimeout();
 
     /**
-     * Returns a lock that records the calling thread and its trace id as the owner, for an acquisition that continues on
-     * another thread; see {@link LockOptions#forCaller()}.
+     * Returns a lock that records the calling thread and its trace id as the owner, for an acquisition that continues
+     * on another thread; see {@link LockOptions#forCaller()}.
      *
      * @param keptByCaller whether the calling thread keeps the lock, rather than passing it on to other threads
      */

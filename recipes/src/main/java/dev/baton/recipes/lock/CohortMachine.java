@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Shares one remote lock among the threads of a process. The holder hands the lock to the next waiter without
  * contacting the ensemble. The process releases the remote lock after the maximum number of hand-overs, when asked to,
- * or when no contender is waiting. At most one contender holds the lock at a time. The state machine does no I/O and handles
- * one event at a time.
+ * or when no contender is waiting. At most one contender holds the lock at a time. The state machine does no I/O and
+ * handles one event at a time.
  *
  * @param <C> the type of the contenders
  */

@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A lock, or semaphore permits, that this client has acquired; see {@link dev.baton.recipes.Lease}. The lock belongs to this object
- * rather than to a thread, so any thread can use and release it. Thread-safe.
+ * A lock, or semaphore permits, that this client has acquired; see {@link dev.baton.recipes.Lease}. The lock belongs to
+ * this object rather than to a thread, so any thread can use and release it. Thread-safe.
  *
  * <ul>
  *   <li><b>Suspension.</b> When the connection is lost, or the session lease is about to expire, the state becomes

@@ -137,8 +137,8 @@ public final class MultiLock {
     }
 
     /**
-     * Returns a view of this lock that is reentrant and owned by a thread. It behaves like a {@link JavaLock}, but offers
-     * no fencing tokens.
+     * Returns a view of this lock that is reentrant and owned by a thread. It behaves like a {@link JavaLock}, but
+     * offers no fencing tokens.
      */
     public Lock asJavaLock() {
         Object identity = locks.stream().map(AbstractLock::identity).toList();

@@ -15,8 +15,8 @@ import java.util.function.Consumer;
  */
 public interface MultiLockHandle extends Lease, AutoCloseable {
     /**
-     * Returns the fencing token of one part, for the resource that this part protects. No single number could be ordered
-     * correctly against the earlier and later holders of every part.
+     * Returns the fencing token of one part, for the resource that this part protects. No single number could be
+     * ordered correctly against the earlier and later holders of every part.
      *
      * @param lockPath the {@linkplain FencedLock#path() path} of the part
      * @throws IllegalArgumentException if no part has that path, or if parts in several namespaces do

@@ -11,7 +11,9 @@ final class PermitsHandle extends CompositeHandle implements LockHandle {
         newest = permits.get(permits.size() - 1);
     }
 
-    /** Returns the largest token. It is valid for all permits, since no other holder's znode is created between them. */
+    /**
+     * Returns the largest token. It is valid for all permits, since no other holder's znode is created between them.
+     */
     @Override
     public long fencingToken() {
         return parts.stream().mapToLong(LockHandle::fencingToken).max().orElseThrow();

@@ -131,9 +131,9 @@ abstract class TaskContext implements Lease {
     }
 
     /**
-     * Adds a cancellation action, such as a socket to close or {@code statement::cancel}. The client runs it once when it cancels the
-     * task, before interrupting the thread, so an action that blocks delays the interrupt. If the task is already
-     * cancelled, the action runs immediately. Any exception it throws is logged.
+     * Adds a cancellation action, such as a socket to close or {@code statement::cancel}. The client runs it once when
+     * it cancels the task, before interrupting the thread, so an action that blocks delays the interrupt. If the task
+     * is already cancelled, the action runs immediately. Any exception it throws is logged.
      */
     public void onCancel(AutoCloseable action) {
         Objects.requireNonNull(action, "action");

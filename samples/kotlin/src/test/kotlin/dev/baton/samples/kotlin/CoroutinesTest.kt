@@ -130,7 +130,7 @@ class CoroutinesTest {
             val error = assertThrows<IllegalStateException> {
                 runBlocking {
                     lock.cancelWhenLost {
-                        client.deleteAsync(lock.path()).await()
+                        client.deleteAsync(lock.participantPath()).await()
                         awaitCancellation()
                     }
                 }

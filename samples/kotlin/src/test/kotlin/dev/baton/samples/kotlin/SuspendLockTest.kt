@@ -167,7 +167,7 @@ class SuspendLockTest(private val client: BatonClient) {
         val outcome = runCatching {
             payments.pay("lost") {
                 try {
-                    client.deleteAsync((CurrentLease.get() as LockHandle).path()).await()
+                    client.deleteAsync((CurrentLease.get() as LockHandle).participantPath()).await()
                     awaitCancellation()
                 } finally {
                     stopped = true

@@ -67,7 +67,7 @@ class StockTest {
     @Test
     void theDatabaseRefusesAStaleWriter() {
         WHILE_PICKING.set(() -> {
-            String holder = ((LockHandle) CurrentLease.get()).path();
+            String holder = ((LockHandle) CurrentLease.get()).participantPath();
             CompletableFuture.runAsync(() -> takeOverAndSell(holder)).join();
         });
         assertThatThrownBy(() -> stock.take("coffee", 7)).hasMessageContaining("is stale");
