@@ -8,81 +8,50 @@ import java.util.Arrays;
  * An unfinished attempt on an unclaimed item means that its consumer crashed.
  *
  * @param count the number of attempts, excluding those in which the item was released
- * @param forgiven the number of attempts that crashed while the consumer also held other items, any of which may have
- *     been the cause
+ * @param unfinished whether the latest attempt has no recorded outcome
  * @param error the last error, or an empty string
  */
-record Attempts(int count, int forgiven, Phase phase, String error) {
-    static final Attempts NONE = new Attempts(0, 0, Phase.FINISHED, "");
+record Attempts(int count, boolean unfinished, String error) {
+    static final Attempts NONE = new Attempts(0, false, "");
     static final int ERROR_BYTES_MAX = 1_024;
 
     private static final int CAUSES_MAX = 5;
+    private static final String UNFINISHED = "unfinished";
+    private static final String FINISHED = "finished";
 
-    /** The state of the latest attempt. */
-    enum Phase {
-        FINISHED,
-        /** The attempt is in progress, and its client has held no other item since it began. */
-        ALONE,
-        /** The attempt is in progress, and its client has also held other items. */
-        SHARED
-    }
-
-    Attempts begin(boolean alone) {
-        return new Attempts(
-                count == Integer.MAX_VALUE ? count : count + 1,
-                phase == Phase.SHARED ? forgiven + 1 : forgiven,
-                alone ? Phase.ALONE : Phase.SHARED,
-                error);
-    }
-
-    Attempts shared() {
-        return new Attempts(count, forgiven, Phase.SHARED, error);
+    Attempts begin() {
+        return new Attempts(count == Integer.MAX_VALUE ? count : count + 1, true, error);
     }
 
     Attempts failed(String newError) {
-        return new Attempts(count, forgiven, Phase.FINISHED, newError);
-    }
-
-    boolean isUnfinished() {
-        return phase != Phase.FINISHED;
+        return new Attempts(count, false, newError);
     }
 
     /** Returns whether an unclaimed item must become a dead letter. */
     boolean isExhausted(int maxAttempts) {
-        return maxAttempts != Integer.MAX_VALUE
-                && switch (phase) {
-                    case FINISHED -> count - forgiven >= maxAttempts;
-                    // The item was the only one in progress when its consumer crashed, so it probably caused the
-                    // earlier crashes too. Count all of its attempts.
-                    case ALONE -> count >= maxAttempts;
-                    case SHARED -> false;
-                };
+        return maxAttempts != Integer.MAX_VALUE && count >= maxAttempts;
     }
 
     /** Returns the error to record in the dead letter of an item that has exhausted its attempts. */
     String lastError() {
-        return isUnfinished()
+        return unfinished
                 ? "the consumer crashed or lost its session during attempt " + count
                         + (error.isEmpty() ? "" : "; an earlier attempt failed with " + error)
                 : error;
     }
 
     byte[] encode() {
-        return (count + " " + forgiven + " " + phase + " " + error).getBytes(StandardCharsets.UTF_8);
+        return (count + " " + (unfinished ? UNFINISHED : FINISHED) + " " + error).getBytes(StandardCharsets.UTF_8);
     }
 
     /** Decodes a history. Returns {@link #NONE} for corrupt data, so that the item is still delivered. */
     static Attempts decode(String text) {
-        String[] fields = text.split(" ", 4);
+        String[] fields = text.split(" ", 3);
         try {
-            return fields.length < 4
+            return fields.length < 3
                     ? NONE
-                    : new Attempts(
-                            Integer.parseInt(fields[0]),
-                            Integer.parseInt(fields[1]),
-                            Phase.valueOf(fields[2]),
-                            fields[3]);
-        } catch (IllegalArgumentException e) {
+                    : new Attempts(Integer.parseInt(fields[0]), fields[1].equals(UNFINISHED), fields[2]);
+        } catch (NumberFormatException e) {
             return NONE;
         }
     }

@@ -2,7 +2,6 @@ package dev.baton.recipes.queue;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
-import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.Transaction;
 import dev.baton.client.TransactionResult;
 import dev.baton.client.error.Applied;
@@ -18,8 +17,6 @@ import dev.baton.data.Stat;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.Requests;
-import dev.baton.recipes.queue.HeldItems.Admission;
-import dev.baton.recipes.queue.HeldItems.Isolation;
 import dev.baton.wire.path.ZnodePath;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -39,35 +36,27 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
     private static final Logger LOG = SafeLogger.of(ClaimAttempt.class);
     private static final Duration LOOKUP_TIMEOUT = Duration.ofMinutes(5);
 
-    /** How often a call checks whether it can proceed while it is blocked by an item that must be processed alone. */
-    private static final Duration RECHECK = Duration.ofMillis(250);
-
     // operation indexes in the claim transaction
     private static final int CHECK_ITEM = 0;
     private static final int CREATE_HOLDER = 1;
     private static final int COUNT_ATTEMPT = 2;
 
-    enum Mode {
-        /** Returns an empty result if no item is available, instead of waiting. */
-        POLL,
-        WAIT,
-        /** Like {@code WAIT}, but on behalf of a {@link WorkQueueConsumer}. */
-        HANDLER
-    }
-
     private final WorkQueue<T> queue;
     private final BatonClient client;
     private final QueueLayout layout;
     private final QueueReader reader;
-    private final Mode mode;
+
+    /** Whether the call is made on behalf of a {@link WorkQueueConsumer}. */
+    private final boolean forHandler;
+
     private final CompletableFuture<Optional<WorkItem<T>>> result = new CompletableFuture<>();
 
-    ClaimAttempt(WorkQueue<T> queue, Mode mode) {
+    ClaimAttempt(WorkQueue<T> queue, boolean forHandler) {
         this.queue = queue;
         this.client = queue.client;
         this.layout = queue.layout;
         this.reader = queue.reader;
-        this.mode = mode;
+        this.forHandler = forHandler;
         result.whenComplete((item, error) -> reader.ended(this));
     }
 
@@ -90,10 +79,7 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
         new Offer(name).prepare();
     }
 
-    /**
-     * The steps to take one item: read its attempt history if it has one, wait until the client may hold it, claim it,
-     * and read its data.
-     */
+    /** The steps to take one item: read its attempt history if it has one, claim it, and read its data. */
     private final class Offer {
         private final String name;
         private final String itemPath;
@@ -105,18 +91,10 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
         /** Distinguishes this claim from other claims of the same session. */
         private final String id = UUID.randomUUID().toString();
 
+        private final OpenClaims.Entry entry = queue.openClaims.newEntry();
         private Attempts before = Attempts.NONE;
         private @Nullable Stat attemptsStat;
         private List<ItemNote> delays = List.of();
-
-        /**
-         * The item's entry in {@code HeldItems}, or null if the item has no attempts left and is claimed only to be
-         * dead-lettered.
-         */
-        private HeldItems.@Nullable Slot slot;
-
-        private boolean awaitsAdmission;
-        private Timer recheck = Timer.NONE;
 
         Offer(String name) {
             this.name = name;
@@ -130,16 +108,12 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
                     .thenCompose(done -> queue.delayedPuts.matchMarkers(name, index))
                     .thenCompose(done -> readAttempts())
                     .whenComplete((done, error) -> {
-                        if (error != null) {
+                        if (error == null) {
+                            claimIfAllowed();
+                        } else {
                             reader.readFailed(name, CallbackFuture.unwrapped(error));
                             tryAgain(CallbackFuture.unwrapped(error));
-                            return;
                         }
-                        if (!before.isExhausted(queue.options.maxAttempts())) {
-                            slot = HeldItems.of(queue.context).newSlot(isolation(), mode == Mode.HANDLER, this::admit);
-                        }
-                        awaitsAdmission = true;
-                        admit();
                     });
         }
 
@@ -155,66 +129,33 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
                     .exceptionally(error -> Failures.ignoring(NoNodeException.class, error));
         }
 
-        private Isolation isolation() {
-            int maxAttempts = queue.options.maxAttempts();
-            // The item needs to be processed alone only if its previous attempt crashed and the number of attempts is
-            // limited.
-            if (!before.isUnfinished() || maxAttempts == Integer.MAX_VALUE) {
-                return Isolation.NONE;
-            }
-            // The last attempt must run alone, so that a crash can be blamed on this item and no other.
-            if (before.count() >= maxAttempts - 1) {
-                return Isolation.REQUIRED;
-            }
-            return mode == Mode.HANDLER ? Isolation.PREFERRED : Isolation.NONE;
+        private boolean isExhausted() {
+            return before.isExhausted(queue.options.maxAttempts());
         }
 
-        private void admit() {
-            if (!awaitsAdmission) {
-                return;
-            }
-            recheck.cancel();
+        private void claimIfAllowed() {
             // Check again that the item is still claimable. We have just read its attempt history, and watch events
             // arrive before replies, so the index now includes any retry delay that was written together with that
             // history.
-            if (hasEnded() || !reader.isCurrent(index) || !index.isClaimable(name)) {
-                leave();
-                reader.offerAgain(name, ClaimAttempt.this);
+            if (hasEnded() || !reader.mayClaim(index) || !index.isClaimable(name)) {
+                startOver();
                 return;
             }
-            Admission admission = slot == null ? Admission.GRANTED : slot.enter();
-            if (admission == Admission.GRANTED) {
-                awaitsAdmission = false;
-                Futures.futureOf(this::claim).whenComplete((done, error) -> {
-                    if (error != null) {
-                        tryAgain(CallbackFuture.unwrapped(error));
-                    }
-                });
-            } else if (admission == Admission.BLOCKED && mode == Mode.POLL) {
-                result.complete(Optional.empty());
-                leave();
-                reader.putBack(name);
-            } else {
-                if (slot != null && slot.isOverdue()) {
-                    queue.warnings.warn(
-                            "this client will take no more items until it has finished those it holds: a consumer"
-                                    + " crashed on "
-                                    + name + ", so its last attempt must run alone");
-                }
-                WorkItem<?> blocker = HeldItems.of(queue.context).overdueLastAttempt();
-                if (blocker != null) {
-                    queue.warnings.warn("this client will take no more items until it has finished " + blocker
-                            + ": a consumer crashed on it, so its last attempt must run alone");
-                }
-                recheck = queue.context.schedule(RECHECK, this::admit);
+            // An exhausted item is claimed only to be dead-lettered, so it cannot cause another crash.
+            boolean retriesCrash = before.unfinished() && !isExhausted();
+            if (retriesCrash && !reader.acquireCrashRetrySlot(name)) {
+                startOver();
+                return;
             }
-        }
-
-        private void leave() {
-            awaitsAdmission = false;
-            if (slot != null) {
-                slot.leave();
+            entry.add();
+            if (retriesCrash) {
+                entry.onRemoval(CrashRetrySlot.of(queue.context)::release);
             }
+            Futures.futureOf(this::claim).whenComplete((done, error) -> {
+                if (error != null) {
+                    tryAgain(CallbackFuture.unwrapped(error));
+                }
+            });
         }
 
         /**
@@ -222,7 +163,7 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
          * after the claim.
          */
         private CompletableFuture<Void> claim() {
-            Attempts attempts = slot == null ? before : before.begin(slot.isAlone());
+            Attempts attempts = isExhausted() ? before : before.begin();
             Transaction claim = client.transaction().check(itemPath).create(holderPath(), null, WorkQueue.CLAIM);
             // Create or update the znode that records the attempts. Either operation fails if another consumer has
             // recorded an attempt in the meantime.
@@ -238,18 +179,13 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
             claim = reader.line()
                     .redeem(name, claim)
                     .create(claimPath, id.getBytes(StandardCharsets.US_ASCII), WorkQueue.CLAIM);
-            int ownOperations = claim.size();
             long sentMillis = queue.dueTimeCheck.nowMillis();
-            CompletableFuture<TransactionResult> claiming =
-                    (slot == null ? claim : slot.markNeighbor(claim)).commitAsync();
+            CompletableFuture<TransactionResult> claiming = claim.commitAsync();
             CompletableFuture<NodeData> reading = client.getDataAsync(itemPath);
             claiming.whenComplete((created, claimError) -> reading.whenComplete((node, readError) -> {
                 if (claimError != null) {
-                    claimFailed(CallbackFuture.unwrapped(claimError), ownOperations);
+                    claimFailed(CallbackFuture.unwrapped(claimError));
                     return;
-                }
-                if (slot != null) {
-                    slot.neighborIsMarked();
                 }
                 Stat holder = created.created(CREATE_HOLDER).stat();
                 queue.dueTimeCheck.compareWithClaim(holderPath(), holder, sentMillis);
@@ -291,7 +227,7 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
             try {
                 ItemCodec.Content content = ItemCodec.decodeContent(data == null ? new byte[0] : data);
                 if (!content.values().isEmpty()) {
-                    deliver(new WorkItem<>(queue, itemPath, claim, attempts, slot, node, content, generation));
+                    deliver(new WorkItem<>(queue, itemPath, claim, attempts, entry, node, content, generation));
                     return;
                 }
                 LOG.warn("skipping a queue znode that has no value path={} name={}", layout.path, name);
@@ -300,7 +236,7 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
             }
             // Give up the claim before skipping the znode, so that it does not stay claimed by this session.
             claim.releaseAsync(client).thenRun(() -> {
-                leave();
+                entry.remove();
                 reader.skip(name);
                 reader.next(ClaimAttempt.this);
             });
@@ -308,7 +244,7 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
 
         private void deliver(WorkItem<T> item) {
             // The item has no attempts left. Dead-letter it, and keep this call waiting for the next item.
-            if (slot == null) {
+            if (isExhausted()) {
                 item.deadLetter().whenComplete((done, error) -> {
                     if (error == null || error instanceof LockLostException || isTransient(error)) {
                         reader.next(ClaimAttempt.this);
@@ -319,8 +255,9 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
                 });
                 return;
             }
-            slot.hold(item);
-            queue.leaseRenewer.add(item);
+            if (!forHandler) {
+                entry.takenByApplication(item);
+            }
             // A closing client has already released the items that it held, so it would never release this newly
             // claimed item. Do that here.
             if (queue.context.isClosing()) {
@@ -344,12 +281,12 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
         }
 
         private void startOver() {
-            leave();
+            entry.remove();
             reader.offerAgain(name, ClaimAttempt.this);
         }
 
         private void tryAgain(Throwable error) {
-            leave();
+            entry.remove();
             if (isTransient(error)) {
                 reader.putBackAndOfferAnother(name, ClaimAttempt.this);
             } else {
@@ -358,7 +295,7 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
             }
         }
 
-        private void claimFailed(Throwable error, int ownOperations) {
+        private void claimFailed(Throwable error) {
             if (error instanceof BatonException known && known.applied() == Applied.UNKNOWN) {
                 lookUp();
                 return;
@@ -366,12 +303,7 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
             int operation =
                     error instanceof ServerErrorException rejected ? rejected.opIndex() : ServerErrorException.NO_INDEX;
             boolean missing = error instanceof NoNodeException;
-            if (slot != null && operation >= ownOperations) {
-                // The transaction failed at the step that marks this client's other item as no longer being processed
-                // alone. That item's znodes are gone, so retry without that step.
-                slot.neighborIsMarked();
-                startOver();
-            } else if (missing
+            if (missing
                     && (operation == CREATE_HOLDER || (operation == COUNT_ATTEMPT && attemptsStat == null))) {
                 // A create failed because one of the queue's parent znodes for claims or item metadata was deleted.
                 // Recreate it and retry.
@@ -383,7 +315,7 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
                 startOver();
             } else if (missing || error instanceof NodeExistsException || error instanceof BadVersionException) {
                 // Another consumer claimed or removed the item first.
-                leave();
+                entry.remove();
                 reader.offerAnother(name, ClaimAttempt.this);
             } else {
                 if (operation == CHECK_ITEM || operation == COUNT_ATTEMPT) {
@@ -407,7 +339,7 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
                             // does not count, and start over.
                             giveUp(claimOf(holder.get()), null);
                         } else {
-                            leave();
+                            entry.remove();
                             reader.putBackAndOfferAnother(name, ClaimAttempt.this);
                         }
                     });

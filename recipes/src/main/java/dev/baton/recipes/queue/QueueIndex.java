@@ -32,7 +32,10 @@ final class QueueIndex {
     /** The items that this client could not read. They must not block the ones behind them. */
     private final Set<String> deferred = new HashSet<>();
 
-    /** The items that are due and available: not claimed, reserved or deferred. */
+    /** The items that wait for this client's {@link CrashRetrySlot}. A new listing forgets them. */
+    private final Set<String> setAside = new HashSet<>();
+
+    /** The items that are due and available: not claimed, reserved, deferred or set aside. */
     private final NavigableSet<String> free;
 
     /** The items that become free when they are due. */
@@ -88,11 +91,15 @@ final class QueueIndex {
     void setItem(String name, boolean exists) {
         if (!exists) {
             deferred.remove(name);
+            setAside.remove(name);
         }
         set(items, name, exists);
     }
 
     void setClaim(String name, boolean exists) {
+        if (exists) {
+            setAside.remove(name); // another client is making an attempt, which may end without a crash
+        }
         set(claims, name, exists);
     }
 
@@ -107,6 +114,15 @@ final class QueueIndex {
 
     void restoreDeferred() {
         List.copyOf(deferred).forEach(name -> set(deferred, name, false));
+    }
+
+    /** Hides an item until it is claimed or {@link #restoreSetAside} is called. */
+    void setAside(String name) {
+        set(setAside, name, true);
+    }
+
+    void restoreSetAside() {
+        List.copyOf(setAside).forEach(name -> set(setAside, name, false));
     }
 
     boolean isFree(String name) {
@@ -278,7 +294,7 @@ final class QueueIndex {
         if (former != null) {
             scheduled.remove(former);
         }
-        if (!items.contains(name) || claims.contains(name) || reserved.contains(name) || deferred.contains(name)) {
+        if (!items.contains(name) || claims.contains(name) || reserved.contains(name) || deferred.contains(name) || setAside.contains(name)) {
             free.remove(name);
             return;
         }

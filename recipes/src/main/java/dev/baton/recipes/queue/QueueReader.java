@@ -71,6 +71,7 @@ final class QueueReader {
     private final Predicate<String> isItem;
     private final FailureLog failureLog;
     private final DueTimeCheck dueTimeCheck;
+    private final Runnable onSlotReleased = this::offerItemsSetAside;
     private long generation;
 
     private QueueIndex index;
@@ -199,6 +200,29 @@ final class QueueReader {
     /** Returns whether the given index is still the current one and is being kept up to date. */
     boolean isCurrent(QueueIndex known) {
         return known == index && !listing && !dirty && !closed;
+    }
+
+    /** Returns whether an item of the given index may be claimed now. */
+    boolean mayClaim(QueueIndex known) {
+        // Claim nothing while the client is closing, because closing the session would look like a consumer crash.
+        return isCurrent(known) && !context.isClosing();
+    }
+
+    /**
+     * Takes the client's {@link CrashRetrySlot} for an item. If the slot is in use, this returns false, and the item is
+     * not offered again until the slot is free.
+     */
+    boolean acquireCrashRetrySlot(String name) {
+        boolean acquired = CrashRetrySlot.of(context).tryAcquire(onSlotReleased);
+        if (!acquired) {
+            index.setAside(name);
+        }
+        return acquired;
+    }
+
+    private void offerItemsSetAside() {
+        index.restoreSetAside();
+        serve();
     }
 
     /** Returns the waiting line of a work queue. */
@@ -370,7 +394,7 @@ final class QueueReader {
 
     private void adjustLine() {
         if (line != null) {
-            line.adjust(takers.size(), isCurrent(index) && releasing == 0, index.freeAt(0));
+            line.adjust(takers.size(), mayClaim(index) && releasing == 0, index.freeAt(0));
         }
     }
 
@@ -396,7 +420,7 @@ final class QueueReader {
             index.restoreDeferred();
         }
         while (hasTaker()) {
-            int position = line == null ? 0 : line.position();
+            int position = line == null ? 0 : mayClaim(index) ? line.position() : WaitingLine.NOT_YET;
             String name = position == WaitingLine.NOT_YET ? null : index.freeAt(position);
             if (name == null) {
                 break;
@@ -686,6 +710,7 @@ final class QueueReader {
             cancelTimers();
             if (line != null) {
                 line.close();
+                CrashRetrySlot.of(context).stopWaiting(onSlotReleased);
             }
             removeWatches();
             serve();

@@ -33,7 +33,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -55,7 +54,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
     private final String path;
     private final ItemClaim claim;
     private final Attempts attempts;
-    private final HeldItems.@Nullable Slot slot;
+    private final OpenClaims.Entry entry;
     private final NodeData node;
     private final ItemCodec.Content content;
 
@@ -75,7 +74,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
             String path,
             ItemClaim claim,
             Attempts attempts,
-            HeldItems.@Nullable Slot slot,
+            OpenClaims.Entry entry,
             NodeData node,
             ItemCodec.Content content,
             long generation) {
@@ -84,7 +83,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
         this.path = path;
         this.claim = claim;
         this.attempts = attempts;
-        this.slot = slot;
+        this.entry = entry;
         this.node = node;
         this.content = content;
         this.generation = generation;
@@ -173,7 +172,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
     }
 
     private long remainingNanos() {
-        return ended.get() ? 0 : LeaseRenewer.remainingNanos(queue.context, claim.session());
+        return ended.get() ? 0 : OpenClaims.remainingNanos(queue.context, claim.session());
     }
 
     @Override
@@ -244,7 +243,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
         Attempts failed = attempts.failed(Attempts.describe(Objects.requireNonNull(error, "error")));
         return finish(() -> failed.isExhausted(queue.options.maxAttempts())
                 ? moveToDeadLetters(failed)
-                : retryAfter(queue.options.backoff(failed.count() - failed.forgiven()), failed));
+                : retryAfter(queue.options.backoff(failed.count()), failed));
     }
 
     /** Dead-letters an item that had no attempts left when it was claimed. Must be called on the event loop. */
@@ -292,16 +291,6 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
         return new Settlement(delaying.setData(claim.attemptsPath(), last.encode()), delaying)
                 .keepingItem()
                 .start();
-    }
-
-    /**
-     * Returns the operations that record that the client holds another item during this attempt, so that a crash is not
-     * blamed on this item alone.
-     */
-    Transaction markShared() {
-        return client.transaction()
-                .check(claim.holderPath())
-                .setData(claim.attemptsPath(), attempts.shared().encode());
     }
 
     /**
@@ -356,18 +345,17 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
     }
 
     private CompletableFuture<Void> settle(Supplier<CompletableFuture<Void>> outcome) {
-        beginEnding();
         CompletableFuture<Void> result = new CompletableFuture<>();
         Futures.futureOf(outcome).whenComplete((done, error) -> {
             if (error == null) {
-                leaveSlot();
+                entry.remove();
                 result.complete(null);
             } else {
                 // The operation failed, and the caller can no longer release the item. Remove the claim, which would
                 // otherwise last as long as the session. Count the attempt, or an item that cannot be acknowledged
                 // would be redelivered forever.
                 claim.abandonAsync(client).thenRun(() -> {
-                    leaveSlot();
+                    entry.remove();
                     queue.reader.putBack(id());
                 });
                 Throwable cause = CallbackFuture.unwrapped(error);
@@ -375,19 +363,6 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
             }
         });
         return result;
-    }
-
-    private void beginEnding() {
-        queue.leaseRenewer.remove(this);
-        if (slot != null) {
-            slot.beginEnding();
-        }
-    }
-
-    private void leaveSlot() {
-        if (slot != null) {
-            slot.leave();
-        }
     }
 
     /**
@@ -566,9 +541,8 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
             return CompletableFuture.completedFuture(null);
         }
         return queue.context.call(() -> {
-            beginEnding();
             return queue.reader
-                    .release(id(), claim.releaseAsync(client).thenRun(this::leaveSlot))
+                    .release(id(), claim.releaseAsync(client).thenRun(entry::remove))
                     .copy();
         });
     }

@@ -40,6 +40,9 @@ import java.util.concurrent.CompletableFuture;
  *       {@link WorkItem#isHeld()}.
  *   <li><b>If a consumer's session expires</b>, other consumers get its items, and its acknowledgements fail with
  *       {@link dev.baton.recipes.LockLostException}.
+ *   <li><b>If a consumer crashes</b> or loses its session, the attempt counts for every item that it held. A client
+ *       holds at most one such item at a time, across all its queues. Meanwhile it skips the rest of them, and takes
+ *       other items as usual.
  *   <li><b>If a reply is lost</b>, the client checks whether it has claimed or acknowledged the item. {@link #put},
  *       however, fails with {@link dev.baton.client.error.OutcomeUnknownException}, and retrying it can create a
  *       duplicate.
@@ -71,7 +74,7 @@ public final class WorkQueue<T> implements AutoCloseable {
     final DataCodec<T> codec;
     final QueueOrder<? super T> order;
     final QueueReader reader;
-    final LeaseRenewer leaseRenewer;
+    final OpenClaims openClaims;
     final DueTimeCheck dueTimeCheck;
     final QueueWriter writer;
     final DelayedPuts delayedPuts;
@@ -95,7 +98,7 @@ public final class WorkQueue<T> implements AutoCloseable {
         this.reader = new QueueReader(
                 this.client, path, layout, name -> name.startsWith(PREFIX), order.comparator(), whileWaiting);
         this.dueTimeCheck = new DueTimeCheck(this.client, path, order.hasDueTimes(), options.clockMillis());
-        this.leaseRenewer = new LeaseRenewer(context);
+        this.openClaims = new OpenClaims(context);
         this.writer = new QueueWriter(
                 this.client,
                 path,
@@ -146,10 +149,6 @@ public final class WorkQueue<T> implements AutoCloseable {
      * letter. The consumer survives disconnections and session expiry. If the session expires during {@code handle},
      * another consumer can get the same item immediately, so call {@link WorkItem#requireHeld()} before steps that must
      * not happen twice.
-     *
-     * <p>An item whose previous consumer crashed is processed in isolation: this client's consumers, in all queues,
-     * first finish their current items and then wait for it. Each of these two waits is limited to ten seconds, except
-     * on the item's last attempt.
      *
      * @param concurrency the number of items to process concurrently, each on its own daemon thread; at most 10,000
      * @throws IllegalStateException if this queue object is closed
@@ -283,23 +282,20 @@ public final class WorkQueue<T> implements AutoCloseable {
     /** Asynchronous version of {@link #take}. If the future is cancelled, the client releases the item. */
     @CheckReturnValue
     public CompletableFuture<WorkItem<T>> takeAsync(Duration timeout) {
-        return takeAsync(Arguments.positive(timeout), ClaimAttempt.Mode.WAIT);
+        return takeAsync(Arguments.positive(timeout), /* forHandler= */ false);
     }
 
-    CompletableFuture<WorkItem<T>> takeAsync(Duration timeout, ClaimAttempt.Mode mode) {
+    CompletableFuture<WorkItem<T>> takeAsync(Duration timeout, boolean forHandler) {
         return context.call(
                 () -> Futures.mapped(
-                        claimWithin(timeout, mode),
+                        claimWithin(timeout, forHandler),
                         found -> found.orElseThrow(
                                 () -> Failures.waitedTooLong("take", path, client, "no item", timeout)),
                         WorkItem::release),
                 WorkItem::release);
     }
 
-    /**
-     * Claims the first free item, if there is one, without waiting. The result is also empty while this client must
-     * isolate the last attempt of an item whose consumer crashed.
-     */
+    /** Claims the first free item, if there is one, without waiting. */
     @CheckReturnValue
     public Optional<WorkItem<T>> poll() {
         return context.awaitRead("poll", path, this::pollAsync);
@@ -327,13 +323,13 @@ public final class WorkQueue<T> implements AutoCloseable {
     public CompletableFuture<Optional<WorkItem<T>>> pollAsync(Duration timeout) {
         Arguments.notNegative("timeout", timeout);
         return context.call(
-                () -> timeout.isZero() ? claimNow() : claimWithin(timeout, ClaimAttempt.Mode.WAIT),
+                () -> timeout.isZero() ? claimNow() : claimWithin(timeout, /* forHandler= */ false),
                 item -> item.ifPresent(WorkItem::release));
     }
 
     private CompletableFuture<Optional<WorkItem<T>>> claimNow() {
-        leaseRenewer.start();
-        ClaimAttempt<T> attempt = new ClaimAttempt<>(this, ClaimAttempt.Mode.POLL);
+        openClaims.start();
+        ClaimAttempt<T> attempt = new ClaimAttempt<>(this, /* forHandler= */ false);
         reader.nextAfterSync(attempt, () -> attempt.result().complete(Optional.empty()));
         context.onTimeout(
                 attempt.result(),
@@ -342,9 +338,9 @@ public final class WorkQueue<T> implements AutoCloseable {
         return attempt.result();
     }
 
-    private CompletableFuture<Optional<WorkItem<T>>> claimWithin(Duration timeout, ClaimAttempt.Mode mode) {
-        leaseRenewer.start();
-        ClaimAttempt<T> attempt = new ClaimAttempt<>(this, mode);
+    private CompletableFuture<Optional<WorkItem<T>>> claimWithin(Duration timeout, boolean forHandler) {
+        openClaims.start();
+        ClaimAttempt<T> attempt = new ClaimAttempt<>(this, forHandler);
         reader.next(attempt);
         reader.limitWait(
                 attempt, attempt.result(), timeout, () -> attempt.result().complete(Optional.empty()));
@@ -461,7 +457,7 @@ public final class WorkQueue<T> implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        context.execute(leaseRenewer::close);
+        context.execute(openClaims::close);
         reader.close();
     }
 

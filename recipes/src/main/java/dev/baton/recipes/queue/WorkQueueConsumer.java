@@ -117,7 +117,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
 
     private <T> void processNext(WorkQueue<T> source, ItemHandler<T, ?> handler) throws InterruptedException {
         WorkItem<T> item;
-        CompletableFuture<WorkItem<T>> take = source.takeAsync(FOREVER, ClaimAttempt.Mode.HANDLER);
+        CompletableFuture<WorkItem<T>> take = source.takeAsync(FOREVER, /* forHandler= */ true);
         takes.add(take);
         try {
             if (isClosed()) {
@@ -212,7 +212,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
     private void release(WorkItem<?> item) {
         CompletableFuture<Void> released = new CompletableFuture<>();
         Futures.forward(CallbackFuture.awaited(item.releaseAsync()), released);
-        queue.context.onTimeout(released, HeldItems.releaseTimeout(client), () -> released.complete(null));
+        queue.context.onTimeout(released, OpenClaims.releaseTimeout(client), () -> released.complete(null));
         released.join();
     }
 

@@ -94,8 +94,9 @@ public final class WorkQueueOptions<T> {
      * {@link Integer#MAX_VALUE} retries forever. Each consumer applies its own limit.
      *
      * <p>An attempt counts if it {@linkplain WorkItem#fail fails}, or if its consumer crashes or loses its session. It
-     * does not count if the item is released. A crash makes an item a dead letter only if the client held no other item
-     * during that attempt, so an item that was being processed alongside others can get more attempts than this.
+     * does not count if the item is released. A crash counts for every item that the client held, so an
+     * item that crashes the process costs each of the others about one attempt. With a limit of 1, they become dead
+     * letters too.
      */
     public WorkQueueOptions<T> withMaxAttempts(int newMaxAttempts) {
         Arguments.atLeast("maxAttempts", newMaxAttempts, 1);

@@ -14,18 +14,18 @@ import dev.baton.recipes.RecipeSuite;
 import dev.baton.testing.FaultProxy;
 import dev.baton.testing.FaultProxy.Direction;
 import dev.baton.testing.harness.BackEnd;
-import dev.baton.testing.harness.CapturedLog;
 import dev.baton.testing.harness.OnBackEnds;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** Tests attempts, delays and dead letters. */
@@ -50,9 +50,9 @@ class QueueAttemptsIT extends RecipeSuite {
     }
 
     /** Deletes the claims, as session expiry would, while the client believes that it still holds the items. */
-    private void crash(BackEnd kind, BatonClient client) throws Exception {
-        for (String claim : children(kind, path + "-claims")) {
-            observer(kind).delete(path + "-claims/" + claim);
+    private void crash(BackEnd kind, BatonClient client, String node) throws Exception {
+        for (String claim : children(kind, node + "-claims")) {
+            observer(kind).delete(node + "-claims/" + claim);
         }
         client.close();
     }
@@ -90,77 +90,106 @@ class QueueAttemptsIT extends RecipeSuite {
         assertThat(queue.deadLetters()).isEmpty();
     }
 
-    @ParameterizedTest
-    @OnBackEnds(calm = true)
-    void aPoisonItemDoesNotDragTheItemsBesideItIntoTheDeadLetters(BackEnd kind) throws Exception {
-        for (int max : new int[] {1, 3}) {
-            WorkQueue<String> producer = queue(observer(kind), attempts(max));
-            producer.putAll(List.of("first", "poison", "last"));
-            int crashes = 0;
-            while (producer.size() > 0) {
-                BatonClient process = client(kind);
-                WorkQueue<String> queue = queue(process, attempts(max));
-                List<WorkItem<String>> batch = new ArrayList<>();
-                for (var item = queue.poll(); item.isPresent(); item = queue.poll()) {
-                    batch.add(item.get());
-                }
-                if (batch.stream().anyMatch(item -> item.value().equals("poison"))) {
-                    crash(kind, process);
-                    crashes++;
-                } else {
-                    batch.forEach(WorkItem::ack);
-                    process.close();
-                }
-            }
-
-            assertThat(crashes).isEqualTo(Math.max(2, max));
-            assertThat(producer.deadLetters()).singleElement().satisfies(letter -> {
-                assertThat(letter.value()).isEqualTo("poison");
-                assertThat(letter.lastError()).contains("crashed");
-            });
-            producer.purgeDeadLetters();
+    /** Adds items, and crashes a client that holds all of them. */
+    private void putAndCrash(BackEnd kind, String node, String... values) throws Exception {
+        BatonClient process = client(kind);
+        WorkQueue<String> queue = closing(WorkQueue.on(process, node, DataCodec.utf8()));
+        for (String value : values) {
+            queue.put(value);
+            assertThat(queue.take(LIMIT).value()).isEqualTo(value);
         }
+        crash(kind, process, node);
     }
 
     @ParameterizedTest
     @OnBackEnds(calm = true)
-    void aCrashBesideAnItemOfAnotherQueueIsForgiven(BackEnd kind) throws Exception {
-        BatonClient process = client(kind);
-        WorkQueue<String> survivor = queue(observer(kind), attempts(1));
-        WorkQueue<String> other = closing(WorkQueue.on(process, path + "-other", DataCodec.utf8()));
-        survivor.put("innocent");
-        other.put("poison");
-        assertThat(queue(process, attempts(1)).take(LIMIT).attempt()).isEqualTo(1);
-        assertThat(other.take(LIMIT).attempt()).isEqualTo(1);
-        crash(kind, process);
+    void aPoisonItemBecomesADeadLetterAndCostsEachNeighborOneAttempt(BackEnd kind) throws Exception {
+        WorkQueue<String> producer = queue(observer(kind), attempts(3));
+        producer.putAll(List.of("first", "poison", "last"));
+        Map<String, Integer> succeededInAttempt = new HashMap<>();
+        while (producer.size() > 0) {
+            BatonClient process = client(kind);
+            WorkQueue<String> queue = queue(process, attempts(3));
+            List<WorkItem<String>> batch = new ArrayList<>();
+            for (var item = queue.poll(); item.isPresent(); item = queue.poll()) {
+                batch.add(item.get());
+            }
+            if (batch.stream().anyMatch(item -> item.value().equals("poison"))) {
+                crash(kind, process, path);
+            } else {
+                batch.forEach(item -> succeededInAttempt.put(item.value(), item.attempt()));
+                batch.forEach(WorkItem::ack);
+                process.close();
+            }
+        }
 
-        assertThat(survivor.take(LIMIT).attempt()).isEqualTo(2);
-    }
-
-    /**
-     * An item must not be blamed for a crash if a handler from an earlier session was still running in the same
-     * process. A process that runs out of memory often loses its session first, and dies only later.
-     */
-    @ParameterizedTest
-    @OnBackEnds(calm = true)
-    void aCrashBesideAHandlerThatOutlivedItsSessionIsForgiven(BackEnd kind) throws Exception {
-        BatonClient process = client(kind);
-        WorkQueue<String> survivor = queue(observer(kind), attempts(1));
-        Queue<String> running = new ConcurrentLinkedQueue<>();
-        survivor.put("poison");
-        var unused = queue(process, attempts(1)).consume(2, item -> {
-            running.add(item.value());
-            new CountDownLatch(1).await();
+        assertThat(succeededInAttempt).isEqualTo(Map.of("first", 2, "last", 2));
+        assertThat(producer.deadLetters()).singleElement().satisfies(letter -> {
+            assertThat(letter.value()).isEqualTo("poison");
+            assertThat(letter.attempts()).isEqualTo(3);
+            assertThat(letter.lastError()).contains("crashed");
         });
-        await().atMost(LIMIT).until(() -> running.contains("poison"));
-        long session = process.sessionId();
-        kind.endSession(session);
-        await().atMost(LIMIT).until(() -> process.sessionId() != session);
-        survivor.put("innocent");
-        await().atMost(LIMIT).until(() -> running.contains("innocent"));
-        crash(kind, process);
+    }
 
-        assertThat(survivor.poll().map(WorkItem::value)).contains("innocent");
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void withASingleAttemptACrashMakesEveryHeldItemADeadLetter(BackEnd kind) throws Exception {
+        putAndCrash(kind, path, "poison", "neighbor");
+        WorkQueue<String> queue = queue(client(kind), attempts(1));
+
+        assertThat(queue.poll()).isEmpty();
+        assertThat(queue.deadLetters()).extracting(DeadLetter::value).containsExactly("poison", "neighbor");
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void aStuckRetryOfACrashHoldsUpOnlyOtherSuchRetries(BackEnd kind) throws Exception {
+        putAndCrash(kind, path, "stuck", "crashed");
+        putAndCrash(kind, path + "-other", "crashed elsewhere");
+        BatonClient client = client(kind);
+        WorkQueue<String> queue = queue(client, attempts(2));
+        WorkQueue<String> other = closing(WorkQueue.on(client, path + "-other", DataCodec.utf8()));
+        WorkItem<String> stuck = queue.take(LIMIT);
+        queue.put("fresh");
+        other.put("fresh elsewhere");
+
+        assertThat(queue.take(LIMIT).value()).isEqualTo("fresh");
+        assertThat(other.take(LIMIT).value()).isEqualTo("fresh elsewhere");
+        assertThat(queue.poll()).isEmpty();
+        CompletableFuture<WorkItem<String>> waiting = other.takeAsync(HOUR);
+        assertThat(other.poll()).isEmpty();
+
+        stuck.ack();
+        assertThat(get(waiting).value()).isEqualTo("crashed elsewhere");
+        get(waiting).ack();
+        assertThat(queue.take(LIMIT).value()).isEqualTo("crashed");
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void aSkippedItemGoesToAnotherClientAndIsOrdinaryOnceItHasFailedThere(BackEnd kind) throws Exception {
+        putAndCrash(kind, path, "stuck", "skipped");
+        WorkQueue<String> queue = queue(client(kind), attempts(3));
+        assertThat(queue.take(LIMIT).value()).isEqualTo("stuck");
+        assertThat(queue.poll()).isEmpty();
+
+        queue(client(kind), attempts(3)).take(LIMIT).fail(BROKEN);
+
+        assertThat(queue.poll().map(WorkItem::value)).contains("skipped");
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void aRetryThatWasLostWithItsSessionDoesNotHoldUpTheNextOne(BackEnd kind) throws Exception {
+        putAndCrash(kind, path, "abandoned", "next");
+        FaultProxy link = link(kind);
+        BatonClient client = client(link, SESSION_TO_LOSE);
+        WorkQueue<String> queue = queue(client, attempts(5));
+        assertThat(queue.take(LIMIT).value()).isEqualTo("abandoned");
+
+        loseSession(kind, link, client);
+
+        assertThat(queue.take(LIMIT).value()).isEqualTo("next");
     }
 
     @ParameterizedTest
@@ -327,28 +356,5 @@ class QueueAttemptsIT extends RecipeSuite {
         awaitChildren(kind, path + "-dead", 1);
         assertThat(attempts).containsExactly(1, 2);
         assertThat(queue.deadLetters().get(0).lastError()).contains("NumberFormatException");
-    }
-
-    @ParameterizedTest
-    @OnBackEnds(slow = true, simulated = false)
-    @Tag("extended")
-    void aLastAttemptThatHoldsUpAnotherQueueIsReported(BackEnd kind) throws Exception {
-        CapturedLog log = closing(new CapturedLog(WorkQueue.class));
-        BatonClient crashing = client(kind);
-        String id = queue(crashing, attempts(2)).put("poison");
-        queue(crashing, attempts(2)).take(LIMIT);
-        crash(kind, crashing);
-        BatonClient client = client(kind);
-        WorkItem<String> last = queue(client, attempts(2)).take(LIMIT);
-        WorkQueue<String> other = closing(WorkQueue.on(client, path + "-other", DataCodec.utf8()));
-        other.put("item");
-
-        var waiting = other.takeAsync(HOUR);
-
-        await().atMost(LIMIT)
-                .untilAsserted(() ->
-                        assertThat(log.warningsWith(path + "-other")).anyMatch(line -> line.contains(path + "/" + id)));
-        last.ack();
-        assertThat(get(waiting).value()).isEqualTo("item");
     }
 }

@@ -214,7 +214,6 @@ public enum CoveragePoint {
     RECIPE_VALUE_SWAPPED,
     RECIPE_VALUE_WATCHED,
     RECIPE_WORK_CLAIMED,
-    RECIPE_WORK_CRASH_FORGIVEN,
     RECIPE_WORK_DEAD,
     RECIPE_WORK_DEAD_BY_CRASH,
     RECIPE_WORK_DELAYED,
@@ -222,7 +221,8 @@ public enum CoveragePoint {
     RECIPE_WORK_GIVEN_AGAIN,
     RECIPE_WORK_POISONED,
     RECIPE_WORK_REQUEUED,
-    RECIPE_WORK_RETRIED;
+    RECIPE_WORK_RETRIED,
+    RECIPE_WORK_RETRIED_AFTER_CRASH;
 
     /** Returns whether this point belongs to a recipe. Each run has only some of the recipes. */
     public boolean isOfRecipe() {

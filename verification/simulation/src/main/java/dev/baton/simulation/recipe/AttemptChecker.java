@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the attempts and dead letters of a work queue against the committed history. Every attempt is counted, no item
- * is delivered more often than allowed, and no item becomes a dead letter too early or because of other items that were
- * being processed at the same time. When all faults are healed, every item that comes due is acknowledged or becomes a
+ * is delivered more often than allowed or becomes a dead letter too early, and a client handles one item at a time whose
+ * last attempt crashed. When all faults are healed, every item that comes due is acknowledged or becomes a
  * dead letter.
  */
 final class AttemptChecker implements RecipeChecker {
@@ -30,7 +30,9 @@ final class AttemptChecker implements RecipeChecker {
          */
         boolean crashed;
 
-        boolean besideOthers;
+        /** Whether the previous attempt of the item crashed. */
+        boolean retriesCrash;
+
         boolean failRequested;
         boolean failConfirmed;
         long retryNotBeforeMillis;
@@ -128,15 +130,12 @@ final class AttemptChecker implements RecipeChecker {
                 .filter(c -> c.failRequested && !c.crashed)
                 .count();
         long crashes = item.claims().stream().filter(c -> c.crashed).count();
-        long alone =
-                item.claims().stream().filter(c -> c.crashed && !c.besideOthers).count();
         ViolationError.unless(
-                failures >= maxAttempts || (alone > 0 && failures + crashes >= maxAttempts),
+                failures + crashes >= maxAttempts,
                 "RECIPE",
                 "%s became a dead letter after %s, but is allowed %s attempts",
                 name,
-                failures + " failures, " + alone + " crashes on its own and " + (crashes - alone)
-                        + " alongside other items",
+                failures + " failures and " + crashes + " crashes",
                 maxAttempts);
         recipeWorkloads.reached(
                 failures >= maxAttempts ? CoveragePoint.RECIPE_WORK_DEAD : CoveragePoint.RECIPE_WORK_DEAD_BY_CRASH);
@@ -157,15 +156,8 @@ final class AttemptChecker implements RecipeChecker {
      */
     void delivered(long token, int attempt, List<Long> held, long nowMillis) {
         Claim claim = claim(token);
-        for (long other : held) {
-            if (claim(other).session == claim.session) {
-                claim(other).besideOthers = true;
-                claim.besideOthers = true;
-            }
-        }
         List<Claim> earlier =
                 claim.item.claims().stream().filter(c -> c.token < token).toList();
-        long crashes = earlier.stream().filter(c -> c.crashed).count();
         long certain =
                 earlier.stream().filter(c -> c.crashed || c.failConfirmed).count();
         long possible =
@@ -179,7 +171,7 @@ final class AttemptChecker implements RecipeChecker {
                 attempt,
                 certain + " to " + possible);
         ViolationError.unless(
-                attempt <= maxAttempts + crashes,
+                attempt <= maxAttempts,
                 "RECIPE",
                 "%s was delivered as attempt %s, but the maximum is %s",
                 name,
@@ -190,22 +182,20 @@ final class AttemptChecker implements RecipeChecker {
                 "RECIPE",
                 "%s was delivered during its backoff",
                 name);
-        if (attempt > maxAttempts) {
-            recipeWorkloads.reached(CoveragePoint.RECIPE_WORK_CRASH_FORGIVEN);
+        for (Claim previous : earlier) {
+            // A release is not an attempt, so it leaves the outcome of the attempt before it.
+            claim.retriesCrash = previous.crashed || (claim.retriesCrash && !previous.failRequested);
+        }
+        if (claim.retriesCrash) {
+            recipeWorkloads.reached(CoveragePoint.RECIPE_WORK_RETRIED_AFTER_CRASH);
+            ViolationError.unless(
+                    held.stream().map(this::claim).noneMatch(c -> c.retriesCrash && c.session == claim.session),
+                    "RECIPE",
+                    "%s was delivered after a crash to a client that was already retrying another crashed item",
+                    name);
         } else if (attempt > 1) {
             recipeWorkloads.reached(CoveragePoint.RECIPE_WORK_RETRIED);
         }
-        // An item can cause only a bounded number of crashes. After a crash, the item's last attempt runs with no other
-        // items in progress, so that a further crash can be blamed on that item.
-        ViolationError.unless(
-                crashes
-                        <= maxAttempts
-                                + earlier.stream().filter(c -> c.failRequested).count(),
-                "RECIPE",
-                "%s was delivered after %s crashes, but is allowed only %s attempts",
-                name,
-                crashes,
-                maxAttempts);
     }
 
     void failRequested(long token, long retryNotBeforeMillis) {

@@ -1,0 +1,153 @@
+package dev.baton.recipes.queue;
+
+import dev.baton.client.BatonClient;
+import dev.baton.client.RecipeContext;
+import dev.baton.client.event.ConnectionState;
+import dev.baton.client.event.ListenerRegistration;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The claims of one queue object, each from its request until the ensemble has confirmed the item's outcome. Keeps the
+ * session lease {@linkplain RecipeContext#renewLease renewed} for them, and releases them before the client closes.
+ * Renewal starts with the first {@code take}, so that the lease is valid when an item arrives, and stops when the queue
+ * is closed and no claim is left. Confined to the event loop.
+ */
+final class OpenClaims {
+    /** The number of timer ticks per session timeout. */
+    private static final int TICKS = 6;
+
+    private final RecipeContext context;
+    private final BatonClient client;
+    private final Set<Entry> entries = new LinkedHashSet<>();
+    private boolean inUse;
+    private boolean closed;
+
+    /** Non-null while the timer is running. */
+    private @Nullable ListenerRegistration closeStep;
+
+    /** One claim. */
+    final class Entry {
+        private final CompletableFuture<Void> removed = new CompletableFuture<>();
+
+        /**
+         * The item, once the application has it from {@code take} or {@code poll}. It is not set for a handler's item,
+         * which its consumer always settles when the handler returns. A handler that never returns may be the reason
+         * why the process is exiting, so its attempt must count.
+         */
+        private @Nullable WorkItem<?> taken;
+
+        /** Opens the claim, just before it is requested. The client must not be closing yet. */
+        void add() {
+            entries.add(this);
+            tickUntilUnused();
+        }
+
+        void takenByApplication(WorkItem<?> item) {
+            taken = item;
+        }
+
+        void onRemoval(Runnable action) {
+            removed.thenRun(action);
+        }
+
+        void remove() {
+            entries.remove(this);
+            removed.complete(null);
+        }
+    }
+
+    OpenClaims(RecipeContext context) {
+        this.context = context;
+        this.client = context.client();
+    }
+
+    /**
+     * Returns how long a session is guaranteed to stay alive, in nanoseconds. The result is zero or negative if the
+     * client cannot prove that it is alive. May be called from any thread.
+     */
+    static long remainingNanos(RecipeContext context, long session) {
+        long remaining = context.leaseExpiryNanos() - System.nanoTime();
+        // Check the session id after reading the lease, so that the next session's lease is not mistaken for this
+        // one's.
+        return context.client().sessionId() == session ? remaining : 0;
+    }
+
+    /**
+     * Returns how long a shutdown waits for an item to be released. The result is zero while disconnected, since
+     * waiting for a reconnection is not worth it: the release only keeps the attempt from being counted.
+     */
+    static Duration releaseTimeout(BatonClient client) {
+        return client.state() == ConnectionState.CONNECTED ? Duration.ofSeconds(5) : Duration.ZERO;
+    }
+
+    /** Starts renewing the lease, unless the queue is closed. */
+    void start() {
+        if (closed || inUse) {
+            return;
+        }
+        inUse = true;
+        tickUntilUnused();
+        context.renewLease();
+    }
+
+    /** Stops renewing the lease as soon as no claim is left. */
+    void close() {
+        closed = true;
+        inUse = false;
+    }
+
+    Entry newEntry() {
+        return new Entry();
+    }
+
+    private void tickUntilUnused() {
+        if (closeStep == null) {
+            closeStep = context.beforeClose(this::releaseAll);
+            scheduleTick();
+        }
+    }
+
+    private void scheduleTick() {
+        context.scheduleNanos(Math.max(1, client.sessionTimeout().toNanos() / TICKS), this::tick);
+    }
+
+    private void tick() {
+        removeLostItems();
+        if ((inUse || !entries.isEmpty()) && !client.state().isFinal()) {
+            scheduleTick();
+            context.renewLease();
+        } else if (closeStep != null) {
+            closeStep.close();
+            closeStep = null;
+        }
+    }
+
+    /** Forgets the items that the application took in earlier sessions and may never settle. */
+    private void removeLostItems() {
+        for (Entry entry : List.copyOf(entries)) {
+            if (entry.taken != null && entry.taken.session() != client.sessionId()) {
+                entry.remove();
+            }
+        }
+    }
+
+    /** Releases the items that the application has taken, so that their attempts do not count as crashes. */
+    private CompletableFuture<Void> releaseAll() {
+        removeLostItems();
+        List<Entry> open = List.copyOf(entries);
+        for (Entry entry : open) {
+            if (entry.taken != null) {
+                entry.taken.release();
+            }
+        }
+        CompletableFuture<Void> done = CompletableFuture.allOf(
+                open.stream().map(entry -> entry.removed).toArray(CompletableFuture<?>[]::new));
+        context.onTimeout(done, releaseTimeout(client), () -> done.complete(null));
+        return done;
+    }
+}
