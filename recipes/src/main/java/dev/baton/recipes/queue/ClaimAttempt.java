@@ -44,7 +44,7 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
     private final WorkQueue<T> queue;
     private final BatonClient client;
     private final QueueLayout layout;
-    private final QueueReader reader;
+    private final WorkQueueReader reader;
 
     /** Whether the call is made on behalf of a {@link WorkQueueConsumer}. */
     private final boolean forHandler;

@@ -78,6 +78,11 @@ final class QueueIndex {
         listedItems.forEach(this::update);
     }
 
+    /** Builds an index of items that are ordered by name and have no claims, notes or due times. */
+    static QueueIndex ofItems(Collection<String> listedItems) {
+        return new QueueIndex(Comparator.naturalOrder(), 0, listedItems, List.of(), List.of(), Long.MAX_VALUE);
+    }
+
     /** Copies the items that this client has reserved or deferred from the index being replaced. */
     void inherit(QueueIndex former) {
         former.reserved.forEach(name -> setReserved(name, true));

@@ -1,14 +1,12 @@
 package dev.baton.recipes.queue;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.NodeChildren;
 import dev.baton.client.RecipeContext;
 import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.event.WatchedEvent;
 import dev.baton.client.internal.CallbackFuture;
-import dev.baton.client.internal.ExponentialBackoff;
 import dev.baton.client.internal.FailureLog;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.data.AddWatchMode;
@@ -17,61 +15,42 @@ import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.Requests;
 import dev.baton.recipes.internal.node.Waits;
 import dev.baton.recipes.internal.statemachine.NodeFailure;
-import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Tracks a queue's items and claims, and offers the first free item to each call that wants one.
+ * Tracks a queue's items, and offers the first free item to each call that wants one.
  *
- * <p>The reader lists the queue once per connection. After that, recursive watches report each item and claim that is
- * created or deleted, so an urgent or released item takes its place immediately. For a work queue, the reader also
- * tracks the delay notes, and the {@link WaitingLine} decides which free item belongs to this client.
+ * <p>The reader lists the queue once per connection. After that, recursive watches report each znode that is created or
+ * deleted, so an urgent or released item takes its place immediately.
  *
  * <p>Confined to the event loop. Reports from takers are handled in a later task, because they can arrive during an
  * offer.
  */
-final class QueueReader {
+abstract sealed class QueueReader permits SimpleQueueReader, WorkQueueReader {
     private static final Logger LOG = SafeLogger.of(QueueReader.class);
 
     /** The maximum time that waiting calls rely on watches and the local clock before the reader checks again. */
-    private static final Duration RECHECK = Duration.ofMinutes(1);
-
-    /**
-     * The delay before deleting the metadata of items that no longer exist. It is randomized, so that usually only one
-     * consumer does the work.
-     */
-    private static final ExponentialBackoff SWEEP_BACKOFF =
-            new ExponentialBackoff(Duration.ofSeconds(2), Duration.ofMinutes(5));
+    static final Duration RECHECK = Duration.ofMinutes(1);
 
     /** Listings of at least this many names are sorted on a worker thread, so that they do not delay pings. */
     private static final int LARGE_LISTING = 1_000;
 
-    private final RecipeContext context;
-    private final BatonClient client;
-    private final Comparator<String> order;
-    private final String path;
-    private final @Nullable QueueLayout layout;
-    private final @Nullable WaitingLine line;
-    private final @Nullable NoteSweeper sweeper;
-    private final Predicate<String> isItem;
+    final RecipeContext context;
+    final BatonClient client;
+    final String path;
+
     private final FailureLog failureLog;
-    private final DueTimeCheck dueTimeCheck;
-    private final Runnable onSlotReleased = this::offerItemsSetAside;
     private long generation;
 
     private QueueIndex index;
@@ -93,20 +72,11 @@ final class QueueReader {
     /** Whether the index may have missed a change. */
     private boolean dirty = true;
 
-    /** The number of claims that this client is deleting in order to release their items. */
-    private int releasing;
-
     private int failures;
     private @Nullable ListenerRegistration states;
     private ListenerRegistration credentials = () -> {};
-    private Timer timer = Timer.NONE;
     private Timer relistTimer = Timer.NONE;
     private long relistAtNanos;
-    private Timer sweepTimer = Timer.NONE;
-    private int failedSweeps;
-
-    /** The due time for which {@link #timer} is set, or 0. */
-    private long timerDueMillis;
 
     private volatile boolean closed;
 
@@ -125,30 +95,26 @@ final class QueueReader {
         boolean hasEnded();
     }
 
-    /**
-     * Creates a reader that has not listed the queue yet.
-     *
-     * @param layout the work queue's layout, or null for a simple queue, which has no claims or item metadata
-     */
-    QueueReader(
-            BatonClient client,
-            String path,
-            @Nullable QueueLayout layout,
-            Predicate<String> isItem,
-            Comparator<String> order,
-            DueTimeCheck dueTimeCheck) {
+    /** Creates a reader that has not listed the queue yet. */
+    QueueReader(BatonClient client, String path) {
         this.context = RecipeContext.of(client);
         this.client = client;
-        this.order = order;
         this.path = path;
-        this.layout = layout;
-        this.line = layout == null ? null : new WaitingLine(context, layout, this::serve);
-        this.sweeper = layout == null ? null : new NoteSweeper(client, layout, dueTimeCheck::nowMillis);
-        this.isItem = isItem;
-        this.index = new QueueIndex(order, 0, List.of(), List.of(), List.of(), 0);
-        this.dueTimeCheck = dueTimeCheck;
+        this.index = QueueIndex.ofItems(List.of());
         this.failureLog = new FailureLog(LOG, path);
     }
+
+    /** Returns the roots of the subtrees to watch. */
+    abstract List<String> watchedPaths();
+
+    /** Lists the queue and builds a new index. */
+    abstract CompletableFuture<QueueIndex> readIndex();
+
+    /** Updates the index after a watched znode was created or deleted. */
+    abstract void apply(String node, boolean exists);
+
+    /** Returns the free item to offer to the next call, or null if that call must wait. */
+    abstract @Nullable String chooseItem();
 
     /** Offers the next item to a waiting call, as soon as there is one. */
     void next(Taker taker) {
@@ -187,11 +153,6 @@ final class QueueReader {
         }
     }
 
-    /** Returns the names of the next free items. May only be called from {@link Taker#offer}. */
-    List<String> upcoming(int count) {
-        return index.firstFree(count);
-    }
-
     /** Returns the index, which the next listing replaces. */
     QueueIndex index() {
         return index;
@@ -200,39 +161,6 @@ final class QueueReader {
     /** Returns whether the given index is still the current one and is being kept up to date. */
     boolean isCurrent(QueueIndex known) {
         return known == index && !listing && !dirty && !closed;
-    }
-
-    /** Returns whether an item of the given index may be claimed now. */
-    boolean mayClaim(QueueIndex known) {
-        // Claim nothing while the client is closing, because closing the session would look like a consumer crash.
-        return isCurrent(known) && !context.isClosing();
-    }
-
-    /**
-     * Takes the client's {@link CrashRetrySlot} for an item. If the slot is in use, this returns false, and the item is
-     * not offered again until the slot is free.
-     */
-    boolean acquireCrashRetrySlot(String name) {
-        boolean acquired = CrashRetrySlot.of(context).tryAcquire(onSlotReleased);
-        if (!acquired) {
-            index.setAside(name);
-        }
-        return acquired;
-    }
-
-    private void offerItemsSetAside() {
-        index.restoreSetAside();
-        serve();
-    }
-
-    /** Returns the waiting line of a work queue. */
-    WaitingLine line() {
-        return Objects.requireNonNull(line);
-    }
-
-    /** Deletes the metadata znodes of items that no longer exist. The result indicates whether that succeeded. */
-    CompletableFuture<Boolean> sweep() {
-        return Objects.requireNonNull(sweeper).sweep();
     }
 
     /**
@@ -262,7 +190,7 @@ final class QueueReader {
     /** Reports that an offered item is no longer in the queue, or that another client has claimed it. */
     void removed(String name) {
         context.execute(() -> {
-            unreserve(name);
+            unreserve(name, /* lostRace= */ false);
             // Watch events arrive before replies, so the index normally already shows that the item is gone or claimed.
             // If it still shows the item as free, list the queue again rather than offer the same item in a loop.
             dirty |= index.isFree(name);
@@ -276,7 +204,7 @@ final class QueueReader {
      */
     void offerAnother(String name, Taker taker) {
         context.execute(() -> {
-            unreserveAfterLostRace(name);
+            unreserve(name, /* lostRace= */ true);
             dirty |= index.isFree(name);
             enqueue(taker, takers::addFirst);
         });
@@ -288,7 +216,7 @@ final class QueueReader {
      */
     void offerAgain(String name, Taker taker) {
         context.execute(() -> {
-            unreserve(name);
+            unreserve(name, /* lostRace= */ false);
             enqueue(taker, takers::addFirst);
         });
     }
@@ -296,7 +224,7 @@ final class QueueReader {
     /** Reports that an offered item may still be in the queue, where it keeps its place. */
     void putBack(String name) {
         context.execute(() -> {
-            unreserve(name);
+            unreserve(name, /* lostRace= */ false);
             serve();
         });
     }
@@ -307,47 +235,15 @@ final class QueueReader {
      */
     void putBackAndOfferAnother(String name, Taker taker) {
         context.execute(() -> {
-            unreserve(name);
+            unreserve(name, /* lostRace= */ false);
             dirty = true; // list the queue again, with backoff; offering the item again would be a busy loop
             enqueue(taker, takers::addFirst);
         });
     }
 
-    /**
-     * Makes an item available again once its claim has been deleted. No items are offered until then, because the next
-     * taker would otherwise get a later item while the deletion is still in flight.
-     *
-     * @return a future that completes when the item can be offered again
-     */
-    CompletableFuture<Void> release(String name, CompletableFuture<Void> claimDeleted) {
-        context.execute(() -> releasing++);
-        return claimDeleted.whenComplete((done, error) -> context.execute(() -> {
-            releasing--;
-            unreserve(name);
-            serve();
-        }));
-    }
-
-    /** Reports that an offered znode is not an item. The reader ignores it until the next listing. */
-    void skip(String name) {
-        context.execute(() -> {
-            index.setItem(name, false);
-            unreserve(name);
-        });
-    }
-
-    private void unreserve(String name) {
+    /** Ends this client's reservation of an offered item. */
+    void unreserve(String name, boolean lostRace) {
         index.setReserved(name, false);
-        if (line != null) {
-            line.unreserve(name, /* lostRace= */ false);
-        }
-    }
-
-    private void unreserveAfterLostRace(String name) {
-        index.setReserved(name, false);
-        if (line != null) {
-            line.unreserve(name, /* lostRace= */ true);
-        }
     }
 
     /** Reports that an item could not be read. If the error is permanent, the item is deferred behind all others. */
@@ -363,9 +259,13 @@ final class QueueReader {
     }
 
     /** Forces the queue to be listed again before the next offer. */
+    void invalidate() {
+        dirty = true;
+    }
+
     private void refresh() {
         context.execute(() -> {
-            dirty = true;
+            invalidate();
             serve();
         });
     }
@@ -378,7 +278,7 @@ final class QueueReader {
         context.execute(() -> {
             expiring.remove(taker);
             if (takers.remove(taker)) {
-                adjustLine();
+                serve();
             }
         });
     }
@@ -387,23 +287,17 @@ final class QueueReader {
         return closed;
     }
 
-    private void serve() {
-        offerItems();
-        adjustLine();
+    int waitingCalls() {
+        return takers.size();
     }
 
-    private void adjustLine() {
-        if (line != null) {
-            line.adjust(takers.size(), mayClaim(index) && releasing == 0, index.freeAt(0));
-        }
-    }
-
-    private void offerItems() {
+    /** Offers the free items to the waiting calls, after listing the queue if necessary. */
+    void serve() {
         if (closed) {
             failAll(new IllegalStateException("this queue instance for " + path + " is closed; create a new one"));
             return;
         }
-        if (!hasTaker() || listing || releasing > 0) {
+        if (!hasTaker() || listing) {
             return;
         }
         listenToStates();
@@ -414,30 +308,23 @@ final class QueueReader {
             list();
             return;
         }
-        index.advanceTo(dueTimeCheck.nowMillis());
         // Items that could not be read get another chance only when nothing else is free.
         if (index.freeAt(0) == null) {
             index.restoreDeferred();
         }
         while (hasTaker()) {
-            int position = line == null ? 0 : mayClaim(index) ? line.position() : WaitingLine.NOT_YET;
-            String name = position == WaitingLine.NOT_YET ? null : index.freeAt(position);
+            String name = chooseItem();
             if (name == null) {
                 break;
             }
             index.setReserved(name, true);
-            if (line != null) {
-                line.reserve(name);
-            }
             takers.remove().offer(name);
         }
-        // Let waiting calls time out only if no item is free. A free item at this point is reserved for a client ahead
-        // of us in the waiting line, but that client may have crashed, in which case we will get the item.
+        // Let waiting calls time out only if no item is free. A free item at this point is meant for another consumer,
+        // but that consumer may have crashed, in which case we will get the item.
         if (index.freeAt(0) == null) {
             expireTakers();
-        }
-        if (!takers.isEmpty()) {
-            scheduleRechecks();
+            scheduleRelisting();
         }
     }
 
@@ -461,42 +348,13 @@ final class QueueReader {
         });
     }
 
-    private void scheduleRechecks() {
-        String first = index.firstScheduled();
-        if (first != null && index.dueMillis(first) != timerDueMillis) {
-            // The next item is not due yet by our clock, so check that clock against the server's.
-            dueTimeCheck.compareForDelay(ZnodePath.child(path, first), 0);
-            timerDueMillis = index.dueMillis(first);
-            long wait = Math.min(RECHECK.toMillis(), Math.max(1, timerDueMillis - dueTimeCheck.nowMillis()));
-            timer.cancel();
-            timer = context.schedule(Duration.ofMillis(wait), () -> {
-                timerDueMillis = 0;
-                serve();
-            });
-        }
-        if (relistTimer == Timer.NONE && index.freeAt(0) == null) {
+    private void scheduleRelisting() {
+        if (relistTimer == Timer.NONE && !takers.isEmpty()) {
             relistTimer = context.scheduleNanos(Math.max(1, relistAtNanos - System.nanoTime()), () -> {
                 relistTimer = Timer.NONE;
                 serve();
             });
         }
-    }
-
-    private void sweepSoon() {
-        if (sweepTimer != Timer.NONE || closed || client.state().isFinal()) {
-            return;
-        }
-        sweepTimer = context.scheduleNanos(SWEEP_BACKOFF.pauseNanos(failedSweeps + 1), () -> {
-            sweepTimer = Timer.NONE;
-            if (index.hasOrphans()) {
-                var unused = sweep().thenAccept(succeeded -> {
-                    failedSweeps = succeeded ? 0 : failedSweeps + 1;
-                    if (!succeeded) {
-                        sweepSoon();
-                    }
-                });
-            }
-        });
     }
 
     private void listenToStates() {
@@ -508,7 +366,7 @@ final class QueueReader {
                 // the next connection, by which time the item's name may belong to a different item.
                 dirty = true;
                 if (change.state().isFinal()) {
-                    cancelTimers(); // do not let a timer outlive the client
+                    stop(); // do not let a timer outlive the client
                 }
                 if (change.state() == ConnectionState.CONNECTED
                         || change.state().isFinal()) {
@@ -522,8 +380,7 @@ final class QueueReader {
         listing = true;
         dirty = false;
         // Add the watches first, so that every change is either in the listing or reported by an event.
-        watch().thenCompose(watching -> readListing())
-                .thenCompose(found -> indexOf(found).thenApply(sorted -> new Indexed(sorted, found.tickets())))
+        watch().thenCompose(watching -> readIndex())
                 .whenComplete((found, error) -> context.execute(() -> {
                     listing = false;
                     if (error == null) {
@@ -535,40 +392,9 @@ final class QueueReader {
                 }));
     }
 
-    private record Listing(
-            long incarnation, List<String> items, List<String> claims, List<ItemNote> notes, List<String> tickets) {}
-
-    private record Indexed(QueueIndex index, List<String> tickets) {}
-
-    private CompletableFuture<Listing> readListing() {
-        CompletableFuture<Optional<NodeChildren>> items = QueueLayout.list(client, path);
-        CompletableFuture<List<String>> none = CompletableFuture.completedFuture(List.of());
-        CompletableFuture<List<String>> claims = layout == null ? none : QueueLayout.names(client, layout.claimPath);
-        CompletableFuture<List<String>> tickets = layout == null ? none : QueueLayout.names(client, layout.waitersPath);
-        CompletableFuture<List<ItemNote>> notes =
-                layout == null ? CompletableFuture.completedFuture(List.of()) : layout.listNotes();
-        return CompletableFuture.allOf(claims, tickets, notes)
-                .thenCombine(
-                        items,
-                        (done, queue) -> new Listing(
-                                queue.map(found -> found.stat().czxid()).orElse(0L),
-                                queue.map(NodeChildren::names).orElse(List.of()).stream()
-                                        .filter(isItem)
-                                        .toList(),
-                                claims.getNow(List.of()).stream()
-                                        .filter(name -> isItem.test(name) && ItemClaim.itemOfHolder(name) == null)
-                                        .toList(),
-                                notes.getNow(List.of()),
-                                tickets.getNow(List.of())));
-    }
-
-    private CompletableFuture<QueueIndex> indexOf(Listing found) {
-        long now = dueTimeCheck.nowMillis();
-        Supplier<QueueIndex> sort =
-                () -> new QueueIndex(order, found.incarnation(), found.items(), found.claims(), found.notes(), now);
-        return found.items().size() < LARGE_LISTING
-                ? CompletableFuture.completedFuture(sort.get())
-                : context.offload(sort::get);
+    /** Builds an index from a listing of the given number of items, on a worker thread if that would take long. */
+    CompletableFuture<QueueIndex> buildIndex(int items, Supplier<QueueIndex> builder) {
+        return items < LARGE_LISTING ? CompletableFuture.completedFuture(builder.get()) : context.offload(builder::get);
     }
 
     /** Adds the watches, unless the current session has them. */
@@ -578,9 +404,8 @@ final class QueueReader {
             return CompletableFuture.completedFuture(null);
         }
         removeWatches();
-        CompletableFuture<Void> all = layout == null
-                ? watch(path)
-                : CompletableFuture.allOf(watch(layout.statePath), watch(path), watch(layout.claimPath));
+        CompletableFuture<Void> all = CompletableFuture.allOf(
+                watchedPaths().stream().map(this::watch).toArray(CompletableFuture<?>[]::new));
         // If the session changes while the watches are being added, the CONNECTED event triggers another listing, which
         // adds them again.
         return all.thenRun(() -> watchedSession = session);
@@ -607,9 +432,6 @@ final class QueueReader {
         if (!created && event.type() != WatchEventType.NODE_DELETED) {
             return;
         }
-        // List the queue again if its znode was created or deleted. Item metadata refers to that znode's czxid, which
-        // we learn only from a listing.
-        dirty |= layout != null && event.path().equals(path);
         if (listing) {
             changedWhileListing.put(event.path(), created);
         } else {
@@ -618,67 +440,16 @@ final class QueueReader {
         }
     }
 
-    private void apply(String node, boolean exists) {
-        String parent = ZnodePath.parent(node);
-        String name = ZnodePath.name(node);
-        if (parent.equals(path)) {
-            if (isItem.test(name)) {
-                index.setItem(name, exists);
-            }
-            if (index.isOrphaned(name) || (!exists && index.hasUnmatchedMarkers())) {
-                sweepSoon();
-            }
-        } else if (layout != null && parent.equals(layout.claimPath)) {
-            applyClaim(name, exists);
-        } else if (layout != null && parent.equals(layout.waitersPath)) {
-            if (exists) {
-                line().add(name);
-            } else {
-                line().remove(name, index.claimCount());
-            }
-        } else if (layout != null) {
-            ItemNote note = layout.noteAt(node);
-            if (note != null) {
-                index.setNote(note, exists);
-                if (exists
-                        && !note.isMarker()
-                        && (note.incarnation() != index.incarnation() || index.isOrphaned(note.item()))) {
-                    sweepSoon();
-                }
-            }
-        }
-    }
-
-    private void applyClaim(String name, boolean exists) {
-        if (!isItem.test(name)) {
-            return;
-        }
-        String held = ItemClaim.itemOfHolder(name);
-        if (held == null) {
-            index.setClaim(name, exists);
-            if (exists) {
-                line().claimEnds(index.isReserved(name));
-            }
-        } else if (exists && !index.isClaimed(held)) {
-            line().claimBegins();
-        }
-    }
-
-    private void listed(Indexed found) {
+    /** Replaces the index with that of a new listing. */
+    void listed(QueueIndex found) {
         failures = 0;
         relistAtNanos = System.nanoTime() + RECHECK.toNanos();
-        found.index().inherit(index);
-        index = found.index();
-        if (line != null) {
-            line.listed(found.tickets());
-        }
+        found.inherit(index);
+        index = found;
         // Replay the events that arrived during the listing. This is safe because a znode's last event is either newer
         // than the listing or consistent with it.
         changedWhileListing.forEach(this::apply);
         changedWhileListing.clear();
-        if (index.hasOrphans()) {
-            sweepSoon();
-        }
         serve();
     }
 
@@ -707,20 +478,15 @@ final class QueueReader {
                 credentials.close();
                 states = null;
             }
-            cancelTimers();
-            if (line != null) {
-                line.close();
-                CrashRetrySlot.of(context).stopWaiting(onSlotReleased);
-            }
+            stop();
             removeWatches();
             serve();
         });
     }
 
-    private void cancelTimers() {
-        timer.cancel();
+    /** Stops the background work, because the reader or its client is closed. */
+    void stop() {
         relistTimer.cancel();
-        sweepTimer.cancel();
     }
 
     private void removeWatches() {

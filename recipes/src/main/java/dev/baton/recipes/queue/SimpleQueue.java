@@ -22,7 +22,6 @@ import dev.baton.recipes.node.MalformedValueException;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -94,15 +93,9 @@ public final class SimpleQueue<T> implements AutoCloseable {
         this.client = context.client();
         this.path = path;
         this.codec = codec;
-        DueTimeCheck noDueTimes = DueTimeCheck.none(this.client, path);
-        this.reader = new QueueReader(
-                this.client,
-                path,
-                null,
-                name -> name.startsWith(PREFIX),
-                Comparator.comparing((String name) -> name.substring(PREFIX.length())),
-                noDueTimes);
-        this.writer = new QueueWriter(this.client, path, maxItems, PREFIX.length(), 0, noDueTimes);
+        this.reader = new SimpleQueueReader(this.client, path);
+        this.writer = new QueueWriter(
+                this.client, path, maxItems, PREFIX.length(), 0, DueTimeCheck.none(this.client, path));
     }
 
     /** Returns the queue at a path, with at most 10,000 items. Sends no request. */
@@ -295,7 +288,7 @@ public final class SimpleQueue<T> implements AutoCloseable {
      * waiting for.
      */
     private void readNext() {
-        List<String> upcoming = reader.upcoming(READ_AHEAD);
+        List<String> upcoming = reader.index().firstFree(READ_AHEAD);
         if (readAhead.size() > 2 * READ_AHEAD) {
             // Drop the prefetched reads of items that other clients have taken.
             readAhead.keySet().retainAll(new HashSet<>(upcoming));

@@ -73,7 +73,7 @@ public final class WorkQueue<T> implements AutoCloseable {
     final WorkQueueOptions<? super T> options;
     final DataCodec<T> codec;
     final QueueOrder<? super T> order;
-    final QueueReader reader;
+    final WorkQueueReader reader;
     final OpenClaims openClaims;
     final DueTimeCheck dueTimeCheck;
     final QueueWriter writer;
@@ -95,8 +95,7 @@ public final class WorkQueue<T> implements AutoCloseable {
         // Give the reader its own check for clock skew. The check runs at most once a minute, and the reader can detect
         // only a slow clock, so it must not displace the more thorough checks of puts and claims.
         DueTimeCheck whileWaiting = new DueTimeCheck(this.client, path, order.hasDueTimes(), options.clockMillis());
-        this.reader = new QueueReader(
-                this.client, path, layout, name -> name.startsWith(PREFIX), order.comparator(), whileWaiting);
+        this.reader = new WorkQueueReader(this.client, layout, order.comparator(), whileWaiting);
         this.dueTimeCheck = new DueTimeCheck(this.client, path, order.hasDueTimes(), options.clockMillis());
         this.openClaims = new OpenClaims(context);
         this.writer = new QueueWriter(
