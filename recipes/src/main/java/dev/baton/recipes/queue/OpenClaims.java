@@ -4,6 +4,7 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.RecipeContext;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ListenerRegistration;
+import dev.baton.recipes.internal.contention.SessionLease;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -18,9 +19,6 @@ import org.jspecify.annotations.Nullable;
  * is closed and no claim is left. Confined to the event loop.
  */
 final class OpenClaims {
-    /** The number of timer ticks per session timeout. */
-    private static final int TICKS = 6;
-
     private final RecipeContext context;
     private final BatonClient client;
     private final Set<Entry> entries = new LinkedHashSet<>();
@@ -67,17 +65,6 @@ final class OpenClaims {
     }
 
     /**
-     * Returns how long a session is guaranteed to stay alive, in nanoseconds. The result is zero or negative if the
-     * client cannot prove that it is alive. May be called from any thread.
-     */
-    static long remainingNanos(RecipeContext context, long session) {
-        long remaining = context.leaseExpiryNanos() - System.nanoTime();
-        // Check the session id after reading the lease, so that the next session's lease is not mistaken for this
-        // one's.
-        return context.client().sessionId() == session ? remaining : 0;
-    }
-
-    /**
      * Returns how long a shutdown waits for an item to be released. The result is zero while disconnected, since
      * waiting for a reconnection is not worth it: the release only keeps the attempt from being counted.
      */
@@ -113,7 +100,7 @@ final class OpenClaims {
     }
 
     private void scheduleTick() {
-        context.scheduleNanos(Math.max(1, client.sessionTimeout().toNanos() / TICKS), this::tick);
+        context.scheduleNanos(SessionLease.renewalPeriodNanos(client), this::tick);
     }
 
     private void tick() {

@@ -9,7 +9,6 @@ import dev.baton.client.TransactionResult;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.error.NoNodeException;
-import dev.baton.client.event.ConnectionState;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.ExponentialBackoff;
@@ -20,6 +19,7 @@ import dev.baton.data.Stat;
 import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.FencedLease;
 import dev.baton.recipes.LockLostException;
+import dev.baton.recipes.internal.contention.SessionLease;
 import dev.baton.recipes.internal.contention.ZnodeHold;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.Requests;
@@ -53,6 +53,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
     private final BatonClient client;
     private final String path;
     private final ItemClaim claim;
+    private final SessionLease lease;
     private final Attempts attempts;
     private final OpenClaims.Entry entry;
     private final NodeData node;
@@ -82,6 +83,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
         this.client = queue.client;
         this.path = path;
         this.claim = claim;
+        this.lease = new SessionLease(queue.context, claim.session());
         this.attempts = attempts;
         this.entry = entry;
         this.node = node;
@@ -153,7 +155,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
      */
     @Override
     public boolean isHeld() {
-        return client.state() == ConnectionState.CONNECTED && remainingNanos() > 0;
+        return !ended.get() && lease.isProven();
     }
 
     @Override
@@ -168,11 +170,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
 
     @Override
     public Duration remainingLease() {
-        return Duration.ofNanos(Math.max(0, remainingNanos()));
-    }
-
-    private long remainingNanos() {
-        return ended.get() ? 0 : OpenClaims.remainingNanos(queue.context, claim.session());
+        return ended.get() ? Duration.ZERO : Duration.ofNanos(lease.remainingNanos());
     }
 
     @Override

@@ -34,6 +34,7 @@ public final class HeldNode {
     private final String path;
     private final long fencingToken;
     private final long sessionId;
+    private final SessionLease lease;
     private final RecipeContext context;
     private final CompletableFuture<LostReason> lost = new CompletableFuture<>();
     private final CompletableFuture<Void> revocation = new CompletableFuture<>();
@@ -53,6 +54,7 @@ public final class HeldNode {
         this.path = path;
         this.fencingToken = fencingToken;
         this.sessionId = sessionId;
+        this.lease = new SessionLease(context, sessionId);
         this.context = context;
     }
 
@@ -97,17 +99,17 @@ public final class HeldNode {
     /** Returns the state. A znode whose lease has expired is suspended, even if the event loop has not noticed yet. */
     public LockState state() {
         LockState now = state;
-        return now == LockState.HELD && leaseNanos() <= 0 ? LockState.SUSPENDED : now;
+        return now == LockState.HELD && lease.remainingNanos() <= 0 ? LockState.SUSPENDED : now;
     }
 
     /** Returns whether the client can currently prove that it holds the znode. Sends no request. */
     public boolean isProven() {
-        return state == LockState.HELD && client.state() == ConnectionState.CONNECTED && leaseNanos() > 0;
+        return state == LockState.HELD && lease.isProven();
     }
 
     /** Returns the remaining session lease, or 0 if the znode has been lost or released. */
     public long remainingNanos() {
-        return isLostOrReleased() ? 0 : Math.max(0, leaseNanos());
+        return isLostOrReleased() ? 0 : lease.remainingNanos();
     }
 
     /**
@@ -225,7 +227,7 @@ public final class HeldNode {
     /** Returns whether the session lease is sufficient to admit the participant, or to end its suspension. */
     boolean hasLeaseForAdmission() {
         return client.state() == ConnectionState.CONNECTED
-                && isSufficient(leaseNanos(), client.sessionTimeout().toNanos());
+                && isSufficient(lease.remainingNanos(), client.sessionTimeout().toNanos());
     }
 
     static boolean isSufficient(long leaseNanos, long sessionTimeoutNanos) {
@@ -244,20 +246,7 @@ public final class HeldNode {
     long nanosUntilExpiring() {
         // Suspend slightly early, so that listeners have time to run before the lease expires.
         long marginNanos = Math.min(client.sessionTimeout().toNanos() / MARGIN_DIVISOR, MARGIN_NANOS_MAX);
-        return state == LockState.HELD ? leaseNanos() - marginNanos : Long.MAX_VALUE;
-    }
-
-    /**
-     * Returns how long the session is guaranteed to stay alive, in nanoseconds; 0 or less if there is no guarantee. The
-     * session id is read both before and after the lease, because the lease would belong to a different session if the
-     * client opened a new one in between.
-     */
-    private long leaseNanos() {
-        if (client.sessionId() != sessionId) {
-            return 0;
-        }
-        long remaining = context.leaseExpiryNanos() - System.nanoTime();
-        return client.sessionId() == sessionId ? remaining : 0;
+        return state == LockState.HELD ? lease.remainingNanos() - marginNanos : Long.MAX_VALUE;
     }
 
     private boolean isLostOrReleased() {

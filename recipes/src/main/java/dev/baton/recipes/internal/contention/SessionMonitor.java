@@ -21,9 +21,6 @@ import org.jspecify.annotations.Nullable;
  * last participant has left.
  */
 public final class SessionMonitor {
-    /** The number of timer ticks per session timeout. */
-    private static final int TICKS = 6;
-
     private final RecipeContext context;
     private final BatonClient client;
     private final Set<ContentionDriver> drivers = new LinkedHashSet<>();
@@ -107,7 +104,7 @@ public final class SessionMonitor {
      */
     void tickBy(long latestNanos) {
         long now = System.nanoTime();
-        long at = earlier(now + periodNanos(), latestNanos);
+        long at = earlier(now + SessionLease.renewalPeriodNanos(client), latestNanos);
         if (tick == Timer.NONE || at - tickAtNanos < 0) {
             tick.cancel();
             tickAtNanos = at;
@@ -123,7 +120,7 @@ public final class SessionMonitor {
         }
         context.renewLease();
         long now = System.nanoTime();
-        long next = now + periodNanos();
+        long next = now + SessionLease.renewalPeriodNanos(client);
         for (ContentionDriver driver : drivers) {
             next = earlier(next, driver.nextTickNanos(now));
             if (!driver.listenerNotified() && driver.deadlineNanos() - now <= 0) {
@@ -133,10 +130,6 @@ public final class SessionMonitor {
             }
         }
         tickBy(next);
-    }
-
-    private long periodNanos() {
-        return Math.max(1, client.sessionTimeout().toNanos() / TICKS);
     }
 
     private static long earlier(long left, long right) {

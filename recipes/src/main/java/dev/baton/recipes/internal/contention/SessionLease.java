@@ -1,0 +1,45 @@
+package dev.baton.recipes.internal.contention;
+
+import dev.baton.client.BatonClient;
+import dev.baton.client.RecipeContext;
+import dev.baton.client.event.ConnectionState;
+
+/**
+ * The lease of one session, which proves that the session's ephemeral znodes have not expired. Locks, leaderships and
+ * queue items all rely on it to decide whether they are held. Thread-safe, and independent of the event loop.
+ */
+public final class SessionLease {
+    private static final int RENEWALS_PER_TIMEOUT = 6;
+
+    private final RecipeContext context;
+    private final BatonClient client;
+    private final long sessionId;
+
+    /** Creates the lease of the session that owns a holder's znode. */
+    public SessionLease(RecipeContext context, long sessionId) {
+        this.context = context;
+        this.client = context.client();
+        this.sessionId = sessionId;
+    }
+
+    /** Returns how often a recipe that holds or waits for something must call {@link RecipeContext#renewLease}. */
+    public static long renewalPeriodNanos(BatonClient client) {
+        return Math.max(1, client.sessionTimeout().toNanos() / RENEWALS_PER_TIMEOUT);
+    }
+
+    /** Returns whether the client can currently prove that the session is alive. Sends no request. */
+    public boolean isProven() {
+        return client.state() == ConnectionState.CONNECTED && remainingNanos() > 0;
+    }
+
+    /** Returns how long the session is guaranteed to stay alive, or 0 if there is no guarantee. */
+    public long remainingNanos() {
+        // Read the session id both before and after the lease, because the lease would belong to a different session
+        // if the client opened a new one in between.
+        if (client.sessionId() != sessionId) {
+            return 0;
+        }
+        long remaining = context.leaseExpiryNanos() - System.nanoTime();
+        return client.sessionId() == sessionId ? Math.max(0, remaining) : 0;
+    }
+}
