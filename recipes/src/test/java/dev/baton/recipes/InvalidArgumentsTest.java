@@ -200,7 +200,7 @@ class InvalidArgumentsTest {
 
     @Test
     void aDueTimeMustFitInEpochMilliseconds(BatonClient client) throws Exception {
-        QueueOrder<String> order = QueueOrder.delay(item -> item.equals("never") ? Instant.MAX : Instant.EPOCH);
+        QueueOrder<String> order = QueueOrder.dueTime(item -> item.equals("never") ? Instant.MAX : Instant.EPOCH);
         try (WorkQueue<String> queue = WorkQueue.on(client, "/due", DataCodec.utf8(), order)) {
             queue.put("now");
             WorkItem<String> item = queue.take(LIMIT);
@@ -247,7 +247,7 @@ class InvalidArgumentsTest {
         ConfigStore store = ConfigStore.on(client, "/config");
         ConfigType<String> type = ConfigType.of(DataCodec.of(value -> new byte[] {'{', '}'}, bytes -> ""));
         ProcessGroup group = ProcessGroup.on(client, "/group");
-        QueueOrder<String> order = QueueOrder.delay(item -> Instant.EPOCH);
+        QueueOrder<String> order = QueueOrder.dueTime(item -> Instant.EPOCH);
         WorkQueue<String> work = WorkQueue.on(client, "/work", DataCodec.utf8(), order);
         work.put("item");
         WatchStream stream = WatchStream.on(client, "/stream");

@@ -303,8 +303,7 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
             int operation =
                     error instanceof ServerErrorException rejected ? rejected.opIndex() : ServerErrorException.NO_INDEX;
             boolean missing = error instanceof NoNodeException;
-            if (missing
-                    && (operation == CREATE_HOLDER || (operation == COUNT_ATTEMPT && attemptsStat == null))) {
+            if (missing && (operation == CREATE_HOLDER || (operation == COUNT_ATTEMPT && attemptsStat == null))) {
                 // A create failed because one of the queue's parent znodes for claims or item metadata was deleted.
                 // Recreate it and retry.
                 layout.parentIsMissing();

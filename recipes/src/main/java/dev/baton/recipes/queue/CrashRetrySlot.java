@@ -5,7 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Lets a client, across all its queues, handle one item at a time whose last attempt ended in a crash. A crash counts
+ * Lets a client, across all its queues, handle one item at a time whose previous attempt ended in a crash. A crash counts
  * against every item that the client holds, so a poison item and its neighbors would otherwise be retried together
  * until all of them were dead letters. Confined to the event loop.
  */

@@ -4,10 +4,9 @@ package dev.baton.recipes.queue;
  * Processes the items of a {@link WorkQueue}. See {@link WorkQueue#consume}.
  *
  * @param <T> the type of the items
- * @param <E> the checked exceptions that the handler can throw
  */
 @FunctionalInterface
-public interface ItemHandler<T, E extends Exception> {
+public interface ItemHandler<T> {
     /**
      * Processes an item. If this method returns normally, the consumer acknowledges the item. If it throws an
      * exception, the attempt has {@linkplain WorkItem#fail failed}, and the item is retried after a backoff or becomes
@@ -17,5 +16,5 @@ public interface ItemHandler<T, E extends Exception> {
      * block, and it may settle the item itself, for example with {@link WorkItem#postpone}. Do not close the item, as
      * try-with-resources would: closing releases it, so it is redelivered without any backoff or attempt limit.
      */
-    void handle(WorkItem<T> item) throws E;
+    void handle(WorkItem<T> item) throws Exception;
 }

@@ -288,8 +288,8 @@ final class QueueIndex {
                         .anyMatch(marker -> items.isEmpty() || marker.isLongOverdue(nowMillis));
     }
 
-    private void set(Set<String> names, String name, boolean member) {
-        if (member ? names.add(name) : names.remove(name)) {
+    private void set(Set<String> names, String name, boolean present) {
+        if (present ? names.add(name) : names.remove(name)) {
             update(name);
         }
     }
@@ -299,7 +299,11 @@ final class QueueIndex {
         if (former != null) {
             scheduled.remove(former);
         }
-        if (!items.contains(name) || claims.contains(name) || reserved.contains(name) || deferred.contains(name) || setAside.contains(name)) {
+        if (!items.contains(name)
+                || claims.contains(name)
+                || reserved.contains(name)
+                || deferred.contains(name)
+                || setAside.contains(name)) {
             free.remove(name);
             return;
         }

@@ -22,7 +22,7 @@ public final class QueueOrder<T> {
     private enum Kind {
         ARRIVAL,
         PRIORITY,
-        DELAY
+        DUE_TIME
     }
 
     private final Kind kind;
@@ -51,20 +51,20 @@ public final class QueueOrder<T> {
     }
 
     /**
-     * Returns due-time order for delayed delivery, as in Curator's {@code DistributedDelayQueue}: the earliest due time
+     * Returns due-time order, as in Curator's {@code DistributedDelayQueue}: the earliest due time
      * first. No item is delivered before its due time, as measured by the consumer's clock.
      *
      * @param dueTime returns the due time of an item; {@code put} calls it once, on the caller's thread
      */
-    public static <T> QueueOrder<T> delay(Function<T, Instant> dueTime) {
+    public static <T> QueueOrder<T> dueTime(Function<T, Instant> dueTime) {
         Objects.requireNonNull(dueTime, "dueTime");
         return new QueueOrder<>(
-                Kind.DELAY,
+                Kind.DUE_TIME,
                 item -> Arguments.inEpochMillis("due time", dueTime.apply(item)).toEpochMilli());
     }
 
     boolean hasDueTimes() {
-        return kind == Kind.DELAY;
+        return kind == Kind.DUE_TIME;
     }
 
     /** Returns the part of an item's name between the prefix and the sequence number. */
@@ -82,7 +82,7 @@ public final class QueueOrder<T> {
         return switch (kind) {
             case ARRIVAL -> "";
             case PRIORITY -> (value >= 0 ? "1" : "0") + String.format(Locale.ROOT, "%08X", (int) value);
-            case DELAY -> SEPARATOR + String.format(Locale.ROOT, "%08X", value) + SEPARATOR;
+            case DUE_TIME -> SEPARATOR + String.format(Locale.ROOT, "%08X", value) + SEPARATOR;
         };
     }
 

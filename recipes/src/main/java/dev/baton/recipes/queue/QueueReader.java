@@ -404,8 +404,8 @@ abstract sealed class QueueReader permits SimpleQueueReader, WorkQueueReader {
             return CompletableFuture.completedFuture(null);
         }
         removeWatches();
-        CompletableFuture<Void> all = CompletableFuture.allOf(
-                watchedPaths().stream().map(this::watch).toArray(CompletableFuture<?>[]::new));
+        CompletableFuture<Void> all =
+                CompletableFuture.allOf(watchedPaths().stream().map(this::watch).toArray(CompletableFuture<?>[]::new));
         // If the session changes while the watches are being added, the CONNECTED event triggers another listing, which
         // adds them again.
         return all.thenRun(() -> watchedSession = session);

@@ -94,8 +94,8 @@ public final class SimpleQueue<T> implements AutoCloseable {
         this.path = path;
         this.codec = codec;
         this.reader = new SimpleQueueReader(this.client, path);
-        this.writer = new QueueWriter(
-                this.client, path, maxItems, PREFIX.length(), 0, DueTimeCheck.none(this.client, path));
+        this.writer =
+                new QueueWriter(this.client, path, maxItems, PREFIX.length(), 0, DueTimeCheck.none(this.client, path));
     }
 
     /** Returns the queue at a path, with at most 10,000 items. Sends no request. */

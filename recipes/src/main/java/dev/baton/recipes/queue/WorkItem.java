@@ -293,7 +293,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
 
     /**
      * Atomically replaces the item with a new one that is not delivered before the given time. The new item has a full
-     * set of attempts. Supported only by queues with {@link QueueOrder#delay}.
+     * set of attempts. Supported only by queues with {@link QueueOrder#dueTime}.
      *
      * @param newValue the value of the new item
      * @param notBefore the due time, which overrides the one computed by the queue's order
@@ -310,7 +310,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
         Arguments.inEpochMillis("notBefore", notBefore);
         if (!queue.order.hasDueTimes()) {
             throw new IllegalStateException(
-                    "cannot postpone an item in a queue with the order " + queue.order + "; use QueueOrder.delay");
+                    "cannot postpone an item in a queue with the order " + queue.order + "; use QueueOrder.dueTime");
         }
         QueueWriter.Entry next = new QueueWriter.Entry(
                 WorkQueue.PREFIX + queue.order.nameOfRank(notBefore.toEpochMilli()),

@@ -136,7 +136,7 @@ public final class WorkQueue<T> implements AutoCloseable {
     }
 
     /** Starts a consumer that processes one item at a time. See {@link #consume(int, ItemHandler)}. */
-    public WorkQueueConsumer consume(ItemHandler<T, ?> handler) {
+    public WorkQueueConsumer consume(ItemHandler<T> handler) {
         return consume(1, handler);
     }
 
@@ -152,7 +152,7 @@ public final class WorkQueue<T> implements AutoCloseable {
      * @param concurrency the number of items to process concurrently, each on its own daemon thread; at most 10,000
      * @throws IllegalStateException if this queue object is closed
      */
-    public WorkQueueConsumer consume(int concurrency, ItemHandler<T, ?> handler) {
+    public WorkQueueConsumer consume(int concurrency, ItemHandler<T> handler) {
         Objects.requireNonNull(handler, "handler");
         Arguments.between("concurrency", concurrency, 1, CONCURRENCY_MAX);
         if (closed) {
@@ -183,7 +183,7 @@ public final class WorkQueue<T> implements AutoCloseable {
      * the position determined by the {@link QueueOrder}. The due time is computed from the producer's clock and
      * compared with the consumer's.
      *
-     * <p>Curator consumers ignore the delay, unless the order is {@link QueueOrder#delay}. With that order, the later
+     * <p>Curator consumers ignore the delay, unless the order is {@link QueueOrder#dueTime}. With that order, the later
      * of the two due times applies.
      *
      * @return the item's id, as used by {@link WorkItem#id()} and {@link #remove}

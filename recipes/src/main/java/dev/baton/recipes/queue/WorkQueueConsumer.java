@@ -49,7 +49,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
     private volatile boolean aborted;
 
     private <T> WorkQueueConsumer(
-            WorkQueue<T> queue, BatonClient client, String path, int concurrency, ItemHandler<T, ?> handler) {
+            WorkQueue<T> queue, BatonClient client, String path, int concurrency, ItemHandler<T> handler) {
         this.queue = queue;
         this.client = client;
         this.path = path;
@@ -62,7 +62,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
     }
 
     static <T> WorkQueueConsumer start(
-            WorkQueue<T> queue, BatonClient client, String path, int concurrency, ItemHandler<T, ?> handler) {
+            WorkQueue<T> queue, BatonClient client, String path, int concurrency, ItemHandler<T> handler) {
         WorkQueueConsumer consumer = new WorkQueueConsumer(queue, client, path, concurrency, handler);
         ListenerRegistration closeStep = queue.context.beforeClose(consumer::stopWithClient);
         consumer.stopped.thenRun(closeStep::close);
@@ -96,7 +96,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
         return closed.getCount() == 0;
     }
 
-    private <T> void run(WorkQueue<T> source, ItemHandler<T, ?> handler) {
+    private <T> void run(WorkQueue<T> source, ItemHandler<T> handler) {
         try {
             while (!isClosed()) {
                 try {
@@ -115,7 +115,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
         }
     }
 
-    private <T> void processNext(WorkQueue<T> source, ItemHandler<T, ?> handler) throws InterruptedException {
+    private <T> void processNext(WorkQueue<T> source, ItemHandler<T> handler) throws InterruptedException {
         WorkItem<T> item;
         CompletableFuture<WorkItem<T>> take = source.takeAsync(FOREVER, /* forHandler= */ true);
         takes.add(take);

@@ -163,7 +163,8 @@ final class WorkQueueReader extends QueueReader {
     CompletableFuture<QueueIndex> readIndex() {
         CompletableFuture<Optional<NodeChildren>> items = QueueLayout.list(client, path);
         CompletableFuture<List<String>> claims = QueueLayout.names(client, layout.claimPath);
-        CompletableFuture<Void> tickets = QueueLayout.names(client, layout.waitersPath).thenAccept(line::listed);
+        CompletableFuture<Void> tickets =
+                QueueLayout.names(client, layout.waitersPath).thenAccept(line::listed);
         CompletableFuture<List<ItemNote>> notes = layout.listNotes();
         return CompletableFuture.allOf(items, claims, tickets, notes)
                 .thenCompose(done ->

@@ -163,7 +163,7 @@ class CuratorQueuesIT extends RecipeSuite {
 
         consumed.clear();
         String due = "2001-01-01T00:00:00Z";
-        var byDueTime = WorkQueueOptions.of(QueueOrder.<String>delay(Instant::parse));
+        var byDueTime = WorkQueueOptions.of(QueueOrder.<String>dueTime(Instant::parse));
         closing(WorkQueue.on(client, path + "/d", DataCodec.utf8(), byDueTime))
                 .putAll(List.of("2201-01-01T00:00:00Z", due));
         closing(QueueBuilder.builder(curator, new Consumer(consumed), TEXT, path + "/d")

@@ -50,15 +50,15 @@ class ItemCodecTest {
         assertThat(byPriority).isEqualTo(expected);
 
         String soon = "queue-"
-                + QueueOrder.delay((Long millis) -> Instant.ofEpochMilli(millis))
+                + QueueOrder.dueTime((Long millis) -> Instant.ofEpochMilli(millis))
                         .nameOf(99L) + "0000000007";
         String late = "queue-"
-                + QueueOrder.delay((Long millis) -> Instant.ofEpochMilli(millis))
+                + QueueOrder.dueTime((Long millis) -> Instant.ofEpochMilli(millis))
                         .nameOf(1L << 40) + "0000000001";
         assertThat(QueueOrder.dueMillis(late)).isEqualTo(1L << 40);
         assertThat(QueueOrder.dueMillis("queue-0000000001")).isZero();
         assertThat(QueueOrder.dueMillis("queue-|zz|1")).isZero();
-        assertThat(QueueOrder.delay((Long millis) -> Instant.ofEpochMilli(millis))
+        assertThat(QueueOrder.dueTime((Long millis) -> Instant.ofEpochMilli(millis))
                         .comparator()
                         .compare(soon, late))
                 .isNegative();

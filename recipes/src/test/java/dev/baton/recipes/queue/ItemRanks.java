@@ -12,7 +12,7 @@ final class ItemRanks {
     private static final Map<byte[], Object> RANKS = Collections.synchronizedMap(new WeakHashMap<>());
 
     static final QueueOrder<byte[]> BY_PRIORITY = QueueOrder.priority(item -> (Integer) RANKS.get(item));
-    static final QueueOrder<byte[]> BY_DUE_TIME = QueueOrder.delay(item -> (Instant) RANKS.get(item));
+    static final QueueOrder<byte[]> BY_DUE_TIME = QueueOrder.dueTime(item -> (Instant) RANKS.get(item));
 
     private ItemRanks() {}
 

@@ -41,8 +41,8 @@ class QueueLimitIT extends RecipeSuite {
     void aQueueFilledToTheLargestAcceptedLimitCanBeConsumed(BackEnd kind) throws Exception {
         BatonClient small = closing(
                 BatonClient.connect(ClientOptions.of(kind.connectString()).withMaxFrameBytes(FRAME_BYTES)));
-        List<QueueOrder<String>> orders =
-                List.of(QueueOrder.arrival(), QueueOrder.priority(item -> -1), QueueOrder.delay(item -> Instant.now()));
+        List<QueueOrder<String>> orders = List.of(
+                QueueOrder.arrival(), QueueOrder.priority(item -> -1), QueueOrder.dueTime(item -> Instant.now()));
         for (QueueOrder<String> order : orders) {
             String node = path + "/" + order;
             int limit = largestLimit(small, WorkQueueOptions.of(order));
@@ -111,7 +111,7 @@ class QueueLimitIT extends RecipeSuite {
     void postponeRejectsAValueThatPutRejectsAndKeepsTheItem(BackEnd kind) throws Exception {
         BatonClient client = client(kind);
         WorkQueue<byte[]> queue =
-                closing(WorkQueue.on(client, path, DataCodec.bytes(), QueueOrder.delay(item -> Instant.EPOCH)));
+                closing(WorkQueue.on(client, path, DataCodec.bytes(), QueueOrder.dueTime(item -> Instant.EPOCH)));
         byte[] large = new byte[RecipeContext.of(client).maxFrameBytes() - 1_200];
         assertThatThrownBy(() -> queue.put(large)).isInstanceOf(RequestTooLargeException.class);
         queue.put(new byte[1]);

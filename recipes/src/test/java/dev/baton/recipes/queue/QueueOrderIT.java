@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 class QueueOrderIT extends RecipeSuite {
     private static final QueueOrder<String> URGENT_FIRST = QueueOrder.priority(item -> item.equals("urgent") ? 1 : 7);
     private static final QueueOrder<String> URGENT_EARLIEST =
-            QueueOrder.delay(item -> Instant.ofEpochMilli(item.equals("urgent") ? 1 : 7));
+            QueueOrder.dueTime(item -> Instant.ofEpochMilli(item.equals("urgent") ? 1 : 7));
 
     private WorkQueue<String> queue(BatonClient client, String node, QueueOrder<String> order) {
         return closing(WorkQueue.on(client, node, DataCodec.utf8(), order));
@@ -55,7 +55,7 @@ class QueueOrderIT extends RecipeSuite {
     @OnBackEnds(calm = true)
     void dueTimesBefore1970KeepTheirOrder(BackEnd kind) throws Exception {
         WorkQueue<String> queue =
-                queue(client(kind), path, QueueOrder.delay(item -> Instant.ofEpochMilli(Long.parseLong(item))));
+                queue(client(kind), path, QueueOrder.dueTime(item -> Instant.ofEpochMilli(Long.parseLong(item))));
         List<String> ordered = List.of(Long.toString(Long.MIN_VALUE), "-300000000000", "-1", "0", "1");
         queue.putAll(List.of("1", "0", "-1", ordered.get(0), ordered.get(1)));
 
@@ -129,7 +129,7 @@ class QueueOrderIT extends RecipeSuite {
     void producersAndConsumersWithWrongClocksWarn(BackEnd kind) throws Exception {
         CapturedLog log = closing(new CapturedLog(WorkQueue.class));
         BatonClient client = client(kind);
-        QueueOrder<String> dueNow = QueueOrder.delay(item -> Instant.now());
+        QueueOrder<String> dueNow = QueueOrder.dueTime(item -> Instant.now());
         long error = Duration.ofHours(8).toMillis();
         var fast = WorkQueueOptions.of(dueNow).withClock(() -> System.currentTimeMillis() + error);
         var slow = WorkQueueOptions.of(dueNow).withClock(() -> System.currentTimeMillis() - error);

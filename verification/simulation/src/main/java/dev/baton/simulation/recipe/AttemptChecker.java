@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks the attempts and dead letters of a work queue against the committed history. Every attempt is counted, no item
  * is delivered more often than allowed or becomes a dead letter too early, and a client handles one item at a time whose
- * last attempt crashed. When all faults are healed, every item that comes due is acknowledged or becomes a
+ * previous attempt crashed. When all faults are healed, every item that comes due is acknowledged or becomes a
  * dead letter.
  */
 final class AttemptChecker implements RecipeChecker {

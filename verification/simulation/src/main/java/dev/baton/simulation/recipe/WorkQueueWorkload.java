@@ -60,7 +60,7 @@ final class WorkQueueWorkload extends RecipeProgram {
     @Override
     void ready() {
         QueueOrder<byte[]> order =
-                hasDueTimes ? QueueOrder.delay(this::dueTime) : QueueOrder.priority(item -> random.nextInt(3));
+                hasDueTimes ? QueueOrder.dueTime(this::dueTime) : QueueOrder.priority(item -> random.nextInt(3));
         queue = WorkQueue.on(
                 client(),
                 root,

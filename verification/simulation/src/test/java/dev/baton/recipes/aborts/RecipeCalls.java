@@ -633,8 +633,8 @@ public final class RecipeCalls {
             });
         });
         Maker<WorkItem<String>> item = c -> {
-            var queue =
-                    c.own(WorkQueue.on(c.client, c.path, TEXT, QueueOrder.delay(text -> Instant.EPOCH.plusSeconds(1))));
+            var queue = c.own(
+                    WorkQueue.on(c.client, c.path, TEXT, QueueOrder.dueTime(text -> Instant.EPOCH.plusSeconds(1))));
             queue.put("a");
             c.checking(() -> {
                 if (!c.abort.is("CLOSE") && !c.abort.is("TIMEOUT")) {
