@@ -51,9 +51,10 @@ class ClientCloseIT extends RecipeSuite {
     @OnBackEnds(calm = true)
     @Tag("extended")
     void everyHolderHasStoppedBeforeTheNextOneStarts(BackEnd kind) throws Exception {
-        BatonClient other = client(kind);
         SoftAssertions softly = new SoftAssertions();
         for (Holder holder : Holder.values()) {
+            // A new successor each time, because a client retries only one crashed queue item at a time.
+            BatonClient other = client(kind);
             FaultProxy link = link(kind);
             BatonClient client = clientWithCloseTimeout(link.connectString(), LIMIT);
             String at = path + "/" + holder;

@@ -144,6 +144,8 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
             // An exhausted item is claimed only to be dead-lettered, so it cannot cause another crash.
             boolean retriesCrash = before.unfinished() && !isExhausted();
             if (retriesCrash && !reader.acquireCrashRetrySlot(name)) {
+                queue.warnings.warn("skipping " + name + " until this client has finished "
+                        + CrashRetrySlot.of(queue.context).item() + ", because consumers crashed on both items");
                 startOver();
                 return;
             }

@@ -3,6 +3,7 @@ package dev.baton.recipes.queue;
 import dev.baton.client.RecipeContext;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a client, across all its queues, handle one item at a time whose previous attempt ended in a crash. A crash counts
@@ -15,7 +16,7 @@ final class CrashRetrySlot {
     /** At most one callback for each open queue object. */
     private final Set<Runnable> waiting = new LinkedHashSet<>();
 
-    private boolean taken;
+    private @Nullable String item;
 
     private CrashRetrySlot(RecipeContext context) {
         this.context = context;
@@ -26,17 +27,23 @@ final class CrashRetrySlot {
     }
 
     /**
-     * Takes the slot if it is free.
+     * Takes the slot for the item at a path, if the slot is free.
      *
      * @param onRelease if the slot is taken, runs once after its next release
      */
-    boolean tryAcquire(Runnable onRelease) {
-        if (taken) {
+    boolean tryAcquire(String itemPath, Runnable onRelease) {
+        if (item != null) {
             waiting.add(onRelease);
             return false;
         }
-        taken = true;
+        item = itemPath;
         return true;
+    }
+
+    /** Returns the path of the item that is being retried, or null if the slot is free. */
+    @Nullable
+    String item() {
+        return item;
     }
 
     void stopWaiting(Runnable onRelease) {
@@ -44,7 +51,7 @@ final class CrashRetrySlot {
     }
 
     void release() {
-        taken = false;
+        item = null;
         waiting.forEach(context::execute);
         waiting.clear();
     }

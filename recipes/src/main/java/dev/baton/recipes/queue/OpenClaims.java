@@ -24,9 +24,8 @@ final class OpenClaims {
     private final Set<Entry> entries = new LinkedHashSet<>();
     private boolean inUse;
     private boolean closed;
-
-    /** Non-null while the timer is running. */
-    private @Nullable ListenerRegistration closeStep;
+    private boolean ticking;
+    private List<ListenerRegistration> listeners = List.of();
 
     /** One claim. */
     final class Entry {
@@ -93,8 +92,10 @@ final class OpenClaims {
     }
 
     private void tickUntilUnused() {
-        if (closeStep == null) {
-            closeStep = context.beforeClose(this::releaseAll);
+        if (!ticking) {
+            ticking = true;
+            listeners = List.of(
+                    context.beforeClose(this::releaseAll), context.addStateListener(change -> removeLostItems()));
             scheduleTick();
         }
     }
@@ -104,13 +105,12 @@ final class OpenClaims {
     }
 
     private void tick() {
-        removeLostItems();
-        if ((inUse || !entries.isEmpty()) && !client.state().isFinal()) {
+        ticking = (inUse || !entries.isEmpty()) && !client.state().isFinal();
+        if (ticking) {
             scheduleTick();
             context.renewLease();
-        } else if (closeStep != null) {
-            closeStep.close();
-            closeStep = null;
+        } else {
+            listeners.forEach(ListenerRegistration::close);
         }
     }
 
@@ -125,7 +125,6 @@ final class OpenClaims {
 
     /** Releases the items that the application has taken, so that their attempts do not count as crashes. */
     private CompletableFuture<Void> releaseAll() {
-        removeLostItems();
         List<Entry> open = List.copyOf(entries);
         for (Entry entry : open) {
             if (entry.taken != null) {

@@ -61,7 +61,7 @@ final class WorkQueueReader extends QueueReader {
      * not offered again until the slot is free.
      */
     boolean acquireCrashRetrySlot(String name) {
-        boolean acquired = CrashRetrySlot.of(context).tryAcquire(onSlotReleased);
+        boolean acquired = CrashRetrySlot.of(context).tryAcquire(ZnodePath.child(path, name), onSlotReleased);
         if (!acquired) {
             index().setAside(name);
         }

@@ -14,6 +14,7 @@ import dev.baton.recipes.RecipeSuite;
 import dev.baton.testing.FaultProxy;
 import dev.baton.testing.FaultProxy.Direction;
 import dev.baton.testing.harness.BackEnd;
+import dev.baton.testing.harness.CapturedLog;
 import dev.baton.testing.harness.OnBackEnds;
 import java.time.Duration;
 import java.time.Instant;
@@ -190,6 +191,41 @@ class QueueAttemptsIT extends RecipeSuite {
         loseSession(kind, link, client);
 
         assertThat(queue.take(LIMIT).value()).isEqualTo("next");
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void theWarningForASkippedItemNamesTheRetryThatItWaitsFor(BackEnd kind) throws Exception {
+        CapturedLog log = closing(new CapturedLog(WorkQueue.class));
+        putAndCrash(kind, path, "stuck", "skipped");
+        WorkQueue<String> queue = queue(client(kind), attempts(2));
+        WorkItem<String> stuck = queue.take(LIMIT);
+
+        assertThat(queue.poll()).isEmpty();
+
+        assertThat(log.warningsWith(path + "/" + stuck.id())).anyMatch(line -> line.contains("skipping"));
+    }
+
+    /** A process that runs out of memory often loses its session first, and dies only later. */
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void aHandlerThatOutlivesItsSessionIsStillRetryingItsItem(BackEnd kind) throws Exception {
+        putAndCrash(kind, path, "stuck");
+        putAndCrash(kind, path + "-other", "crashed");
+        FaultProxy link = link(kind);
+        BatonClient client = client(link, SESSION_TO_LOSE);
+        CompletableFuture<Void> started = new CompletableFuture<>();
+        var unused = queue(client, attempts(5)).consume(item -> {
+            started.complete(null);
+            new CountDownLatch(1).await();
+        });
+        get(started);
+
+        loseSession(kind, link, client);
+
+        closing(WorkQueue.on(observer(kind), path + "-other", DataCodec.utf8())).put("fresh");
+        WorkQueue<String> other = closing(WorkQueue.on(client, path + "-other", DataCodec.utf8()));
+        assertThat(other.take(LIMIT).value()).isEqualTo("fresh");
     }
 
     @ParameterizedTest
