@@ -1,9 +1,9 @@
 package dev.baton.recipes.queue;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.internal.contention.SessionLease;
 import java.time.Duration;
 import java.util.LinkedHashSet;

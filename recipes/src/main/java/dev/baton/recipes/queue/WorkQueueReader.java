@@ -2,8 +2,8 @@ package dev.baton.recipes.queue;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeChildren;
-import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.internal.ExponentialBackoff;
+import dev.baton.client.internal.recipe.RecipeContext.Timer;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
 import java.util.Comparator;

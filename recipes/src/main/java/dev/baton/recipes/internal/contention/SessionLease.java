@@ -1,8 +1,8 @@
 package dev.baton.recipes.internal.contention;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.event.ConnectionState;
+import dev.baton.client.internal.recipe.RecipeContext;
 
 /**
  * The lease of one session, which proves that the session's ephemeral znodes have not expired. Locks, leaderships and
