@@ -9,7 +9,6 @@ import dev.baton.client.TransactionResult;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.error.NoNodeException;
-import dev.baton.client.event.ConnectionState;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.ExponentialBackoff;
@@ -20,6 +19,7 @@ import dev.baton.data.Stat;
 import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.FencedLease;
 import dev.baton.recipes.LockLostException;
+import dev.baton.recipes.internal.contention.SessionLease;
 import dev.baton.recipes.internal.contention.ZnodeHold;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.Requests;
@@ -33,7 +33,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -54,8 +53,9 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
     private final BatonClient client;
     private final String path;
     private final ItemClaim claim;
+    private final SessionLease lease;
     private final Attempts attempts;
-    private final HeldItems.@Nullable Slot slot;
+    private final OpenClaims.Entry entry;
     private final NodeData node;
     private final ItemCodec.Content content;
 
@@ -75,7 +75,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
             String path,
             ItemClaim claim,
             Attempts attempts,
-            HeldItems.@Nullable Slot slot,
+            OpenClaims.Entry entry,
             NodeData node,
             ItemCodec.Content content,
             long generation) {
@@ -83,8 +83,9 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
         this.client = queue.client;
         this.path = path;
         this.claim = claim;
+        this.lease = new SessionLease(queue.context, claim.session());
         this.attempts = attempts;
-        this.slot = slot;
+        this.entry = entry;
         this.node = node;
         this.content = content;
         this.generation = generation;
@@ -154,7 +155,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
      */
     @Override
     public boolean isHeld() {
-        return client.state() == ConnectionState.CONNECTED && remainingNanos() > 0;
+        return !ended.get() && lease.isProven();
     }
 
     @Override
@@ -169,11 +170,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
 
     @Override
     public Duration remainingLease() {
-        return Duration.ofNanos(Math.max(0, remainingNanos()));
-    }
-
-    private long remainingNanos() {
-        return ended.get() ? 0 : LeaseRenewer.remainingNanos(queue.context, claim.session());
+        return ended.get() ? Duration.ZERO : Duration.ofNanos(lease.remainingNanos());
     }
 
     @Override
@@ -244,7 +241,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
         Attempts failed = attempts.failed(Attempts.describe(Objects.requireNonNull(error, "error")));
         return finish(() -> failed.isExhausted(queue.options.maxAttempts())
                 ? moveToDeadLetters(failed)
-                : retryAfter(queue.options.backoff(failed.count() - failed.forgiven()), failed));
+                : retryAfter(queue.options.backoff(failed.count()), failed));
     }
 
     /** Dead-letters an item that had no attempts left when it was claimed. Must be called on the event loop. */
@@ -295,18 +292,8 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
     }
 
     /**
-     * Returns the operations that record that the client holds another item during this attempt, so that a crash is not
-     * blamed on this item alone.
-     */
-    Transaction markShared() {
-        return client.transaction()
-                .check(claim.holderPath())
-                .setData(claim.attemptsPath(), attempts.shared().encode());
-    }
-
-    /**
      * Atomically replaces the item with a new one that is not delivered before the given time. The new item has a full
-     * set of attempts. Supported only by queues with {@link QueueOrder#delay}.
+     * set of attempts. Supported only by queues with {@link QueueOrder#dueTime}.
      *
      * @param newValue the value of the new item
      * @param notBefore the due time, which overrides the one computed by the queue's order
@@ -323,7 +310,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
         Arguments.inEpochMillis("notBefore", notBefore);
         if (!queue.order.hasDueTimes()) {
             throw new IllegalStateException(
-                    "cannot postpone an item in a queue with the order " + queue.order + "; use QueueOrder.delay");
+                    "cannot postpone an item in a queue with the order " + queue.order + "; use QueueOrder.dueTime");
         }
         QueueWriter.Entry next = new QueueWriter.Entry(
                 WorkQueue.PREFIX + queue.order.nameOfRank(notBefore.toEpochMilli()),
@@ -356,18 +343,17 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
     }
 
     private CompletableFuture<Void> settle(Supplier<CompletableFuture<Void>> outcome) {
-        beginEnding();
         CompletableFuture<Void> result = new CompletableFuture<>();
         Futures.futureOf(outcome).whenComplete((done, error) -> {
             if (error == null) {
-                leaveSlot();
+                entry.remove();
                 result.complete(null);
             } else {
                 // The operation failed, and the caller can no longer release the item. Remove the claim, which would
                 // otherwise last as long as the session. Count the attempt, or an item that cannot be acknowledged
                 // would be redelivered forever.
                 claim.abandonAsync(client).thenRun(() -> {
-                    leaveSlot();
+                    entry.remove();
                     queue.reader.putBack(id());
                 });
                 Throwable cause = CallbackFuture.unwrapped(error);
@@ -375,19 +361,6 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
             }
         });
         return result;
-    }
-
-    private void beginEnding() {
-        queue.leaseRenewer.remove(this);
-        if (slot != null) {
-            slot.beginEnding();
-        }
-    }
-
-    private void leaveSlot() {
-        if (slot != null) {
-            slot.leave();
-        }
     }
 
     /**
@@ -566,9 +539,8 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
             return CompletableFuture.completedFuture(null);
         }
         return queue.context.call(() -> {
-            beginEnding();
             return queue.reader
-                    .release(id(), claim.releaseAsync(client).thenRun(this::leaveSlot))
+                    .release(id(), claim.releaseAsync(client).thenRun(entry::remove))
                     .copy();
         });
     }
