@@ -12,8 +12,6 @@ import dev.baton.data.Acl;
 import dev.baton.data.AclId;
 import dev.baton.data.CreateMode;
 import dev.baton.data.Perms;
-import dev.baton.recipes.atomic.IdempotentExecutor;
-import dev.baton.recipes.barrier.DistributedCyclicBarrier;
 import dev.baton.recipes.config.ConfigInstance;
 import dev.baton.recipes.config.ConfigStore;
 import dev.baton.recipes.config.ConfigUpdate;
@@ -255,37 +253,5 @@ class BackgroundFailuresIT extends RecipeSuite {
         closing(DistributedScheduler.on(client(kind), path, "a").schedule(never, run -> {}));
 
         awaitWarning(path + "/job", "no future time");
-    }
-
-    @ParameterizedTest
-    @OnBackEnds(simulated = false)
-    void aCancelledRunWarnsIfItsResultIsRejected(BackEnd kind) throws Exception {
-        BatonClient client = client(kind);
-        create(client, path + "/results", READ_ONLY);
-        CompletableFuture<Void> started = new CompletableFuture<>();
-        CompletableFuture<byte[]> result = new CompletableFuture<>();
-        var run = IdempotentExecutor.on(client, path).runAsync("key", LIMIT, token -> {
-            started.complete(null);
-            return result;
-        });
-        get(started);
-
-        run.cancel(false);
-        result.complete(bytes("receipt"));
-
-        awaitWarning(path + "/results/key", "NoAuthException");
-    }
-
-    @ParameterizedTest
-    @OnBackEnds(simulated = false)
-    void aCancelledArrivalWarnsIfItCannotBeWithdrawn(BackEnd kind) {
-        BatonClient client = client(kind);
-        var arrival = DistributedCyclicBarrier.on(client, path, 2).awaitAsync(LIMIT);
-        await().atMost(LIMIT).until(() -> client.exists(path).isPresent());
-        client.setAcl(path, READ_ONLY);
-
-        arrival.cancel(false);
-
-        awaitWarning(path, "NoAuthException");
     }
 }

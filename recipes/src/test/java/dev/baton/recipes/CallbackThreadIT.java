@@ -7,10 +7,8 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
 import dev.baton.recipes.atomic.DistributedCounter;
 import dev.baton.recipes.atomic.IdAllocator;
-import dev.baton.recipes.atomic.IdempotentExecutor;
 import dev.baton.recipes.barrier.DistributedBarrier;
 import dev.baton.recipes.barrier.DistributedCountDownLatch;
-import dev.baton.recipes.barrier.DistributedCyclicBarrier;
 import dev.baton.recipes.barrier.DistributedDoubleBarrier;
 import dev.baton.recipes.config.ConfigStore;
 import dev.baton.recipes.config.ConfigUpdate;
@@ -95,10 +93,6 @@ class CallbackThreadIT extends RecipeSuite {
                 () -> NodeValue.on(client, path + "/value", DataCodec.utf8()).set("x"));
         calls.put("ids", () -> IdAllocator.on(client, path + "/ids", 10).next());
         calls.put(
-                "once",
-                () -> IdempotentExecutor.on(client, path + "/once")
-                        .run("key", LIMIT, token -> CompletableFuture.completedFuture(item)));
-        calls.put(
                 "config",
                 () -> ConfigStore.on(client, path + "/config")
                         .publish(ConfigUpdate.of(Map.of("key", "value"), "operator", "a test")));
@@ -114,10 +108,6 @@ class CallbackThreadIT extends RecipeSuite {
         calls.put(
                 "countdown",
                 () -> DistributedCountDownLatch.on(client, path + "/countdown").setCount(1));
-        calls.put(
-                "rendezvous",
-                () -> DistributedCyclicBarrier.on(client, path + "/rendezvous", 1)
-                        .await(LIMIT));
         calls.put(
                 "view",
                 () -> closing(ServiceDiscovery.on(client, path + "/services").view("orders"))

@@ -11,7 +11,6 @@ import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.recipes.Holder.Competitor;
 import dev.baton.recipes.Holder.Held;
-import dev.baton.recipes.barrier.DistributedCyclicBarrier;
 import dev.baton.recipes.config.ConfigInstance;
 import dev.baton.recipes.config.ConfigStore;
 import dev.baton.recipes.config.ConfigSubscriber;
@@ -146,20 +145,6 @@ class ClientCloseIT extends RecipeSuite {
 
         assertThatThrownBy(() -> get(sick.elected())).hasCauseInstanceOf(ClientClosedException.class);
         assertThatThrownBy(() -> get(resigned.elected())).hasCauseInstanceOf(ClientClosedException.class);
-    }
-
-    @ParameterizedTest
-    @OnBackEnds(calm = true)
-    void closingWaitsUntilACancelledArrivalIsWithdrawn(BackEnd kind) throws Exception {
-        BatonClient other = observer(kind);
-        DistributedCyclicBarrier.on(other, path, 1).await(LIMIT);
-        String before = other.getData(path).text();
-
-        cancelAndClose(
-                kind,
-                OpCode.SET_DATA,
-                client -> DistributedCyclicBarrier.on(client, path, 2).awaitAsync(LIMIT),
-                () -> !other.getData(path).text().equals(before));
     }
 
     @ParameterizedTest

@@ -9,11 +9,7 @@ import dev.baton.client.cache.TreeCache;
 import dev.baton.client.cache.WatchStream;
 import dev.baton.client.stream.StreamItem;
 import dev.baton.recipes.SharedJarsIT.Feature;
-import dev.baton.recipes.atomic.DistributedRateLimiter;
-import dev.baton.recipes.atomic.DistributedRateLimiter.Rate;
-import dev.baton.recipes.atomic.IdempotentExecutor;
 import dev.baton.recipes.barrier.DistributedCountDownLatch;
-import dev.baton.recipes.barrier.DistributedCyclicBarrier;
 import dev.baton.recipes.barrier.DistributedDoubleBarrier;
 import dev.baton.recipes.discovery.ServiceDiscovery;
 import dev.baton.recipes.discovery.ServiceInstance;
@@ -30,7 +26,6 @@ import dev.baton.recipes.scheduler.DistributedScheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Flow;
 
@@ -131,24 +126,12 @@ public final class DeployedApplication implements Callable<BatonClient> {
                     }
                 });
             }
-            case IDEMPOTENT_TASK ->
-                IdempotentExecutor.on(client, path)
-                        .runAsync("key", DAY, token -> probed(CompletableFuture.completedFuture(DATA)));
-            case RATE_LIMITER -> {
-                DistributedRateLimiter limiter =
-                        DistributedRateLimiter.on(client, path + "/rate", Rate.of(1, Duration.ofHours(1)));
-                limiter.acquire(DAY);
-                limiter.acquireAsync(DAY);
-                client.exists(path);
-                client.addConnectionStateListener(change -> probe.run());
-            }
             case TTL_NODE -> {
                 PersistentNode.withTtl(client, path + "/ttl", DATA, DAY).start().awaitCreated(DAY);
                 client.addConnectionStateListener(change -> probe.run());
             }
             case WAITS -> {
                 DistributedCountDownLatch.on(client, path + "/latch", 1).awaitAsync(DAY);
-                DistributedCyclicBarrier.on(client, path + "/cyclic", 2).awaitAsync(DAY);
                 DistributedDoubleBarrier.on(client, path + "/double", 2).enterAsync(DAY);
                 SimpleQueue.on(client, path + "/queue", DataCodec.utf8()).takeAsync(DAY);
                 client.addConnectionStateListener(change -> probe.run());

@@ -2,7 +2,6 @@ package dev.baton.recipes;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
-import dev.baton.recipes.atomic.IdempotentExecutor;
 import dev.baton.recipes.group.Partition;
 import dev.baton.recipes.group.PartitionAssigner;
 import dev.baton.recipes.group.PartitionAssignerOptions;
@@ -43,8 +42,7 @@ enum Holder {
     PARTITION,
     JOB,
     WORK_ITEM,
-    QUEUE_HANDLER,
-    IDEMPOTENT_TASK;
+    QUEUE_HANDLER;
 
     private static final Duration FOREVER = Duration.ofHours(1);
 
@@ -67,11 +65,11 @@ enum Holder {
             BatonClient client, String path, boolean first, Duration windDown, Consumer<AutoCloseable> closing) {}
 
     /**
-     * Returns whether this kind of holder is stopped when its session lease expires. The other kinds rely on their
+     * Returns whether this kind of holder is stopped when its session lease expires. A queue handler relies on its
      * fencing token.
      */
     boolean stopsWithLease() {
-        return this != QUEUE_HANDLER && this != IDEMPOTENT_TASK;
+        return this != QUEUE_HANDLER;
     }
 
     /**
@@ -132,13 +130,6 @@ enum Holder {
                     throw new InterruptedException("leaves the item to the next consumer");
                 });
                 self.closing().accept(() -> consumer.close(Duration.ofMillis(1)));
-            }
-            case IDEMPOTENT_TASK -> {
-                CompletableFuture<?> run = IdempotentExecutor.on(client, path).runAsync("key", FOREVER, token -> {
-                    work(self, held);
-                    throw new InterruptedException("leaves the key to the next caller");
-                });
-                self.closing().accept(() -> run.cancel(false));
             }
         }
         return held;

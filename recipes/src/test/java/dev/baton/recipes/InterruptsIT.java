@@ -10,17 +10,13 @@ import dev.baton.client.ClientOptions;
 import dev.baton.client.DataCodec;
 import dev.baton.client.RecipeContext;
 import dev.baton.client.cache.TreeCache;
-import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.error.NoAuthException;
 import dev.baton.data.Acl;
 import dev.baton.data.Perms;
 import dev.baton.recipes.atomic.DistributedCounter;
-import dev.baton.recipes.atomic.IdempotentExecutor;
 import dev.baton.recipes.config.ConfigInstance;
 import dev.baton.recipes.config.ConfigStore;
 import dev.baton.recipes.config.ConfigUpdate;
-import dev.baton.recipes.lock.LockHandle;
-import dev.baton.recipes.lock.Mutex;
 import dev.baton.recipes.queue.SimpleQueue;
 import dev.baton.recipes.queue.WorkItem;
 import dev.baton.recipes.queue.WorkQueue;
@@ -91,59 +87,6 @@ class InterruptsIT extends RecipeSuite {
 
         get(closed);
         assertThat(children(on, path)).hasSize(1);
-    }
-
-    @ParameterizedTest
-    @OnBackEnds(calm = true)
-    void aCancelledRunLeavesTheQueueOfTheLock(BackEnd on) throws Exception {
-        LockHandle rival = closing(Mutex.on(client(on), path + "/locks/key").acquire(LIMIT));
-        var run = IdempotentExecutor.on(client(on), path)
-                .runAsync("key", Duration.ofHours(1), token -> CompletableFuture.completedFuture(bytes("")));
-        awaitChildren(on, path + "/locks/key", 2);
-
-        run.cancel(false);
-
-        awaitChildren(on, path + "/locks/key", 1);
-        assertHeld(rival);
-    }
-
-    @ParameterizedTest
-    @OnBackEnds(calm = true)
-    void aCancelledRunInterruptsItsTaskAndStoresWhatTheTaskStillReturns(BackEnd on) throws Exception {
-        IdempotentExecutor executor = IdempotentExecutor.on(client(on), path);
-        CompletableFuture<Void> started = new CompletableFuture<>();
-        CompletableFuture<Void> interrupted = new CompletableFuture<>();
-        CompletableFuture<byte[]> result = new CompletableFuture<>();
-        var run = executor.runAsync("key", LIMIT, token -> {
-            waitForInterrupt(started, interrupted);
-            return result;
-        });
-        get(started);
-
-        run.cancel(false);
-        get(interrupted);
-        assertThat(Mutex.on(client(on), path + "/locks/key").tryAcquire()).isEmpty();
-        result.complete(bytes("receipt"));
-
-        await().atMost(LIMIT).until(() -> executor.getResult("key").isPresent());
-    }
-
-    @ParameterizedTest
-    @OnBackEnds(calm = true)
-    void closingTheClientInterruptsTheTaskOfARun(BackEnd on) throws Exception {
-        BatonClient client = client(on);
-        CompletableFuture<Void> started = new CompletableFuture<>();
-        CompletableFuture<Void> interrupted = new CompletableFuture<>();
-        var run = IdempotentExecutor.on(client, path).runAsync("key", LIMIT, token -> {
-            waitForInterrupt(started, interrupted);
-            return new CompletableFuture<>();
-        });
-        get(started);
-
-        client.close();
-
-        get(interrupted);
-        assertThatThrownBy(() -> get(run)).hasCauseInstanceOf(ClientClosedException.class);
     }
 
     private static void waitForInterrupt(CompletableFuture<Void> started, CompletableFuture<Void> interrupted) {

@@ -3,7 +3,6 @@ package dev.baton.recipes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
-import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
 import dev.baton.client.AuthInfo;
 import dev.baton.client.BatonClient;
@@ -23,12 +22,9 @@ import dev.baton.client.cache.TreeCache;
 import dev.baton.client.cache.WatchStream;
 import dev.baton.data.Acl;
 import dev.baton.recipes.atomic.DistributedCounter;
-import dev.baton.recipes.atomic.DistributedRateLimiter;
 import dev.baton.recipes.atomic.IdAllocator;
-import dev.baton.recipes.atomic.IdempotentExecutor;
 import dev.baton.recipes.barrier.DistributedBarrier;
 import dev.baton.recipes.barrier.DistributedCountDownLatch;
-import dev.baton.recipes.barrier.DistributedCyclicBarrier;
 import dev.baton.recipes.barrier.DistributedDoubleBarrier;
 import dev.baton.recipes.config.Audience;
 import dev.baton.recipes.config.ConfigInstance;
@@ -229,13 +225,6 @@ class InvalidArgumentsTest {
         }
     }
 
-    @Test
-    void aTaskThatReturnsNullIsNamed(BatonClient client) {
-        assertThatNullPointerException()
-                .isThrownBy(() -> IdempotentExecutor.on(client, "/null").run("key", LIMIT, token -> null))
-                .withMessageContaining("the task returned null");
-    }
-
     private static void assertRejected(ThrowingCallable call, String message) {
         assertThatIllegalArgumentException().isThrownBy(call).withMessageContaining(message);
     }
@@ -251,7 +240,6 @@ class InvalidArgumentsTest {
         WorkQueue<String> work = WorkQueue.on(client, "/work", DataCodec.utf8(), order);
         work.put("item");
         WatchStream stream = WatchStream.on(client, "/stream");
-        DistributedRateLimiter.Rate rate = DistributedRateLimiter.Rate.perSecond(1);
         DistributedDoubleBarrier barrier = DistributedDoubleBarrier.on(client, "/double", 1);
         return List.of(
                 client,
@@ -282,14 +270,10 @@ class InvalidArgumentsTest {
                 LeaderOptions.DEFAULT,
                 DistributedBarrier.on(client, "/barrier"),
                 DistributedCountDownLatch.on(client, "/latch"),
-                DistributedCyclicBarrier.on(client, "/cyclic", 2),
                 barrier,
                 barrier.enter(LIMIT),
                 DistributedCounter.on(client, "/counter"),
                 IdAllocator.on(client, "/ids"),
-                IdempotentExecutor.on(client, "/once"),
-                rate,
-                DistributedRateLimiter.on(client, "/rate", rate),
                 NodeValue.on(client, "/value", DataCodec.utf8()),
                 PersistentNode.on(client, "/node", new byte[0]),
                 SimpleQueue.on(client, "/simple", DataCodec.utf8()),

@@ -14,11 +14,7 @@ import dev.baton.data.Acl;
 import dev.baton.data.Perms;
 import dev.baton.data.Stat;
 import dev.baton.recipes.atomic.DistributedCounter;
-import dev.baton.recipes.atomic.DistributedRateLimiter;
-import dev.baton.recipes.atomic.DistributedRateLimiter.Rate;
 import dev.baton.recipes.atomic.IdAllocator;
-import dev.baton.recipes.atomic.IdempotentExecutor;
-import dev.baton.recipes.barrier.DistributedCyclicBarrier;
 import dev.baton.recipes.internal.node.NodeCleaner;
 import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.recipes.lock.CohortLock;
@@ -30,9 +26,7 @@ import dev.baton.recipes.lock.MultiLock;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.testing.FaultProxy;
 import dev.baton.testing.FaultProxy.Direction;
-import dev.baton.testing.harness.BackEnd;
 import dev.baton.testing.harness.CapturedLog;
-import dev.baton.testing.harness.OnBackEnds;
 import dev.baton.testing.harness.ServerProduct;
 import dev.baton.testing.harness.ServerSettings;
 import dev.baton.testing.harness.ServerUnderTest;
@@ -304,21 +298,6 @@ class KeyedRecipesIT extends RecipeSuite {
 
     @ParameterizedTest
     @MethodSource(SERVERS)
-    void aClientWarnsOnceThatResultsHaveNoTimeToLive(ServerProduct product) throws Exception {
-        BatonClient client = operator(product);
-        CapturedLog log = closing(new CapturedLog(IdempotentExecutor.class));
-
-        for (String key : List.of("a", "b")) {
-            IdempotentExecutor.on(client, path)
-                    .withTimeToLive(Duration.ofHours(1))
-                    .run(key, LIMIT, token -> CompletableFuture.completedFuture(bytes("result")));
-        }
-
-        assertThat(log.warningsWith(path)).hasSize(1);
-    }
-
-    @ParameterizedTest
-    @MethodSource(SERVERS)
     void aParentNeedsNoPermissionIfItExists(ServerProduct product) throws Exception {
         BatonClient operator = operator(product);
         operator.create(path + "/given", null);
@@ -336,8 +315,6 @@ class KeyedRecipesIT extends RecipeSuite {
     @MethodSource(SERVERS)
     void nothingThatWasCreatedForAKeyStays(ServerProduct product) throws Exception {
         BatonClient operator = operator(product);
-        operator.create(path + "/once", null);
-        operator.create(path + "/once/results", null);
         operator.create(path + "/namespace", null);
         BatonClient client = client(server(product).connectString() + path, LONG_SESSION);
 
@@ -358,14 +335,10 @@ class KeyedRecipesIT extends RecipeSuite {
         }
         BatonClient failing = clientThatCannotCreateParticipants(server(product).connectString());
         assertThatThrownBy(() -> useOnce(failing, path + "/never-used")).isInstanceOf(IllegalArgumentException.class);
-        DistributedRateLimiter.on(client, "/rate", Rate.perSecond(100)).acquire(LIMIT);
-        IdempotentExecutor.on(client, "/once")
-                .withTimeToLive(Duration.ofMillis(1))
-                .run("key", LIMIT, token -> CompletableFuture.completedFuture(bytes("result")));
 
-        awaitLeft(operator, "once", "namespace");
+        awaitLeft(operator, "namespace");
         await().atMost(LIMIT)
-                .untilAsserted(() -> assertThat(operator.countDescendants(path)).isEqualTo(3));
+                .untilAsserted(() -> assertThat(operator.countDescendants(path)).isOne());
         assertThat(server(product).fourLetterWord("wchp")).doesNotContain(path);
     }
 
@@ -387,13 +360,6 @@ class KeyedRecipesIT extends RecipeSuite {
         Mutex.on(client, path + "/kazoo", LockOptions.DEFAULT.withLayout(LockOptions.Layout.KAZOO))
                 .acquire(LIMIT)
                 .release();
-        operator.create(path + "/given-rate", null);
-        DistributedRateLimiter.on(client, path + "/given-rate", Rate.perSecond(100))
-                .acquire(LIMIT);
-        DistributedRateLimiter.on(client, path + "/hourly", Rate.of(1, Duration.ofHours(1)))
-                .acquire(LIMIT);
-        IdempotentExecutor once = IdempotentExecutor.on(client, path + "/once").withTimeToLive(Duration.ofHours(1));
-        once.run("key", LIMIT, token -> CompletableFuture.completedFuture(bytes("result")));
 
         LockHandle replaced = Mutex.on(client, path + "/replaced").acquire(LIMIT);
         operator.transaction()
@@ -421,18 +387,7 @@ class KeyedRecipesIT extends RecipeSuite {
         // The client deletes parent znodes in order, so once the parent of this last lock is gone, it has dealt with
         // all earlier ones.
         useOnce(client, path + "/last");
-        awaitLeft(
-                operator,
-                "given",
-                "kazoo",
-                "given-rate",
-                "hourly",
-                "once",
-                "replaced",
-                "protected",
-                "no-delete",
-                "reply-lost");
-        assertThat(once.getResult("key")).isPresent();
+        awaitLeft(operator, "given", "kazoo", "replaced", "protected", "no-delete", "reply-lost");
         await().atMost(LIMIT).until(() -> log.warningsWith("cannot delete").size() == 1);
         await("a container that the server would remove")
                 .atMost(LIMIT)
@@ -444,18 +399,12 @@ class KeyedRecipesIT extends RecipeSuite {
     void stateInTheContainerOfANestedKeyIsNotRemovedWithThatKey(ServerProduct product) throws Throwable {
         BatonClient client = operator(product);
         Map<String, ThrowingConsumer<String>> writers = Map.of(
-                "/rate",
-                        at -> DistributedRateLimiter.on(client, at, Rate.of(1, Duration.ofHours(1)))
-                                .acquire(LIMIT),
                 "/counter", at -> DistributedCounter.on(client, at).incrementAndGet(),
-                "/barrier", at -> DistributedCyclicBarrier.on(client, at, 1).await(LIMIT),
                 "/ids", at -> IdAllocator.on(client, at).next());
 
         for (var writer : writers.entrySet()) {
-            // The nested limiter creates its parent as a container, as a lock would.
             String outer = path + writer.getKey();
-            DistributedRateLimiter.on(client, outer + "/user", Rate.of(1, Duration.ofHours(1)))
-                    .acquire(LIMIT);
+            client.create(outer + "/user", null, WITH_PARENTS); // the parent is a container
             writer.getValue().accept(outer);
             client.delete(outer + "/user");
             assertThat(client.getChildren(outer).names())
@@ -506,26 +455,6 @@ class KeyedRecipesIT extends RecipeSuite {
             }
             assertThat(operator.exists(name)).isEmpty();
         });
-    }
-
-    @Tag("extended")
-    @ParameterizedTest
-    @OnBackEnds(slow = true, calm = true)
-    void theServerRemovesTheLimitersOfAClosedClientButNotEarly(BackEnd on) throws Exception {
-        BatonClient operator = client(on);
-        operator.create(path, null, WITH_PARENTS);
-        try (BatonClient client = client(on)) {
-            // The first limiter's fast rate gives the znode a short TTL, which would expire before the permit reserved
-            // by the second, much slower limiter is used up.
-            DistributedRateLimiter.on(client, path + "/slowed", Rate.of(1, Duration.ofMillis(1)))
-                    .acquire(LIMIT);
-            DistributedRateLimiter.on(client, path + "/slowed", Rate.of(2, Duration.ofHours(1)))
-                    .acquire(LIMIT);
-            DistributedRateLimiter.on(client, path + "/brief", Rate.perSecond(1))
-                    .acquire(LIMIT);
-        }
-
-        awaitLeft(operator, "slowed");
     }
 
     /** Holds back a client's transaction that deletes parents, after the client has found them empty. */

@@ -8,7 +8,6 @@ import dev.baton.recipes.atomic.DistributedCounter;
 import dev.baton.recipes.atomic.IdAllocator;
 import dev.baton.recipes.barrier.DistributedBarrier;
 import dev.baton.recipes.barrier.DistributedCountDownLatch;
-import dev.baton.recipes.barrier.DistributedCyclicBarrier;
 import dev.baton.recipes.barrier.DistributedDoubleBarrier;
 import dev.baton.recipes.discovery.ServiceDiscovery;
 import dev.baton.recipes.discovery.ServiceInstance;
@@ -76,7 +75,6 @@ class MissingChrootIT extends RecipeSuite {
         all.put(
                 "count-down",
                 client -> DistributedCountDownLatch.on(client, "/x").setCount(1));
-        all.put("cyclic", client -> DistributedCyclicBarrier.on(client, "/x", 1).await(LIMIT));
         all.put("double", client -> DistributedDoubleBarrier.on(client, "/x", 1).enter(LIMIT));
         all.put(
                 "node",

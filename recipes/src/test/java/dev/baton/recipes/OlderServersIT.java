@@ -14,7 +14,6 @@ import dev.baton.data.AddWatchMode;
 import dev.baton.data.CreateMode;
 import dev.baton.data.Stat;
 import dev.baton.data.WatcherType;
-import dev.baton.recipes.atomic.IdempotentExecutor;
 import dev.baton.recipes.barrier.DistributedBarrier;
 import dev.baton.recipes.group.ProcessGroup;
 import dev.baton.recipes.leader.LeaderLatch;
@@ -34,7 +33,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -150,8 +148,6 @@ class OlderServersIT extends RecipeSuite {
         assertThat(closing(ProcessGroup.on(client, path + "/group").join("a", bytes("")))
                         .awaitJoined(LIMIT))
                 .isTrue();
-        IdempotentExecutor.on(client, path + "/once")
-                .run("key", LIMIT, token -> CompletableFuture.completedFuture(bytes("")));
         WorkQueue<String> queue = closing(WorkQueue.on(client, path + "/queue", DataCodec.utf8()));
         queue.put("item");
         queue.take(LIMIT).ack();

@@ -2,7 +2,6 @@ package dev.baton.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
@@ -11,7 +10,6 @@ import dev.baton.client.error.OutcomeUnknownException;
 import dev.baton.recipes.atomic.DistributedCounter;
 import dev.baton.recipes.atomic.IdAllocator;
 import dev.baton.recipes.barrier.DistributedCountDownLatch;
-import dev.baton.recipes.barrier.DistributedCyclicBarrier;
 import dev.baton.recipes.node.NodeValue;
 import dev.baton.recipes.queue.ItemOutcomeUnknownException;
 import dev.baton.recipes.queue.SimpleQueue;
@@ -111,20 +109,6 @@ class RecreatedZnodeIT extends RecipeSuite {
         }
 
         assertThat(taken).isSorted().doesNotHaveDuplicates();
-    }
-
-    @ParameterizedTest
-    @OnBackEnds(calm = true)
-    void aPartyDoesNotPassABarrierThatHasLostItsArrival(BackEnd on) throws Exception {
-        CompletableFuture<Long> waiting =
-                DistributedCyclicBarrier.on(client(on), path, 2).awaitAsync(LIMIT);
-        await().atMost(LIMIT).until(() -> observer(on).exists(path).isPresent());
-
-        observer(on).delete(path);
-        DistributedCyclicBarrier next = DistributedCyclicBarrier.on(observer(on), path, 2);
-        get(CompletableFuture.allOf(next.awaitAsync(LIMIT), next.awaitAsync(LIMIT)));
-
-        assertThatThrownBy(() -> get(waiting)).hasCauseInstanceOf(OutcomeUnknownException.class);
     }
 
     @ParameterizedTest

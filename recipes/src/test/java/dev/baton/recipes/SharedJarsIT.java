@@ -43,8 +43,6 @@ class SharedJarsIT extends RecipeSuite {
         CONSUMER,
         HEALTH_CHECK,
         GROUP,
-        IDEMPOTENT_TASK,
-        RATE_LIMITER,
         TTL_NODE,
         WAITS
     }

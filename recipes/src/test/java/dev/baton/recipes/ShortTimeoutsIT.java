@@ -7,10 +7,8 @@ import dev.baton.client.CreateOptions;
 import dev.baton.client.DataCodec;
 import dev.baton.client.RecipeContext;
 import dev.baton.client.error.BatonException;
-import dev.baton.recipes.atomic.IdempotentExecutor;
 import dev.baton.recipes.barrier.DistributedBarrier;
 import dev.baton.recipes.barrier.DistributedCountDownLatch;
-import dev.baton.recipes.barrier.DistributedCyclicBarrier;
 import dev.baton.recipes.barrier.DistributedDoubleBarrier;
 import dev.baton.recipes.internal.node.Waits;
 import dev.baton.recipes.lock.CohortLock;
@@ -72,8 +70,6 @@ class ShortTimeoutsIT extends RecipeSuite {
         }),
         BARRIER((client, path) -> DistributedBarrier.on(client, path).await(TINY)),
         LATCH((client, path) -> DistributedCountDownLatch.on(client, path, 0).await(TINY)),
-        CYCLIC_BARRIER(
-                (client, path) -> DistributedCyclicBarrier.on(client, path, 1).await(TINY) == 0),
         DOUBLE_BARRIER((client, path) ->
                 DistributedDoubleBarrier.on(client, path, 1).enter(TINY).leave(TINY)),
         SIMPLE_QUEUE((client, path) -> {
@@ -87,10 +83,7 @@ class ShortTimeoutsIT extends RecipeSuite {
                 queue.put("item");
                 return queue.poll(TINY).isPresent();
             }
-        }),
-        IDEMPOTENT_EXECUTOR((client, path) -> IdempotentExecutor.on(client, path)
-                        .run("key", TINY, token -> CompletableFuture.completedFuture(new byte[0]))
-                != null);
+        });
 
         @SuppressWarnings("ImmutableEnumChecker") // the lambdas are stateless
         private final Call call;

@@ -13,8 +13,6 @@ import dev.baton.client.Transaction;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.internal.SharedThreads;
 import dev.baton.recipes.atomic.DistributedCounter;
-import dev.baton.recipes.atomic.DistributedRateLimiter;
-import dev.baton.recipes.atomic.IdempotentExecutor;
 import dev.baton.recipes.barrier.DistributedCountDownLatch;
 import dev.baton.recipes.discovery.ServiceDiscovery;
 import dev.baton.recipes.discovery.ServiceInstance;
@@ -36,7 +34,6 @@ import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.recipes.scheduler.DistributedScheduler;
 import dev.baton.recipes.scheduler.JobInspector;
 import dev.baton.recipes.scheduler.ScheduledJob;
-import dev.baton.testing.FaultProxy;
 import dev.baton.testing.harness.BackEnd;
 import dev.baton.testing.harness.OnBackEnds;
 import java.lang.management.ManagementFactory;
@@ -195,25 +192,6 @@ class ThreadingIT extends RecipeSuite {
         assertThat(job.runNow()).as("no earlier request is pending").isTrue();
     }
 
-    @ParameterizedTest
-    @OnBackEnds(simulated = false, slow = true)
-    void aRateLimiterReservesNothingForACallThatWasCancelledWhileDisconnected(BackEnd on) throws Exception {
-        FaultProxy link = link(on);
-        link.refuse();
-        BatonClient client = client(link, LONG_SESSION);
-        var limiter = DistributedRateLimiter.on(client, path, DistributedRateLimiter.Rate.of(1, Duration.ofHours(1)));
-        limiter.acquireAsync(LIMIT).cancel(false);
-
-        link.heal();
-        awaitAnswer(client);
-        for (int i = 0; i < 20; i++) { // allow enough round trips for a reservation to have been written
-            client.sync("/");
-        }
-
-        assertThat(client.exists(path)).isEmpty();
-        limiter.acquire(LIMIT);
-    }
-
     /**
      * Tasks must not be interrupted from the event loop: interrupting a thread closes the channel that it is using,
      * which can block.
@@ -223,7 +201,7 @@ class ThreadingIT extends RecipeSuite {
     void tasksAreNotInterruptedOnTheEventLoop(BackEnd on) throws Exception {
         BatonClient client = client(on);
         List<StuckChannel> channels =
-                Stream.generate(StuckChannel::new).limit(4).toList();
+                Stream.generate(StuckChannel::new).limit(3).toList();
         new Thread(() -> assertThatThrownBy(() -> Mutex.on(client, path + "/lock")
                                 .withLock(LIMIT, lock -> channels.get(0).read()))
                         .isInstanceOf(LockLostException.class))
@@ -233,14 +211,8 @@ class ThreadingIT extends RecipeSuite {
         WorkQueue<String> queue = WorkQueue.on(client, path + "/queue", DataCodec.utf8());
         queue.put("item");
         queue.consume(item -> channels.get(2).read());
-        var once = IdempotentExecutor.on(client, path + "/once").runAsync("key", LIMIT, key -> {
-            channels.get(3).read();
-            return CompletableFuture.completedFuture(new byte[0]);
-        });
         await().atMost(LIMIT).until(() -> channels.stream().allMatch(channel -> channel.reading));
 
-        once.cancel(false);
-        get(channels.get(3).closedOn);
         client.close();
 
         for (StuckChannel channel : channels) {
@@ -311,13 +283,11 @@ class ThreadingIT extends RecipeSuite {
         SharedThreads.separate(); // measure only this client's work
         BatonClient client = client(on);
         WorkQueue<String> queue = closing(WorkQueue.on(client, path + "/queue", DataCodec.utf8()));
-        var limiter = DistributedRateLimiter.on(client, path + "/rate", DistributedRateLimiter.Rate.perSecond(1));
         long before = loopCpuNanos(client);
 
         List<CompletableFuture<?>> calls = new ArrayList<>();
         for (int i = 0; i < 30_000; i++) {
             calls.add(queue.takeAsync(LIMIT));
-            calls.add(limiter.acquireAsync(Duration.ofDays(1)));
         }
         loopCpuNanos(client); // waits until the event loop has started the calls
         calls.forEach(call -> call.cancel(false));

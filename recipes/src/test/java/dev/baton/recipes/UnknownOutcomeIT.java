@@ -2,7 +2,6 @@ package dev.baton.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
@@ -14,7 +13,6 @@ import dev.baton.client.error.OutcomeUnknownException;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.recipes.atomic.DistributedCounter;
 import dev.baton.recipes.barrier.DistributedBarrier;
-import dev.baton.recipes.barrier.DistributedCyclicBarrier;
 import dev.baton.recipes.queue.ItemOutcomeUnknownException;
 import dev.baton.recipes.queue.SimpleQueue;
 import dev.baton.recipes.queue.WorkItem;
@@ -26,7 +24,6 @@ import dev.baton.recipes.scheduler.ScheduledJob;
 import dev.baton.testing.FaultProxy;
 import dev.baton.testing.harness.BackEnd;
 import dev.baton.testing.harness.OnBackEnds;
-import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -168,46 +165,6 @@ class UnknownOutcomeIT extends RecipeSuite {
             curator.delete().forPath(node);
         } catch (Exception e) {
             throw new AssertionError(e);
-        }
-    }
-
-    /**
-     * Withdrawing from a barrier must increment the version of the barrier's znode, so that the write that records the
-     * arrival fails if it is still in flight.
-     */
-    @ParameterizedTest
-    @OnBackEnds(slow = true, simulated = false)
-    void withdrawingAnArrivalThatIsStillOnItsWayInvalidatesIt(BackEnd kind) throws Exception {
-        BatonClient direct = observer(kind);
-        DistributedCyclicBarrier.on(direct, path, 1).await(LIMIT);
-        int version = direct.getData(path).stat().version();
-        FaultProxy link = link(kind);
-        AtomicBoolean dropping = new AtomicBoolean();
-        AtomicBoolean dropped = new AtomicBoolean();
-        BatonClient client = client(link, LONG_SESSION, (operation, node, nanos, error) -> {
-            if (operation.equals("getData") && error == null && dropping.compareAndSet(false, true)) {
-                link.refuse();
-                link.cutAfterBytes(FaultProxy.Direction.TO_SERVER, 1);
-            } else if (operation.equals("setData") && error != null && error.applied() == Applied.UNKNOWN) {
-                dropped.set(true);
-            }
-        });
-        awaitAnswer(client);
-        Duration timeout = Duration.ofMillis(500);
-        var arrival = DistributedCyclicBarrier.on(client.withTimeout(timeout), path, 2)
-                .awaitAsync(timeout);
-        // Reconnect after the timeout, so that the client withdraws the arrival instead of retrying it.
-        await().pollDelay(timeout.multipliedBy(3)).until(() -> true);
-        link.heal();
-        BatonException error =
-                (BatonException) catchThrowable(() -> get(arrival)).getCause();
-        if (dropped.get() && error.applied() == Applied.UNKNOWN) { // the withdrawal continues in the background
-            await().atMost(LIMIT).until(() -> direct.getData(path).stat().version() > version);
-        }
-        // On a busy machine, the timeout can expire before the arrival is sent.
-        if (dropped.get() && error.applied() == Applied.NO) {
-            direct.sync(path);
-            assertThat(direct.getData(path).stat().version()).isGreaterThan(version);
         }
     }
 }

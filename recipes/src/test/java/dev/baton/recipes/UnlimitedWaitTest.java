@@ -7,11 +7,8 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
 import dev.baton.client.cache.TreeCache;
 import dev.baton.client.cache.WatchStream;
-import dev.baton.recipes.atomic.DistributedRateLimiter;
-import dev.baton.recipes.atomic.IdempotentExecutor;
 import dev.baton.recipes.barrier.DistributedBarrier;
 import dev.baton.recipes.barrier.DistributedCountDownLatch;
-import dev.baton.recipes.barrier.DistributedCyclicBarrier;
 import dev.baton.recipes.barrier.DistributedDoubleBarrier;
 import dev.baton.recipes.barrier.DoubleBarrierEntry;
 import dev.baton.recipes.config.Audience;
@@ -142,10 +139,6 @@ class UnlimitedWaitTest {
                     DistributedCountDownLatch latch = DistributedCountDownLatch.on(client, path, 1);
                     return blocked(client, () -> latch.await(FOREVER), latch::countDown);
                 }),
-                wait("cyclic barrier", (client, path) -> {
-                    DistributedCyclicBarrier barrier = DistributedCyclicBarrier.on(client, path, 2);
-                    return blocked(client, () -> barrier.await(FOREVER), () -> barrier.await(FOREVER));
-                }),
                 wait("double barrier", (client, path) -> {
                     DistributedDoubleBarrier barrier = DistributedDoubleBarrier.on(client, path, 2);
                     CompletableFuture<DoubleBarrierEntry> other = new CompletableFuture<>();
@@ -165,17 +158,6 @@ class UnlimitedWaitTest {
                     blocked(client, () -> queue.take(FOREVER), () -> queue.put("first"));
                     return blocked(client, () -> queue.poll(FOREVER), () -> queue.put("second"));
                 }),
-                wait("rate limiter", (client, path) -> {
-                    var limiter = DistributedRateLimiter.on(
-                            client, path, DistributedRateLimiter.Rate.of(1, Duration.ofMillis(20)));
-                    limiter.acquire(FOREVER);
-                    limiter.acquire(FOREVER);
-                    return true;
-                }),
-                wait(
-                        "idempotent executor",
-                        (client, path) -> IdempotentExecutor.on(client, path)
-                                .run("key", FOREVER, token -> CompletableFuture.completedFuture(EMPTY))),
                 wait(
                         "persistent node",
                         (client, path) ->

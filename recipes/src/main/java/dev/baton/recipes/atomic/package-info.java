@@ -1,7 +1,5 @@
 /**
- * Counters and related recipes: {@link dev.baton.recipes.atomic.DistributedCounter},
- * {@link dev.baton.recipes.atomic.IdAllocator}, {@link dev.baton.recipes.atomic.DistributedRateLimiter}, and
- * {@link dev.baton.recipes.atomic.IdempotentExecutor}, which runs a task once per key.
+ * Shared numbers: {@link dev.baton.recipes.atomic.DistributedCounter} and {@link dev.baton.recipes.atomic.IdAllocator}.
  *
  * <pre>{@code
  * DistributedCounter orders = DistributedCounter.on(client, "/counters/orders");

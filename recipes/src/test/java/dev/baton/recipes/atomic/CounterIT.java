@@ -22,17 +22,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.atomic.DistributedAtomicLong;
 import org.apache.curator.framework.recipes.shared.SharedCount;
 import org.apache.curator.retry.RetryNTimes;
 import org.junit.jupiter.params.ParameterizedTest;
 
-/**
- * Tests counters, ids, idempotent tasks and rate limits on both servers, and counters with znodes that Curator's
- * clients share.
- */
+/** Tests counters and ids on both servers, and counters with znodes that Curator's clients share. */
 class CounterIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds(ensembles = true)
@@ -181,98 +177,5 @@ class CounterIT extends RecipeSuite {
         assertThat(unique).hasSize(300);
         assertThat(Collections.min(unique)).isEqualTo(1);
         assertThat(DistributedCounter.on(observer(kind), path).get()).isGreaterThanOrEqualTo(Collections.max(unique));
-    }
-
-    @ParameterizedTest
-    @OnBackEnds(ensembles = true)
-    void aTaskRunsOnceAndAllCallersGetItsResult(BackEnd kind) throws Exception {
-        AtomicInteger runs = new AtomicInteger();
-        List<CompletableFuture<IdempotentExecutor.Result>> results = new ArrayList<>();
-        for (int i = 0; i < 6; i++) {
-            IdempotentExecutor executor = IdempotentExecutor.on(client(kind), path);
-            results.add(executor.runAsync("payment-17", LIMIT, token -> {
-                assertThat(token).isPositive();
-                return CompletableFuture.completedFuture(bytes("run " + runs.incrementAndGet()));
-            }));
-        }
-        int fresh = 0;
-        for (CompletableFuture<IdempotentExecutor.Result> result : results) {
-            assertThat(text(get(result).value())).isEqualTo("run 1");
-            fresh += get(result).replayed() ? 0 : 1;
-        }
-        assertThat(fresh).isOne();
-        assertThat(runs).hasValue(1);
-        IdempotentExecutor executor = IdempotentExecutor.on(observer(kind), path);
-        assertThat(get(executor.getResultAsync("payment-17"))).isPresent();
-        assertThat(get(executor.deleteResultAsync("payment-17"))).isTrue();
-        assertThat(get(executor.getResultAsync("payment-17"))).isEmpty();
-    }
-
-    /** If the session expires during the task, the ensemble must reject the late result and store the next client's. */
-    @ParameterizedTest
-    @OnBackEnds
-    void aClientThatLostTheLockStoresNoResult(BackEnd kind) throws Exception {
-        FaultProxy link = link(kind);
-        BatonClient client = client(link, SESSION_TO_LOSE);
-        CompletableFuture<byte[]> late = new CompletableFuture<>();
-        CompletableFuture<Long> begun = new CompletableFuture<>();
-        CompletableFuture<IdempotentExecutor.Result> first = IdempotentExecutor.on(client, path)
-                .runAsync("k", LIMIT, token -> {
-                    begun.complete(token);
-                    return late;
-                });
-        long firstToken = get(begun);
-        loseSession(kind, link, client);
-        IdempotentExecutor.Result second = IdempotentExecutor.on(observer(kind), path)
-                .run("k", LIMIT, token -> {
-                    assertThat(token).isGreaterThan(firstToken);
-                    return CompletableFuture.completedFuture(bytes("second"));
-                });
-        assertThat(second.replayed()).isFalse();
-        awaitAnswer(client);
-        late.complete(bytes("late"));
-        assertThatThrownBy(() -> get(first)).hasCauseInstanceOf(ResultNotStoredException.class);
-        assertThat(text(get(IdempotentExecutor.on(client, path).getResultAsync("k"))
-                        .orElseThrow()))
-                .isEqualTo("second");
-    }
-
-    @ParameterizedTest
-    @OnBackEnds(ensembles = true, calm = true)
-    void allClientsTogetherStayBelowTheRate(BackEnd kind) throws Exception {
-        var rate = DistributedRateLimiter.Rate.of(20, Duration.ofMillis(400));
-        List<DistributedRateLimiter> limiters = List.of(
-                DistributedRateLimiter.on(client(kind), path, rate),
-                DistributedRateLimiter.on(client(kind), path, rate));
-        long begun = System.nanoTime();
-        List<CompletableFuture<Void>> permits = new ArrayList<>();
-        for (int i = 0; i < 64; i++) {
-            permits.add(limiters.get(i % 2).acquireAsync(LIMIT));
-        }
-        for (CompletableFuture<Void> permit : permits) {
-            get(permit);
-        }
-        // Of the 64 permits, only a burst of 20 and a batch of 2 per process are available immediately. The rest follow
-        // at 50 per second.
-        assertThat(Duration.ofNanos(System.nanoTime() - begun)).isGreaterThan(Duration.ofMillis(750));
-        long greedyFrom = System.nanoTime();
-        List<CompletableFuture<Void>> greedy = new ArrayList<>();
-        for (int i = 0; i < 40; i++) {
-            greedy.add(limiters.get(0).acquireAsync(Duration.ZERO));
-        }
-        int granted = 0;
-        for (CompletableFuture<Void> permit : greedy) {
-            try {
-                get(permit);
-                granted++;
-            } catch (ExecutionException e) {
-                // A zero timeout waits only a second for the reply, which a busy machine can exceed.
-                assertThat(e.getCause()).isInstanceOfAny(RateExceededException.class, DeadlineExceededException.class);
-            }
-        }
-        // At most a burst and one batch per process are available immediately, plus 50 permits for each second that the
-        // test took.
-        double seconds = (System.nanoTime() - greedyFrom) / 1e9;
-        assertThat(granted).isLessThan((int) (25 + 50 * seconds));
     }
 }

@@ -68,16 +68,6 @@ class LimitsTest {
         assertLate(first);
     }
 
-    @Test
-    void acquireEndsInTime() {
-        DistributedRateLimiter limiter =
-                DistributedRateLimiter.on(client, "/r", DistributedRateLimiter.Rate.perSecond(100));
-        CompletableFuture<Void> first = limiter.acquireAsync(LONG);
-        assertLate(limiter.acquireAsync(BRIEF));
-        assertLate(limiter.acquireAsync(Duration.ZERO));
-        assertThat(first).isNotDone();
-    }
-
     private static CompletableFuture<?> change(BatchedNodeUpdater updater, Duration timeout) {
         return updater.context()
                 .call(() ->

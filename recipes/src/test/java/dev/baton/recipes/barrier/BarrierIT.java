@@ -11,7 +11,6 @@ import dev.baton.client.RequestListener;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.error.DeadlineExceededException;
-import dev.baton.client.error.OutcomeUnknownException;
 import dev.baton.data.CreateMode;
 import dev.baton.data.WatcherType;
 import dev.baton.recipes.RecipeSuite;
@@ -30,7 +29,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -89,87 +87,6 @@ class BarrierIT extends RecipeSuite {
                     .as("set again, %s", lost)
                     .isPresent();
         }
-    }
-
-    /** A participant that merely completes or cancels its own future does not count as arrived. */
-    @ParameterizedTest
-    @OnBackEnds
-    void anArrivalIsRemovedWhenTheCallerEndsItsFuture(BackEnd kind) throws Exception {
-        DistributedCyclicBarrier pair = DistributedCyclicBarrier.on(client(kind), path, 2);
-        CompletableFuture<Long> call = pair.awaitAsync(LIMIT);
-        awaitWrites(kind, 1); // wait for the arrival, since a call that is cancelled earlier never arrives
-        call.orTimeout(1, TimeUnit.MILLISECONDS);
-        assertThatThrownBy(() -> get(call)).hasCauseInstanceOf(TimeoutException.class);
-        awaitWrites(kind, 2); // the participant has arrived and withdrawn
-        CompletableFuture<Long> ended = pair.awaitAsync(LIMIT);
-        awaitWrites(kind, 3);
-        ended.complete(7L);
-        awaitWrites(kind, 4);
-        assertThat(text(get(observer(kind).getDataAsync(path)).data())).isEqualTo("0 -");
-        CompletableFuture<Long> one = pair.awaitAsync(LIMIT);
-        CompletableFuture<Long> other = pair.awaitAsync(LIMIT);
-        assertThat(get(one)).isZero();
-        assertThat(get(other)).isZero();
-    }
-
-    /**
-     * A participant that gets no reply to its arrival must still withdraw from the barrier after its timeout, although
-     * it does not know whether the arrival was recorded.
-     */
-    @ParameterizedTest
-    @OnBackEnds(calm = true)
-    void anArrivalWhoseReplyIsLostIsRemovedAfterTheTimeout(BackEnd kind) throws Exception {
-        get(observer(kind).createAsync(path, new byte[0], CreateOptions.DEFAULT.withParents()));
-        FaultProxy link = link(kind);
-        BatonClient client = client(link, LONG_SESSION);
-        get(client.syncAsync(path));
-        long begun = System.nanoTime();
-        CompletableFuture<Long> call =
-                DistributedCyclicBarrier.on(client, path, 2).awaitAsync(SHORT);
-        // Hold back replies once the barrier's read has been answered, so that the client gets no reply to the write
-        // that records its arrival.
-        get(client.existsAsync(path).thenRun(() -> link.hold(Direction.TO_CLIENT)));
-        awaitWrites(kind, 2);
-        await().atMost(LIMIT).until(() -> System.nanoTime() - begun > 2 * SHORT.toNanos());
-        link.heal();
-        assertThatThrownBy(() -> get(call)).hasCauseInstanceOf(DeadlineExceededException.class);
-        get(observer(kind).syncAsync(path)); // sync, since the observing client may use another member
-        assertThat(text(get(observer(kind).getDataAsync(path)).data())).isEqualTo("0 -");
-    }
-
-    /**
-     * The participant gives up while the client is still creating the missing parents. Its arrival must not be recorded
-     * afterwards.
-     */
-    @ParameterizedTest
-    @OnBackEnds(calm = true)
-    void aRemovedArrivalDoesNotAppearLater(BackEnd kind) throws Exception {
-        FaultProxy link = link(kind);
-        BatonClient client = client(link, LONG_SESSION);
-        get(client.syncAsync("/"));
-        link.delay(Direction.TO_CLIENT, SHORT.dividedBy(3));
-        assertThatThrownBy(() -> DistributedCyclicBarrier.on(client, path, 2).await(SHORT))
-                .isInstanceOf(DeadlineExceededException.class);
-        awaitWrites(kind, 1);
-        assertThat(text(get(observer(kind).getDataAsync(path)).data())).isEqualTo("0 -");
-    }
-
-    @ParameterizedTest
-    @OnBackEnds(calm = true)
-    @Tag("extended")
-    void anArrivalIsRemovedAfterAnOutageThatOutlastsItsCall(BackEnd kind) throws Exception {
-        FaultProxy link = link(kind);
-        BatonClient client = client(link, LONG_SESSION);
-        CompletableFuture<Long> call = DistributedCyclicBarrier.on(client.withTimeout(Duration.ofSeconds(1)), path, 2)
-                .awaitAsync(Duration.ofSeconds(3));
-        awaitWrites(kind, 1);
-
-        cut(link, client);
-        assertThatThrownBy(() -> get(call)).hasCauseInstanceOf(OutcomeUnknownException.class);
-        link.heal();
-
-        awaitWrites(kind, 2);
-        assertThat(observer(kind).getData(path).text()).isEqualTo("0 -");
     }
 
     @ParameterizedTest
@@ -627,33 +544,6 @@ class BarrierIT extends RecipeSuite {
         } catch (Exception e) {
             result.completeExceptionally(e);
         }
-    }
-
-    @ParameterizedTest
-    @OnBackEnds(ensembles = true)
-    void partiesMeetInEachPhaseWhileConnectionsBreak(BackEnd kind) throws Exception {
-        List<FaultProxy> links = List.of(link(kind), link(kind), link(kind));
-        List<DistributedCyclicBarrier> parties = new ArrayList<>();
-        for (FaultProxy link : links) {
-            parties.add(DistributedCyclicBarrier.on(client(link, LONG_SESSION), path, 3));
-        }
-        for (long phase = 0; phase < 12; phase++) {
-            links.get((int) phase % 3).cutAfterBytes(Direction.TO_CLIENT, phase * 23);
-            List<CompletableFuture<Long>> meeting = new ArrayList<>();
-            for (DistributedCyclicBarrier party : parties) {
-                meeting.add(party.awaitAsync(LIMIT));
-            }
-            for (CompletableFuture<Long> met : meeting) {
-                assertThat(get(met)).isEqualTo(phase);
-            }
-        }
-        assertThatThrownBy(() -> parties.get(0).await(SHORT)).isInstanceOf(DeadlineExceededException.class);
-        CompletableFuture<Long> two = parties.get(1).awaitAsync(LIMIT);
-        CompletableFuture<Long> three = parties.get(2).awaitAsync(LIMIT);
-        get(observer(kind).syncAsync("/"));
-        assertThat(two).isNotDone();
-        assertThat(parties.get(0).await(LIMIT)).isEqualTo(12);
-        assertThat(get(two)).isEqualTo(get(three));
     }
 
     @ParameterizedTest

@@ -18,12 +18,9 @@ import dev.baton.data.CreateMode;
 import dev.baton.data.WatcherType;
 import dev.baton.recipes.RecipeSuite;
 import dev.baton.recipes.atomic.DistributedCounter;
-import dev.baton.recipes.atomic.DistributedRateLimiter;
 import dev.baton.recipes.atomic.IdAllocator;
-import dev.baton.recipes.atomic.IdempotentExecutor;
 import dev.baton.recipes.barrier.DistributedBarrier;
 import dev.baton.recipes.barrier.DistributedCountDownLatch;
-import dev.baton.recipes.barrier.DistributedCyclicBarrier;
 import dev.baton.recipes.barrier.DistributedDoubleBarrier;
 import dev.baton.recipes.config.ConfigInstance;
 import dev.baton.recipes.config.ConfigStore;
@@ -55,19 +52,10 @@ class NodeFieldReportsIT extends RecipeSuite {
         calls.put("counter get", DistributedCounter.on(client, path).getAsync());
         calls.put("value set", NodeValue.on(client, path, DataCodec.utf8()).setAsync("x"));
         calls.put("id", IdAllocator.on(client, path, 10).nextAsync());
-        calls.put(
-                "once",
-                IdempotentExecutor.on(client, path)
-                        .runAsync("k", LIMIT, token -> CompletableFuture.completedFuture(bytes(""))));
-        calls.put(
-                "rate",
-                DistributedRateLimiter.on(client, path, DistributedRateLimiter.Rate.perSecond(10))
-                        .acquireAsync(LIMIT));
         calls.put("barrier set", DistributedBarrier.on(client, path).setBarrierAsync());
         calls.put("barrier", DistributedBarrier.on(client, path).awaitAsync(LIMIT));
         calls.put("double barrier", DistributedDoubleBarrier.on(client, path, 2).enterAsync(LIMIT));
         calls.put("latch", DistributedCountDownLatch.on(client, path).awaitAsync(LIMIT));
-        calls.put("rendezvous", DistributedCyclicBarrier.on(client, path, 2).awaitAsync(LIMIT));
         calls.put("queue put", SimpleQueue.on(client, path, DataCodec.bytes()).putAsync(bytes("x")));
         calls.put("queue take", SimpleQueue.on(client, path, DataCodec.bytes()).takeAsync(LIMIT));
         calls.put("queue poll", SimpleQueue.on(client, path, DataCodec.bytes()).pollAsync());

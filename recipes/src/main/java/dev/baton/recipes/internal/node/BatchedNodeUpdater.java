@@ -77,10 +77,9 @@ public final class BatchedNodeUpdater {
      *
      * @param before the znode before this change, including earlier changes in the same batch
      * @param after the data after this change
-     * @param node the znode after the write
      * @param written whether this change wrote data
      */
-    public record Outcome(NodeSnapshot before, byte[] after, NodeSnapshot node, boolean written) {}
+    public record Outcome(NodeSnapshot before, byte[] after, boolean written) {}
 
     public BatchedNodeUpdater(BatonClient client, String path) {
         this.context = RecipeContext.of(client);
@@ -220,16 +219,6 @@ public final class BatchedNodeUpdater {
                             ? applyAsync(present)
                             : CompletableFuture.completedFuture(data));
         }
-
-        @Override
-        public boolean noOpHoldsForLaterStates() {
-            return batch.stream().allMatch(pending -> pending.edit.noOpHoldsForLaterStates());
-        }
-
-        @Override
-        public @Nullable Duration timeToLive() {
-            return batch.get(0).edit.timeToLive();
-        }
     }
 
     /**
@@ -312,7 +301,6 @@ public final class BatchedNodeUpdater {
                 pending.result.complete(new Outcome(
                         pending.before,
                         after == null ? pending.before.bytes() : after,
-                        result.after(),
                         after != null && result.written()));
             }
         }

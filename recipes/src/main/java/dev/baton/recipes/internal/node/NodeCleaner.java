@@ -19,7 +19,6 @@ import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.data.Stat;
 import dev.baton.recipes.internal.statemachine.NodeFailure;
-import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,9 +34,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Deletes the znodes that a client's recipes no longer need: the parents of free locks, and expired state. This is
- * necessary because applications often use a new name for each order or user, and Apache ZooKeeper removes only 10,000
- * containers a minute.
+ * Deletes the containers that a client has created as parents of locks, once the locks are free. This is necessary
+ * because applications often use a new name for each order or user, and Apache ZooKeeper removes only 10,000 containers
+ * a minute.
  *
  * <p>A znode is deleted once nobody has used it for {@link #IDLE}. Each batch takes three requests: a sync, one read of
  * all its znodes, and one transaction that deletes those that are still exactly as this client left them. The protocol
@@ -77,25 +76,21 @@ public final class NodeCleaner {
      * The state in which this client left a znode. The timestamp distinguishes it from a znode with the same zxids in a
      * rebuilt ensemble.
      */
-    public record Fingerprint(long czxid, long mzxid, long mtimeMillis, int dataBytes) {
+    public record Fingerprint(long czxid, long mzxid, long mtimeMillis) {
         /**
          * The fingerprint of a container whose create request got no reply. Another client may have created that
          * container, so the cleaner never deletes it.
          */
-        public static final Fingerprint UNCERTAIN = new Fingerprint(0, 0, 0, 0);
+        public static final Fingerprint UNCERTAIN = new Fingerprint(0, 0, 0);
 
         public static Fingerprint of(Stat stat) {
-            return new Fingerprint(stat.czxid(), stat.mzxid(), stat.mtime(), stat.dataLength());
-        }
-
-        public static Fingerprint of(NodeSnapshot node) {
-            return new Fingerprint(node.czxid(), node.mzxid(), node.mtimeMillis(), node.bytes().length);
+            return new Fingerprint(stat.czxid(), stat.mzxid(), stat.mtime());
         }
 
         boolean matches(Stat stat) {
             // ZooKeeper 3.6 reports no timestamp for a znode that a transaction creates.
             long mtime = mtimeMillis == 0 ? 0 : stat.mtime();
-            return equals(new Fingerprint(stat.czxid(), stat.mzxid(), mtime, stat.dataLength()));
+            return equals(new Fingerprint(stat.czxid(), stat.mzxid(), mtime));
         }
     }
 
@@ -103,8 +98,8 @@ public final class NodeCleaner {
         final String path;
         final Fingerprint fingerprint;
 
-        /** When the znode's content expires. Not even a closing client deletes it earlier. */
-        final long expiryNanos;
+        /** When the znode's grace period ends, and its idle time starts to count. */
+        final long idleFromNanos;
 
         /**
          * The zxid up to which this client has accounted for changes to the znode's children. A later change suggests
@@ -128,10 +123,10 @@ public final class NodeCleaner {
 
         int version;
 
-        Item(String path, Fingerprint fingerprint, long expiryNanos, long seenZxid) {
+        Item(String path, Fingerprint fingerprint, long idleFromNanos, long seenZxid) {
             this.path = path;
             this.fingerprint = fingerprint;
-            this.expiryNanos = expiryNanos;
+            this.idleFromNanos = idleFromNanos;
             this.seenZxid = seenZxid;
         }
 
@@ -174,30 +169,30 @@ public final class NodeCleaner {
     }
 
     /**
-     * Deletes a znode once it has expired and then been unused for {@link #IDLE}, unless another client has changed it.
-     * Supersedes any earlier call for the same path. Children must be passed before their parent.
+     * Deletes a znode once it has been unused for a grace period plus {@link #IDLE}, unless another client has changed
+     * it. Supersedes any earlier call for the same path. Children must be passed before their parent.
      */
-    public void deleteLater(String path, Fingerprint fingerprint, long expiresInNanos) {
-        add(path, fingerprint, expiresInNanos, false);
+    public void deleteLater(String path, Fingerprint fingerprint, long graceNanos) {
+        add(path, fingerprint, graceNanos, false);
     }
 
     /**
      * Like {@link #deleteLater}, but for the parent or ancestor of a lock. While other clients hold the lock, the
      * cleaner keeps checking whether the znode has become empty.
      */
-    public void deleteWhenFree(String path, Fingerprint fingerprint, long expiresInNanos) {
-        add(path, fingerprint, expiresInNanos, true);
+    public void deleteWhenFree(String path, Fingerprint fingerprint, long graceNanos) {
+        add(path, fingerprint, graceNanos, true);
     }
 
-    private void add(String path, Fingerprint fingerprint, long expiresInNanos, boolean holdsParticipants) {
+    private void add(String path, Fingerprint fingerprint, long graceNanos, boolean holdsParticipants) {
         if (client.state().isFinal() || (drained != null && drained.isDone())) {
             return;
         }
         keep(path);
-        Item item = new Item(path, fingerprint, System.nanoTime() + expiresInNanos, client.lastZxid());
+        Item item = new Item(path, fingerprint, System.nanoTime() + graceNanos, client.lastZxid());
         item.holdsParticipants = holdsParticipants;
         byPath.put(path, item);
-        enqueue(item, item.expiryNanos + IDLE_NANOS);
+        enqueue(item, item.idleFromNanos + IDLE_NANOS);
         if (waiting.size() > PENDING_MAX) {
             byPath.remove(waiting.last().path);
             waiting.pollLast();
@@ -256,7 +251,7 @@ public final class NodeCleaner {
 
     private void startBatches() {
         // While the client is closing, delete znodes without waiting until they have been idle for the usual time. A
-        // znode whose content has not expired yet is still kept.
+        // znode within its grace period is still kept, because its lock is used regularly.
         long limit = System.nanoTime() + (drained == null ? 0 : IDLE_NANOS);
         while (batches < BATCHES_MAX && isDue(limit)) {
             List<Item> batch = new ArrayList<>();
@@ -265,7 +260,7 @@ public final class NodeCleaner {
                 Item item = waiting.first();
                 waiting.remove(item);
                 batch.add(item);
-                bytes += item.path.length() + item.fingerprint.dataBytes();
+                bytes += item.path.length();
             }
             batches++;
             clean(batch).whenComplete((done, error) -> context.execute(this::batchEnded));
@@ -395,7 +390,7 @@ public final class NodeCleaner {
 
     private void checkAgain(Item item) {
         item.usedByOthers = true;
-        if (System.nanoTime() - item.expiryNanos < RECHECK_LIMIT_NANOS) {
+        if (System.nanoTime() - item.idleFromNanos < RECHECK_LIMIT_NANOS) {
             retry(item);
         }
     }
@@ -480,7 +475,7 @@ public final class NodeCleaner {
      * is not a container.
      */
     private void leaveToServer(Item item) {
-        if (item.neverUsed && item.fingerprint.dataBytes() == 0) {
+        if (item.neverUsed) {
             String child = ZnodePath.child(clientPath(item), "baton-cleanup");
             client.transaction().create(child, null).delete(child).commitAsync().whenComplete((done, error) -> {
                 if (error != null) {
@@ -529,8 +524,7 @@ public final class NodeCleaner {
     private void warnOnce(String problem, String path, @Nullable Throwable cause) {
         if (warnings.add(problem)) {
             LOG.warn(
-                    "{}. The server eventually removes the parents of locks, but other znodes remain. This is logged"
-                            + " only once path={}",
+                    "{}. The server eventually removes empty containers. This is logged only once path={}",
                     problem,
                     path,
                     cause);

@@ -6,9 +6,7 @@ import dev.baton.client.CreateResult;
 import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.error.OutcomeUnknownException;
 import dev.baton.client.error.ServerErrorException;
-import dev.baton.client.error.UnimplementedException;
 import dev.baton.client.internal.CallbackFuture;
-import dev.baton.data.CreateMode;
 import dev.baton.data.Stat;
 import dev.baton.recipes.internal.statemachine.NodeFailure;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
@@ -30,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *                          still v            --> the same write again; only one of the two can succeed
  *                          v+1, other data    --> another client's write: compute again
  *                          v+1, our data      --> our write if no other client writes the same data, otherwise unknown
- *                          anything else      --> unknown, or compute again if the change may be applied twice
+ *                          anything else      --> unknown
  * </pre>
  *
  * <p>Each read follows a sync, and no state is carried over from earlier updates, because a version does not identify a
@@ -61,21 +59,8 @@ public final class NodeUpdate extends SessionTask {
         }
 
         /**
-         * Returns whether a decision not to write the znode would also be correct for every later state of it. If not,
-         * the update must confirm that its read was not stale, using a quorum sync, which costs as much as a write.
-         */
-        default boolean noOpHoldsForLaterStates() {
-            return false;
-        }
-
-        /** Returns the TTL to use if the update creates the znode and the server supports TTLs; null for none. */
-        default @Nullable Duration timeToLive() {
-            return null;
-        }
-
-        /**
          * Returns whether the update may add a child to an existing znode, so that the server does not remove the znode
-         * if it is a container. Removal would reset the stored state, and so repeat ids, permits or phases.
+         * if it is a container. Removal would reset the stored state, and so repeat counter values or ids.
          */
         default boolean keepsContainer() {
             return true;
@@ -87,9 +72,7 @@ public final class NodeUpdate extends SessionTask {
         /** Other clients can write the same data, and applying the change twice would be wrong. */
         AMBIGUOUS,
         /** No other client ever writes the data of this change, or it does not matter who wrote it. */
-        DISTINCT,
-        /** The change may be applied twice, even with other clients' changes in between. */
-        REPEATABLE
+        DISTINCT
     }
 
     /**
@@ -127,11 +110,6 @@ public final class NodeUpdate extends SessionTask {
      * to reveal a stale read.
      */
     private boolean confirming;
-
-    /**
-     * Whether a {@link WriteIdentity#REPEATABLE} change is being retried even though it may already have been applied.
-     */
-    private boolean repeating;
 
     private boolean reading;
     private boolean computing;
@@ -213,7 +191,7 @@ public final class NodeUpdate extends SessionTask {
     private void computed(NodeSnapshot present, byte @Nullable [] data) {
         if (data != null) {
             write(new Write(present, data));
-        } else if (!confirming && !change.noOpHoldsForLaterStates()) {
+        } else if (!confirming) {
             // There is nothing to write, so no version check would reveal a stale read from a deposed leader. Confirm
             // the state by reading it again after a quorum sync.
             confirming = true;
@@ -254,11 +232,6 @@ public final class NodeUpdate extends SessionTask {
         if (now.equals(before)) {
             return; // not applied yet, and safe to resend because both writes expect the same version
         }
-        if (identity == WriteIdentity.REPEATABLE) {
-            unresolved = null;
-            repeating = true;
-            return;
-        }
         Boolean made = change.isAppliedIn(now);
         // If the znode has been written exactly once since the update read it, its data can show whether that write was
         // ours.
@@ -281,7 +254,7 @@ public final class NodeUpdate extends SessionTask {
         long sentNanos = System.nanoTime();
         CompletableFuture<Stat> request = write.over().exists()
                 ? overwrite(write.over(), write.data())
-                : create(write.data()).thenApply(CreateResult::stat);
+                : client.createAsync(path, write.data(), WITH_PARENTS).thenApply(CreateResult::stat);
         writing = true;
         onReply(request, stat -> written(write, stat), error -> {
             writing = false;
@@ -301,7 +274,7 @@ public final class NodeUpdate extends SessionTask {
 
     /**
      * Writes to an existing znode. A znode that has never had data may be a container, created as the parent of a
-     * nested lock or limiter, and the server would remove it along with its last child. Stats do not identify
+     * nested lock, and the server would remove it along with its last child. Stats do not identify
      * containers, so the first write also adds a persistent child that keeps the znode from being removed.
      */
     private CompletableFuture<Stat> overwrite(NodeSnapshot over, byte[] data) {
@@ -321,21 +294,8 @@ public final class NodeUpdate extends SessionTask {
                         : CompletableFuture.failedFuture(error));
     }
 
-    private CompletableFuture<CreateResult> create(byte[] data) {
-        Duration ttl = change.timeToLive();
-        if (ttl == null) {
-            return client.createAsync(path, data, WITH_PARENTS);
-        }
-        CreateOptions expiring =
-                CreateOptions.of(CreateMode.PERSISTENT_WITH_TTL).withTtl(ttl).withParents();
-        return client.createAsync(path, data, expiring)
-                .exceptionallyCompose(error -> CallbackFuture.unwrapped(error) instanceof UnimplementedException
-                        ? client.createAsync(path, data, WITH_PARENTS)
-                        : CompletableFuture.failedFuture(error));
-    }
-
     private void written(Write write, Stat stat) {
-        if (write.over().exists() && write.over().czxid() != stat.czxid() && identity != WriteIdentity.REPEATABLE) {
+        if (write.over().exists() && write.over().czxid() != stat.czxid()) {
             end();
             result.completeExceptionally(new OutcomeUnknownException(
                     Failures.context(verb, path, client),
@@ -358,7 +318,7 @@ public final class NodeUpdate extends SessionTask {
             failWithUnknownOutcome("the update timed out or was aborted while its write was pending");
         } else {
             end();
-            result.completeExceptionally(repeating ? Failures.afterUnknownWrite(error) : error);
+            result.completeExceptionally(error);
         }
     }
 

@@ -8,11 +8,9 @@ import dev.baton.client.error.NoAuthException;
 import dev.baton.client.error.NodeExistsException;
 import dev.baton.client.error.NotReadOnlyException;
 import dev.baton.client.error.RecipeException;
-import dev.baton.client.error.UnimplementedException;
 import dev.baton.client.event.Watcher;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.ExponentialBackoff;
-import dev.baton.data.CreateMode;
 import dev.baton.data.WatcherType;
 import dev.baton.recipes.internal.statemachine.NodeFailure;
 import java.time.Duration;
@@ -162,21 +160,6 @@ public final class Requests {
                                     : CompletableFuture.failedFuture(cause))
                     : CompletableFuture.failedFuture(cause);
         });
-    }
-
-    /**
-     * Creates a container and its missing parents if it does not exist. Falls back to persistent znodes if the server
-     * does not support containers.
-     */
-    public static CompletableFuture<Void> ensureContainer(BatonClient client, String path) {
-        return ensureExists(
-                        client,
-                        path,
-                        new byte[0],
-                        CreateOptions.of(CreateMode.CONTAINER).withParents())
-                .exceptionallyCompose(error -> CallbackFuture.unwrapped(error) instanceof UnimplementedException
-                        ? ensureExists(client, path, new byte[0], CreateOptions.DEFAULT.withParents())
-                        : CompletableFuture.failedFuture(error));
     }
 
     /**

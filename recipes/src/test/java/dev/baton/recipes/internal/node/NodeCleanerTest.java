@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class NodeCleanerTest {
     @Test
     void aFullCleanerForgetsWhatIsDueLast() {
-        Fingerprint claim = new Fingerprint(1, 1, 1, 0);
+        Fingerprint claim = new Fingerprint(1, 1, 1);
         try (BatonClient client = BatonClient.connect("127.0.0.1:1")) {
             RecipeContext context = RecipeContext.of(client);
             context.call(() -> {

@@ -107,21 +107,6 @@ class NodeUpdateSimTest {
     }
 
     @Test
-    void repeatableChangesNeverEndUnknown() {
-        for (long seed = 0; seed < SEEDS; seed++) {
-            NodeWorld world = new NodeWorld(seed);
-            List<Started<CompletableFuture<Result>>> sides = new ArrayList<>();
-            for (int i = 0; i < 3; i++) {
-                String value = "value " + i;
-                sides.add(start(world, snapshot -> bytes(value), WriteIdentity.REPEATABLE));
-                world.shake(world.random().nextInt(25));
-            }
-            world.settle();
-            world.require(count(sides, End.SETTLED) == 3, "not all settled, seed " + seed);
-        }
-    }
-
-    @Test
     void aChangeThatReturnsNullWritesNothing() {
         NodeWorld world = new NodeWorld(1);
         world.foreignWrite(bytes("as it is"));
@@ -162,29 +147,14 @@ class NodeUpdateSimTest {
         assertThat(side.requests).extracting(NodeWorld.Request::op).containsExactly(Op.SYNC_AND_READ);
     }
 
-    /** Under overload the rate limiter rejects many calls, and these rejections must not cause further writes. */
     @Test
-    void paysForAQuorumOnlyIfALaterStateCouldNeedAWrite() {
+    void paysForAQuorumOnlyIfItDoesNotWrite() {
         NodeWorld world = new NodeWorld(1);
         var writes = start(world, NodeUpdateSimTest::increment, WriteIdentity.AMBIGUOUS);
         var keeps = start(world, snapshot -> null, WriteIdentity.AMBIGUOUS);
-        NodeUpdate.Change refusal = new NodeUpdate.Change() {
-            @Override
-            public byte[] apply(NodeSnapshot present) {
-                return null;
-            }
-
-            @Override
-            public boolean noOpHoldsForLaterStates() {
-                return true;
-            }
-        };
-        var refuses = start(world, refusal, WriteIdentity.AMBIGUOUS);
         world.settle();
         assertThat(writes.client().quorumSyncs).isZero();
         assertThat(keeps.client().quorumSyncs).isOne();
-        assertThat(refuses.client().quorumSyncs).isZero();
-        assertThat(refuses.result()).isCompleted();
     }
 
     /** A read without a sync can be stale, so it must not be the basis for skipping a write. */

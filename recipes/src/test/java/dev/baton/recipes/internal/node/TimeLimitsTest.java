@@ -9,12 +9,9 @@ import dev.baton.client.cache.TreeCache;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.recipes.atomic.DistributedCounter;
-import dev.baton.recipes.atomic.DistributedRateLimiter;
 import dev.baton.recipes.atomic.IdAllocator;
-import dev.baton.recipes.atomic.IdempotentExecutor;
 import dev.baton.recipes.barrier.DistributedBarrier;
 import dev.baton.recipes.barrier.DistributedCountDownLatch;
-import dev.baton.recipes.barrier.DistributedCyclicBarrier;
 import dev.baton.recipes.barrier.DistributedDoubleBarrier;
 import dev.baton.recipes.config.Audience;
 import dev.baton.recipes.config.ConfigStore;
@@ -116,10 +113,6 @@ class TimeLimitsTest {
                         DeadlineExceededException.class,
                         c -> DistributedDoubleBarrier.on(c, PATH, 2).enterAsync(BRIEF)),
                 of(
-                        "rendezvous",
-                        DeadlineExceededException.class,
-                        c -> DistributedCyclicBarrier.on(c, PATH, 2).awaitAsync(BRIEF)),
-                of(
                         "simple queue",
                         DeadlineExceededException.class,
                         c -> SimpleQueue.on(c, PATH, DataCodec.bytes()).takeAsync(BRIEF)),
@@ -151,15 +144,6 @@ class TimeLimitsTest {
                         "ids",
                         DeadlineExceededException.class,
                         c -> IdAllocator.on(c, PATH).nextAsync()),
-                of(
-                        "rate",
-                        DeadlineExceededException.class,
-                        c -> DistributedRateLimiter.on(c, PATH, DistributedRateLimiter.Rate.perSecond(1))
-                                .acquireAsync(BRIEF)),
-                of(
-                        "once",
-                        DeadlineExceededException.class,
-                        c -> IdempotentExecutor.on(c, PATH).runAsync("k", BRIEF, token -> new CompletableFuture<>())),
                 of(
                         "putting an instance",
                         DeadlineExceededException.class,

@@ -6,13 +6,9 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.recipes.atomic.DistributedCounter;
-import dev.baton.recipes.atomic.DistributedRateLimiter;
-import dev.baton.recipes.atomic.DistributedRateLimiter.Rate;
 import dev.baton.recipes.atomic.IdAllocator;
-import dev.baton.recipes.atomic.IdempotentExecutor;
 import dev.baton.recipes.barrier.DistributedBarrier;
 import dev.baton.recipes.barrier.DistributedCountDownLatch;
-import dev.baton.recipes.barrier.DistributedCyclicBarrier;
 import dev.baton.recipes.barrier.DistributedDoubleBarrier;
 import dev.baton.recipes.barrier.DoubleBarrierEntry;
 import dev.baton.recipes.node.NodeValue;
@@ -26,7 +22,6 @@ import dev.baton.recipes.queue.WorkQueueConsumer;
 import dev.baton.recipes.queue.WorkQueueOptions;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 
 /** Examples for the pages in {@code docs/recipes} on recipes that store data in znodes. */
 @SuppressWarnings("UnusedVariable") // the examples assign return values only to show them
@@ -70,20 +65,6 @@ final class NodeRecipeExamples {
         // end::ids[]
     }
 
-    void once() throws InterruptedException {
-        // tag::once[]
-        IdempotentExecutor payments = IdempotentExecutor.on(client, "/payments");
-        IdempotentExecutor.Result receipt = payments.run("payment-17", Duration.ofSeconds(30), token -> pay(token));
-        // end::once[]
-    }
-
-    void rate() throws InterruptedException {
-        // tag::rate[]
-        DistributedRateLimiter mails = DistributedRateLimiter.on(client, "/rates/mails", Rate.perSecond(100));
-        mails.acquire(Duration.ofSeconds(2)); // at most 100 per second across all clients
-        // end::rate[]
-    }
-
     void barrier() throws InterruptedException {
         // tag::barrier[]
         DistributedBarrier maintenance = DistributedBarrier.on(client, "/barriers/maintenance");
@@ -109,13 +90,6 @@ final class NodeRecipeExamples {
         loaded.countDown(); // each of three instances runs these lines
         boolean open = loaded.await(Duration.ofMinutes(1));
         // end::latch[]
-    }
-
-    void rendezvous() throws InterruptedException {
-        // tag::rendezvous[]
-        DistributedCyclicBarrier step = DistributedCyclicBarrier.on(client, "/barriers/step", 3);
-        long phase = step.await(Duration.ofMinutes(1)); // returns when the third client calls it
-        // end::rendezvous[]
     }
 
     void simpleQueue() throws InterruptedException {
@@ -237,9 +211,5 @@ final class NodeRecipeExamples {
 
     private static void work(boolean begin) {
         System.out.println(begin);
-    }
-
-    private static CompletableFuture<byte[]> pay(long token) {
-        return CompletableFuture.completedFuture(new byte[] {(byte) token});
     }
 }

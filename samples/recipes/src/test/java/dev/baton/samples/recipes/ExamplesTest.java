@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
-import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.discovery.ServiceDiscovery;
 import dev.baton.recipes.discovery.ServiceInstance;
@@ -118,11 +117,6 @@ class ExamplesTest {
         examples.nodeValue();
         examples.compareAndSet();
         examples.ids();
-        examples.once();
-        // On a busy machine, the server can take longer than the example waits.
-        await().atMost(Duration.ofSeconds(60))
-                .ignoreExceptionsInstanceOf(DeadlineExceededException.class)
-                .untilAsserted(examples::rate);
     }
 
     @Test
@@ -202,7 +196,6 @@ class ExamplesTest {
 
     @Test
     void meetings(BatonClient client) throws Exception {
-        together(3, () -> new NodeRecipeExamples(client).rendezvous());
         together(4, () -> new NodeRecipeExamples(client).doubleBarrier());
     }
 

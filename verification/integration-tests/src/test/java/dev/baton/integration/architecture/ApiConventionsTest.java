@@ -193,8 +193,8 @@ class ApiConventionsTest {
     }
 
     /**
-     * A method that waits for a condition must return a boolean. The exceptions are the cyclic barrier, which returns
-     * the phase number, and {@code ConfigStore.awaitApplied}, which returns the acknowledgements.
+     * A method that waits for a condition must return a boolean. The exception is {@code ConfigStore.awaitApplied},
+     * which returns the acknowledgements.
      */
     @ParameterizedTest
     @MethodSource("clientPackages")
@@ -204,7 +204,7 @@ class ApiConventionsTest {
                                 && !method.getName().endsWith("Async"))
                         .filter(method -> method.getReturnType() != boolean.class)
                         .map(method -> method.getDeclaringClass().getSimpleName() + "." + method.getName()))
-                .isSubsetOf("DistributedCyclicBarrier.await", "ConfigStore.awaitApplied");
+                .isSubsetOf("ConfigStore.awaitApplied");
     }
 
     @ParameterizedTest

@@ -14,11 +14,9 @@ import dev.baton.client.cache.TreeCache;
 import dev.baton.client.cache.WatchStream;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.atomic.DistributedCounter;
-import dev.baton.recipes.atomic.DistributedRateLimiter;
 import dev.baton.recipes.atomic.IdAllocator;
 import dev.baton.recipes.barrier.DistributedBarrier;
 import dev.baton.recipes.barrier.DistributedCountDownLatch;
-import dev.baton.recipes.barrier.DistributedCyclicBarrier;
 import dev.baton.recipes.barrier.DistributedDoubleBarrier;
 import dev.baton.recipes.config.ConfigStore;
 import dev.baton.recipes.discovery.ServiceDiscovery;
@@ -124,10 +122,6 @@ final class VirtualThreadsProgram {
                 "counter", () -> DistributedCounter.on(client, "/counter").incrementAndGet());
         waitsForTheServer("ids", () -> IdAllocator.on(client, "/ids").next());
         waitsForTheServer(
-                "rate",
-                () -> DistributedRateLimiter.on(client, "/rate", DistributedRateLimiter.Rate.perSecond(9))
-                        .acquire(LIMIT));
-        waitsForTheServer(
                 "value", () -> NodeValue.on(client, "/value", DataCodec.utf8()).updateAndGet(old -> "new"));
         waitsForTheServer(
                 "configuration", () -> ConfigStore.on(client, "/config").current());
@@ -182,8 +176,6 @@ final class VirtualThreadsProgram {
         DistributedCountDownLatch latch = DistributedCountDownLatch.on(client, "/latch");
         latch.setCount(1);
         waitsFor("latch", () -> latch.await(LIMIT), latch::countDown);
-        Call meet = () -> DistributedCyclicBarrier.on(client, "/cyclic", 2).await(LIMIT);
-        waitsFor("cyclic barrier", meet, meet);
         Call enter = () ->
                 DistributedDoubleBarrier.on(client, "/double", 2).enter(LIMIT).leave(LIMIT);
         waitsFor("double barrier", enter, enter);

@@ -92,11 +92,6 @@ public final class RecipeWorkloads implements RecipeWorkload {
                 checker = counts;
                 maker = (client, own) -> new CountDownLatchWorkload(this, client, own, counts);
             }
-            case RENDEZVOUS -> {
-                CyclicBarrierWorkload.Phases phases = new CyclicBarrierWorkload.Phases();
-                checker = phases;
-                maker = (client, own) -> new CyclicBarrierWorkload(this, client, own, phases);
-            }
             case COUNTER -> {
                 CounterWorkload.Sum sum = new CounterWorkload.Sum(this);
                 checker = sum;
@@ -111,16 +106,6 @@ public final class RecipeWorkloads implements RecipeWorkload {
                 IdWorkload.Ids ids = new IdWorkload.Ids();
                 checker = ids;
                 maker = (client, own) -> new IdWorkload(this, client, own, ids);
-            }
-            case ONCE -> {
-                IdempotencyWorkload.Results results = new IdempotencyWorkload.Results();
-                checker = results;
-                maker = (client, own) -> new IdempotencyWorkload(this, client, own, results);
-            }
-            case RATE -> {
-                RateWorkload.Grants grants = new RateWorkload.Grants(this, random);
-                checker = grants;
-                maker = (client, own) -> new RateWorkload(this, client, own, grants);
             }
             case SIMPLE_QUEUE -> {
                 QueueChecker queueChecker = new QueueChecker(this, root);
@@ -177,8 +162,8 @@ public final class RecipeWorkloads implements RecipeWorkload {
     private static boolean bearsVandals(Recipe recipe) {
         return switch (recipe) {
             case MUTEX, READ_WRITE_LOCK, MULTI_LOCK, COHORT_LOCK, LIMITED_LOCK, SEMAPHORE, LEADER -> true;
-            case DOUBLE_BARRIER, ONCE, WORK_QUEUE, GROUP, PARTITIONER, SCHEDULER, DISCOVERY -> true;
-            case BARRIER, COUNTDOWN, RENDEZVOUS, COUNTER, SHARED_VALUE, IDS, RATE, SIMPLE_QUEUE, CONFIG -> false;
+            case DOUBLE_BARRIER, WORK_QUEUE, GROUP, PARTITIONER, SCHEDULER, DISCOVERY -> true;
+            case BARRIER, COUNTDOWN, COUNTER, SHARED_VALUE, IDS, SIMPLE_QUEUE, CONFIG -> false;
         };
     }
 

@@ -10,12 +10,9 @@ import dev.baton.data.CreateMode;
 import dev.baton.recipes.aborts.AbortedCall.Abort;
 import dev.baton.recipes.aborts.AbortedCall.Setup;
 import dev.baton.recipes.atomic.DistributedCounter;
-import dev.baton.recipes.atomic.DistributedRateLimiter;
 import dev.baton.recipes.atomic.IdAllocator;
-import dev.baton.recipes.atomic.IdempotentExecutor;
 import dev.baton.recipes.barrier.DistributedBarrier;
 import dev.baton.recipes.barrier.DistributedCountDownLatch;
-import dev.baton.recipes.barrier.DistributedCyclicBarrier;
 import dev.baton.recipes.barrier.DistributedDoubleBarrier;
 import dev.baton.recipes.config.Audience;
 import dev.baton.recipes.config.ConfigInstance;
@@ -329,27 +326,6 @@ public final class RecipeCalls {
                 latch,
                 (c, l) -> c.is(() -> l.await(c.timeout), () -> l.awaitAsync(c.timeout)));
 
-        add("DistributedCyclicBarrier.await, first", c -> {
-            var barrier = DistributedCyclicBarrier.on(c.client, c.path, 2);
-            c.is(() -> barrier.await(c.timeout), () -> barrier.awaitAsync(c.timeout))
-                    .checking(() -> {
-                        var next =
-                                DistributedCyclicBarrier.on(c.other, c.path, 2).awaitAsync(Duration.ofMillis(100));
-                        AbortedCall.pass(Duration.ofMillis(300));
-                        // A closed client's arrival at the barrier still counts, like that of a crashed one.
-                        assertThat(next.isCompletedExceptionally() || c.abort.is("CLOSE"))
-                                .as("the arrival is withdrawn")
-                                .isTrue();
-                    });
-        });
-        add("DistributedCyclicBarrier.await, last", c -> {
-            var first = DistributedCyclicBarrier.on(c.other, c.path, 2).awaitAsync(Duration.ofMinutes(1));
-            AbortedCall.pass(Duration.ofMillis(100));
-            c.own(() -> first.cancel(false));
-            var barrier = DistributedCyclicBarrier.on(c.client, c.path, 2);
-            c.is(() -> barrier.await(c.timeout), () -> barrier.awaitAsync(c.timeout))
-                    .plain();
-        });
         add("DistributedDoubleBarrier.enter", c -> {
             var barrier = DistributedDoubleBarrier.on(c.client, c.path, 2);
             c.is(() -> barrier.enter(c.timeout), () -> barrier.enterAsync(c.timeout));
@@ -421,62 +397,6 @@ public final class RecipeCalls {
                 }
             });
         });
-        add("DistributedRateLimiter.acquire", c -> {
-            var limiter = DistributedRateLimiter.on(
-                    c.client, c.path, DistributedRateLimiter.Rate.of(1, Duration.ofSeconds(20)));
-            limiter.acquire(LIMIT);
-            c.isVoid(() -> limiter.acquire(c.timeout), () -> limiter.acquireAsync(c.timeout))
-                    .checking(() -> {
-                        if (!c.abort.is("CLOSE") && !c.abort.is("TIMEOUT")) {
-                            // The next permit is due after 20 s. If the aborted call had used it up, the wait would be
-                            // 40 s.
-                            var next = limiter.acquireAsync(Duration.ofSeconds(25));
-                            AbortedCall.pass(Duration.ofMillis(100));
-                            assertThat(next.cancel(false))
-                                    .as("the permit is still available")
-                                    .isTrue();
-                        }
-                    });
-        });
-
-        for (boolean held : new boolean[] {false, true}) {
-            add("IdempotentExecutor.run, " + (held ? "held" : "free"), c -> {
-                var executor = IdempotentExecutor.on(c.client, c.path);
-                List<Boolean> late = new ArrayList<>();
-                IdempotentExecutor.Task task = token -> {
-                    late.add(c.aborted && !c.abort.is("TIMEOUT"));
-                    return CompletableFuture.completedFuture(DATA);
-                };
-                if (held) {
-                    c.unblockedBy(Mutex.on(c.other, c.path + "/locks/key").acquire(LIMIT)::release);
-                }
-                c.is(() -> executor.run("key", c.timeout, task), () -> executor.runAsync("key", c.timeout, task))
-                        .checking(() -> {
-                            assertThat(late)
-                                    .as("starts of the task after the abort")
-                                    .doesNotContain(true);
-                            if (c.abort == Abort.INTERRUPT || c.abort == Abort.CANCEL) {
-                                assertThat(executor.getResult("key").isPresent())
-                                        .as("a result is stored")
-                                        .isEqualTo(!late.isEmpty());
-                            }
-                        });
-            });
-        }
-        Maker<IdempotentExecutor> done = c -> {
-            IdempotentExecutor.on(c.other, c.path).run("key", LIMIT, token -> CompletableFuture.completedFuture(DATA));
-            return IdempotentExecutor.on(c.client, c.path);
-        };
-        add(
-                "IdempotentExecutor.getResult",
-                done,
-                (c, e) -> c.is(() -> e.getResult("key"), () -> e.getResultAsync("key"))
-                        .plain());
-        add(
-                "IdempotentExecutor.deleteResult",
-                done,
-                (c, e) -> c.is(() -> e.deleteResult("key"), () -> e.deleteResultAsync("key"))
-                        .plain());
     }
 
     private void simpleQueues() {

@@ -19,8 +19,6 @@ interface Orders {
 
     default void moveStock() {}
 
-    default void sendMail() {}
-
     default void show(String text) {}
 
     /** Loads data in the background, and runs the step afterwards. */

@@ -3,8 +3,6 @@ package dev.baton.spring.interop.features;
 import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
 import dev.baton.recipes.atomic.DistributedCounter;
-import dev.baton.recipes.atomic.DistributedRateLimiter;
-import dev.baton.recipes.atomic.DistributedRateLimiter.Rate;
 import dev.baton.recipes.atomic.IdAllocator;
 import dev.baton.recipes.barrier.DistributedCountDownLatch;
 import dev.baton.recipes.lock.DistributedReadWriteLock;
@@ -108,14 +106,6 @@ class WithBaton {
         IdAllocator numbers = IdAllocator.on(client, "/ids/orders", 1000);
         orders.show("order " + numbers.next());
         // end::ids[]
-    }
-
-    void rateLimiter() throws InterruptedException {
-        // tag::rateLimiter[]
-        DistributedRateLimiter mails = DistributedRateLimiter.on(client, "/rates/mails", Rate.perSecond(100));
-        mails.acquire(Duration.ofSeconds(10));
-        orders.sendMail();
-        // end::rateLimiter[]
     }
 
     void setting() {

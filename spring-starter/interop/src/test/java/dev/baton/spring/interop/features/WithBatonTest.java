@@ -61,11 +61,6 @@ class WithBatonTest {
         }
 
         @Override
-        public void sendMail() {
-            calls.add("mail");
-        }
-
-        @Override
         public void show(String text) {
             calls.add(text);
         }
@@ -97,8 +92,7 @@ class WithBatonTest {
         page.countDownLatch();
         page.counter();
         page.ids();
-        page.rateLimiter();
-        assertThat(orders.calls).containsExactly("prices", "stock", "label", "loaded", "visitor 1", "order 1", "mail");
+        assertThat(orders.calls).containsExactly("prices", "stock", "label", "loaded", "visitor 1", "order 1");
         page.setting();
         await("the setting").atMost(PATIENCE).until(() -> orders.calls.contains("closed on Sunday"));
     }

@@ -7,10 +7,8 @@ import org.redisson.api.RCountDownLatch;
 import org.redisson.api.RFencedLock;
 import org.redisson.api.RIdGenerator;
 import org.redisson.api.RLock;
-import org.redisson.api.RRateLimiter;
 import org.redisson.api.RReadWriteLock;
 import org.redisson.api.RSemaphore;
-import org.redisson.api.RateType;
 import org.redisson.api.RedissonClient;
 import org.redisson.api.listener.SetObjectListener;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -125,15 +123,6 @@ class WithRedisson {
         numbers.tryInit(1, 1000);
         orders.show("order " + numbers.nextId());
         // end::ids[]
-    }
-
-    void rateLimiter() {
-        // tag::rateLimiter[]
-        RRateLimiter mails = redisson.getRateLimiter("mails");
-        mails.trySetRate(RateType.OVERALL, 100, Duration.ofSeconds(1));
-        mails.acquire();
-        orders.sendMail();
-        // end::rateLimiter[]
     }
 
     void setting() {
