@@ -151,8 +151,8 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
 
     /**
      * Returns a view of this client with a different root. All paths in requests, results, events and errors are
-     * relative to that root. If the root does not exist, the first create operation creates it as a container znode.
-     * Closing the view has no effect.
+     * relative to that root. Whenever a create outside a transaction finds the root missing, it creates the root as a
+     * persistent znode, which remains while the namespace is empty. Closing the view has no effect.
      *
      * @param path the new root, relative to the root of this client
      */

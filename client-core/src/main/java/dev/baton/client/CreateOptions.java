@@ -75,7 +75,10 @@ public final class CreateOptions {
         return with(v -> v.ttl = ttl);
     }
 
-    /** Creates any missing parents, as containers with the ACL from the client's {@link AclProvider}. */
+    /**
+     * Creates any missing parents, as containers with the ACL from the client's {@link AclProvider}. A missing chroot or
+     * namespace is created as a persistent znode.
+     */
     public CreateOptions withParents() {
         return with(v -> v.parents = true);
     }

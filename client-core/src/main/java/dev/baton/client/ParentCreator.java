@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Parents are created as containers, which the server deletes once their last child is gone. If that happens before
  * the znode is created, the procedure starts over. Servers older than ZooKeeper 3.5.3 have no containers and get
- * persistent parents. All paths are server paths, so a missing chroot is created too.
+ * persistent parents.
+ *
+ * <p>All paths are server paths, so a missing chroot or namespace is created too. It and its ancestors are persistent,
+ * because the application expects its root to remain while it is empty.
  *
  * <p>The client should not need permission to create a parent that already exists. But the server checks permissions
  * before existence, so after a permission error the client checks whether the parent exists.
@@ -40,6 +43,9 @@ final class ParentCreator {
         CompletableFuture<CreateResult> createOnce(String path, byte @Nullable [] data, CreateOptions options);
 
         CompletableFuture<Optional<Stat>> existsOnServer(String path);
+
+        /** Returns whether a znode is the root of the client or namespace, or an ancestor of that root. */
+        boolean containsRoot(String path);
     }
 
     ParentCreator(Requests requests, String path, byte @Nullable [] data, CreateOptions options) {
@@ -74,10 +80,11 @@ final class ParentCreator {
     }
 
     private void make(String parent, Runnable then) {
-        requests.createOnce(parent, null, CreateOptions.of(parentMode)).whenComplete((created, error) -> {
+        CreateMode mode = requests.containsRoot(parent) ? CreateMode.PERSISTENT : parentMode;
+        requests.createOnce(parent, null, CreateOptions.of(mode)).whenComplete((created, error) -> {
             if (error == null || error instanceof NodeExistsException) {
                 then.run();
-            } else if (error instanceof UnimplementedException && parentMode == CreateMode.CONTAINER) {
+            } else if (error instanceof UnimplementedException && mode == CreateMode.CONTAINER) {
                 parentMode = CreateMode.PERSISTENT;
                 make(parent, then);
             } else if (error instanceof NoAuthException) {

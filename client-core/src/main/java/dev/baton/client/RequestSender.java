@@ -51,7 +51,7 @@ final class RequestSender implements ParentCreator.Requests {
     private final Caller caller;
     private final BooleanSupplier abandoned;
 
-    /** Whether the namespace root is known to exist. Shared by all senders for the namespace. */
+    /** Whether the namespace root existed when a create last needed it. Shared by all senders for the namespace. */
     private final AtomicBoolean namespaceMade;
 
     /** Creates a sender for the user's requests. */
@@ -162,8 +162,7 @@ final class RequestSender implements ParentCreator.Requests {
         if (options.hasParents()) {
             return new ParentCreator(this, target, data, options).run();
         }
-        CompletableFuture<CreateResult> created = createOnce(target, data, options);
-        return namespaceMade.get() ? created : createdInNamespace(created, target, data, options);
+        return namespace().isEmpty() ? createOnce(target, data, options) : createInNamespace(target, data, options);
     }
 
     @Nullable
@@ -211,11 +210,17 @@ final class RequestSender implements ParentCreator.Requests {
     }
 
     /** Creates a znode in the namespace. If the namespace root turns out to be missing, creates it and retries. */
-    private CompletableFuture<CreateResult> createdInNamespace(
-            CompletableFuture<CreateResult> first, String target, byte @Nullable [] data, CreateOptions options) {
+    private CompletableFuture<CreateResult> createInNamespace(String target, byte @Nullable [] data, CreateOptions options) {
+        boolean madeBefore = namespaceMade.get();
+        CompletableFuture<CreateResult> first = createOnce(target, data, options);
         CompletableFuture<CreateResult> result = new CompletableFuture<>();
         first.whenComplete((created, error) -> {
-            if (error instanceof NoNodeException) {
+            // The root can disappear at any time: Curator, or a recipe outside the namespace, may have created it as
+            // a container. Clearing the flag also retries the creates of descendants that follow this one.
+            if (error instanceof NoNodeException && target.lastIndexOf('/') <= chroot.prefix().length()) {
+                namespaceMade.set(false);
+            }
+            if (error instanceof NoNodeException && !(madeBefore && namespaceMade.get())) {
                 makeNamespace().whenComplete((made, failure) -> {
                     if (failure == null) {
                         namespaceMade.set(true);
@@ -235,8 +240,12 @@ final class RequestSender implements ParentCreator.Requests {
     }
 
     private CompletableFuture<?> makeNamespace() {
-        CreateOptions asContainer = CreateOptions.of(CreateMode.CONTAINER);
-        return new ParentCreator(this, chroot.prefix(), null, asContainer).ensureExists();
+        return new ParentCreator(this, chroot.prefix(), null, CreateOptions.DEFAULT).ensureExists();
+    }
+
+    @Override
+    public boolean containsRoot(String server) {
+        return ZnodePath.isWithin(chroot.toServer(ZnodePath.ROOT), server);
     }
 
     /** Returns the stat of a znode by its server path, which may be part of the chroot. */

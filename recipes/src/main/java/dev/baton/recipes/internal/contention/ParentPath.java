@@ -317,7 +317,7 @@ final class ParentPath {
             return CompletableFuture.completedFuture(null);
         }
         // Only the topmost znode is created together with its missing parents. Those parents are part of the chroot or
-        // the namespace, so the client never deletes them.
+        // the namespace, so they are persistent and the client never deletes them.
         boolean top = level == nodes.size() - 1;
         CreateOptions options = top ? optionsOf(level).withParents() : optionsOf(level);
         CreateOptions fallback = top ? CreateOptions.DEFAULT.withParents() : CreateOptions.DEFAULT;

@@ -1,5 +1,6 @@
 package dev.baton.integration.client;
 
+import dev.baton.client.DeleteOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -95,6 +96,54 @@ class NamespacesIT {
         first.join();
         second.join();
         assertThat(calls.exists(root + "/p/1/2")).isPresent();
+    }
+
+    @Test
+    void aNamespaceOrChrootThatTheClientCreatedStaysWhileItIsEmpty() throws InterruptedException {
+        CreateOptions withParents = CreateOptions.DEFAULT.withParents();
+        BatonClient plain = client.namespace(root + "/plain");
+        plain.create("/x", null);
+        plain.delete("/x");
+        BatonClient outer = client.namespace(root + "/outer");
+        outer.namespace("/inner").create("/x", null);
+        outer.delete("/inner", DeleteOptions.DEFAULT.withChildren());
+        Mutex.on(client.namespace(root + "/lock"), "/x").acquire(SECONDS_30).release();
+        BatonClient parents = client.namespace(root + "/parents");
+        parents.create("/container/x", null, withParents);
+        parents.delete("/container/x");
+        try (BatonClient chrooted = BatonClient.connect(server.connectString() + root + "/chroot")) {
+            chrooted.create("/x", null, withParents);
+            chrooted.delete("/x");
+        }
+
+        await().atMost(SECONDS_30).until(() -> calls.exists(root + "/lock/x").isEmpty());
+        awaitRemovalOfContainers();
+
+        assertThat(calls.getChildren(root).names())
+                .containsExactlyInAnyOrder("plain", "outer", "lock", "parents", "chroot");
+        assertThat(parents.getChildren("/").names()).isEmpty();
+    }
+
+    @Test
+    void aNamespaceThatWasAContainerComesBackAndThenStays() {
+        calls.create(root + "/team", null, CreateOptions.of(CreateMode.CONTAINER)); // as Curator creates it
+        BatonClient view = client.namespace(root + "/team");
+        view.create("/x", null);
+        view.delete("/x");
+        await().atMost(SECONDS_30).until(() -> view.exists("/").isEmpty());
+
+        assertThat(view.createAsync("/x", null)).succeedsWithin(SECONDS_30);
+
+        view.delete("/x");
+        awaitRemovalOfContainers();
+        assertThat(view.exists("/")).isPresent();
+    }
+
+    /** Waits until the server has removed the containers that are empty now, and then their parents. */
+    private void awaitRemovalOfContainers() {
+        calls.create(root + "/marker/a/b/c", null, CreateOptions.DEFAULT.withParents());
+        calls.delete(root + "/marker/a/b/c");
+        await().atMost(SECONDS_30).until(() -> calls.exists(root + "/marker").isEmpty());
     }
 
     @Test
