@@ -11,7 +11,6 @@ import dev.baton.client.session.ScopedWatcher;
 import dev.baton.client.session.WatchUpdate;
 import dev.baton.client.transport.SessionDriver;
 import dev.baton.data.Acl;
-import dev.baton.data.CreateMode;
 import dev.baton.data.Stat;
 import dev.baton.data.WatcherType;
 import dev.baton.wire.op.CheckWatches;
@@ -210,14 +209,16 @@ final class RequestSender implements ParentCreator.Requests {
     }
 
     /** Creates a znode in the namespace. If the namespace root turns out to be missing, creates it and retries. */
-    private CompletableFuture<CreateResult> createInNamespace(String target, byte @Nullable [] data, CreateOptions options) {
+    private CompletableFuture<CreateResult> createInNamespace(
+            String target, byte @Nullable [] data, CreateOptions options) {
         boolean madeBefore = namespaceMade.get();
         CompletableFuture<CreateResult> first = createOnce(target, data, options);
         CompletableFuture<CreateResult> result = new CompletableFuture<>();
         first.whenComplete((created, error) -> {
             // The root can disappear at any time: Curator, or a recipe outside the namespace, may have created it as
             // a container. Clearing the flag also retries the creates of descendants that follow this one.
-            if (error instanceof NoNodeException && target.lastIndexOf('/') <= chroot.prefix().length()) {
+            if (error instanceof NoNodeException
+                    && target.lastIndexOf('/') <= chroot.prefix().length()) {
                 namespaceMade.set(false);
             }
             if (error instanceof NoNodeException && !(madeBefore && namespaceMade.get())) {

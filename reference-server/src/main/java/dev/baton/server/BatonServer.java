@@ -81,7 +81,6 @@ import org.slf4j.LoggerFactory;
 public final class BatonServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BatonServer.class);
     private static final long ANSWER_SECONDS_MAX = 30;
-    private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long BIND_RETRY_NANOS = 1_000_000_000;
 
     /**
@@ -171,7 +170,7 @@ public final class BatonServer implements AutoCloseable {
                     checked.dataDir().toAbsolutePath(),
                     Long.toHexString(recovered.lastZxid()),
                     recovered.tree().nodeCount(),
-                    (System.nanoTime() - begun) / NANOS_PER_MILLI);
+                    TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun));
             audit(options, AuditLog::started);
             if (checked.ensembleConfig().isEmpty()) {
                 await(eventLoop, () -> {

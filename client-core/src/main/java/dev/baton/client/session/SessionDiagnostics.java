@@ -1,13 +1,13 @@
 package dev.baton.client.session;
 
 import dev.baton.client.error.RequestDiagnostics;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Session details for error messages. The state machine updates them, and they are read when an exception is created.
  */
 final class SessionDiagnostics {
-    private static final long NANOS_PER_MILLI = 1_000_000L;
     private static final String OTHER_ENSEMBLE = "the address now belongs to another ensemble. To reject other"
             + " ensembles, set ensembleAuthName on the servers and send that name with the auth scheme 'ensemble'";
 
@@ -57,7 +57,7 @@ final class SessionDiagnostics {
 
     /** Warns if a server rejects a session that was in use too recently to have timed out. */
     void reportIfExpiredEarly(HostPort host, long silentNanos, SessionOutbox out) {
-        long silentMillis = silentNanos / NANOS_PER_MILLI;
+        long silentMillis = TimeUnit.NANOSECONDS.toMillis(silentNanos);
         // A follower reports activity to the leader with a delay, so expiry shortly before the timeout is normal.
         if (silentMillis < grantedMillis * 3L / 4) {
             out.add(SessionOutput.Trace.warn(
@@ -79,7 +79,7 @@ final class SessionDiagnostics {
                 sessionId,
                 askedMillis,
                 grantedMillis,
-                (nowNanos - sinceNanos) / NANOS_PER_MILLI,
+                TimeUnit.NANOSECONDS.toMillis(nowNanos - sinceNanos),
                 sendCount);
     }
 }

@@ -15,6 +15,7 @@ import dev.baton.wire.op.OpRequest;
 import dev.baton.wire.session.ConnectRequest;
 import dev.baton.wire.session.ConnectResponse;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -51,7 +52,6 @@ public final class SessionMachine {
     }
 
     private static final long NEVER = Keepalive.NEVER;
-    private static final long NANOS_PER_MILLI = 1_000_000L;
 
     private final SessionConfig config;
     private final HostCursor hosts;
@@ -181,7 +181,7 @@ public final class SessionMachine {
     /** Returns the negotiated session timeout, or the requested one while there is no session. */
     public long timeoutNanos() {
         return credentials.id() == 0 || keepalive.timeoutNanos() == 0
-                ? config.sessionTimeoutMillis() * NANOS_PER_MILLI
+                ? TimeUnit.MILLISECONDS.toNanos(config.sessionTimeoutMillis())
                 : keepalive.timeoutNanos();
     }
 
@@ -274,7 +274,7 @@ public final class SessionMachine {
         boolean resumed = credentials.opened(response, readOnly);
         connection.opened();
         operations.connected(readOnly);
-        long timeoutNanos = response.timeoutMillis() * NANOS_PER_MILLI;
+        long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(response.timeoutMillis());
         if (resumed) {
             // A server with different limits may grant a longer session timeout than the server that opened the
             // session, but a new leader would still use the original timeout. So keep the shorter of the two.
@@ -644,7 +644,7 @@ public final class SessionMachine {
         if (now >= keepalive.sessionDeadlineNanos()) {
             expireSession(
                     ConnectionStateReason.EXPIRED_LOCALLY,
-                    "no response within the session timeout of " + timeoutNanos() / NANOS_PER_MILLI
+                    "no response within the session timeout of " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos())
                             + " ms; last failure: " + connection.lastFailure(),
                     now,
                     out);

@@ -2,8 +2,6 @@ package dev.baton.server.driver;
 
 /** Allows a fixed number of log lines per second and counts the suppressed ones. Not thread-safe. */
 public final class LogRateLimiter {
-    private static final long SECOND_NANOS = 1_000_000_000L;
-
     private final int perSecond;
     private long windowStart;
     private int used;
@@ -17,7 +15,7 @@ public final class LogRateLimiter {
     /** Returns whether the next line may be written. */
     public boolean tryPass() {
         long now = System.nanoTime();
-        if (!begun || now - windowStart >= SECOND_NANOS) {
+        if (!begun || now - windowStart >= TimeUnit.SECONDS.toNanos(1)) {
             begun = true;
             windowStart = now;
             used = 0;

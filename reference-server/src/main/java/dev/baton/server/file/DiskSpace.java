@@ -3,6 +3,7 @@ package dev.baton.server.file;
 import dev.baton.server.storage.StorageListener;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
@@ -13,8 +14,7 @@ final class DiskSpace {
     /** The maximum interval between checks. The log thread also calls {@link #check} after each sync. */
     static final long INTERVAL_NANOS = 10_000_000_000L;
 
-    private static final long SECOND_NANOS = 1_000_000_000L;
-    private static final long SAMPLE_NANOS = 60 * SECOND_NANOS;
+    private static final long SAMPLE_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final int SAMPLES_MAX = 60;
     private static final int PERCENT = 100;
 
@@ -46,7 +46,7 @@ final class DiskSpace {
     /** Measures the free space, but at most once a second. */
     void check() {
         long now = clock.getAsLong();
-        if (measured && now - measuredNanos < SECOND_NANOS) {
+        if (measured && now - measuredNanos < TimeUnit.SECONDS.toNanos(1)) {
             return;
         }
         measured = true;
@@ -84,6 +84,6 @@ final class DiskSpace {
         long used = first.freeBytes() - free;
         return used <= 0 || now == first.nanos()
                 ? -1
-                : (long) (free * ((now - first.nanos()) / (double) SECOND_NANOS) / used);
+                : (long) (free * ((now - first.nanos()) / (double) TimeUnit.SECONDS.toNanos(1)) / used);
     }
 }

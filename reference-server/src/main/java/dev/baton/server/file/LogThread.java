@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +26,6 @@ final class LogThread implements AutoCloseable {
      * The number of bytes after which a batch is synced, so that the head of a long queue does not wait for its tail.
      */
     private static final int BATCH_BYTES_MAX = 4 << 20;
-
-    private static final long NANOS_PER_MILLI = 1_000_000;
 
     private final ConcurrentLinkedQueue<StorageOp[]> queue = new ConcurrentLinkedQueue<>();
     private final LogWriter writer;
@@ -170,7 +169,7 @@ final class LogThread implements AutoCloseable {
             return;
         }
         long now = clock.getAsLong();
-        long millis = (now - begunNanos) / NANOS_PER_MILLI;
+        long millis = TimeUnit.NANOSECONDS.toMillis(now - begunNanos);
         begunNanos = now;
         syncTimes.record(millis, now);
         if (millis >= slowSyncMillis && !abandoned) {

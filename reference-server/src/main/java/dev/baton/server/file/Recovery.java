@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,7 +40,6 @@ import org.slf4j.LoggerFactory;
 final class Recovery {
     private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
     private static final int SNAPSHOTS_TRIED_MAX = 100;
-    private static final long NANOS_PER_MILLI = 1_000_000;
 
     private final DataDir dir;
     private final FileStorageOptions options;
@@ -140,9 +140,9 @@ final class Recovery {
             new LogMarker(dir).update(Long.MAX_VALUE);
         }
         times = new StartTimes(
-                (System.nanoTime() - begun) / NANOS_PER_MILLI,
-                (loaded - begun) / NANOS_PER_MILLI,
-                (replayed - loaded) / NANOS_PER_MILLI,
+                TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun),
+                TimeUnit.NANOSECONDS.toMillis(loaded - begun),
+                TimeUnit.NANOSECONDS.toMillis(replayed - loaded),
                 logTxns);
         // With an "initialize" file, the operator declares that the directory is meant to be empty, so stop waiting for
         // data. The file applies to one start only.

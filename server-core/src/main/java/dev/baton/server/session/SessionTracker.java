@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,8 +25,6 @@ import org.jspecify.annotations.Nullable;
  * @protocol client-wire.md#8-sessions
  */
 public final class SessionTracker<C> {
-    private static final long NANOS_PER_MILLI = 1_000_000;
-
     private final long tickNanos;
     private final Map<Long, Session<C>> byId = new LinkedHashMap<>();
     private final TreeMap<Long, List<Session<C>>> buckets = new TreeMap<>();
@@ -34,7 +33,7 @@ public final class SessionTracker<C> {
     private int localCount;
 
     public SessionTracker(int tickMillis) {
-        tickNanos = tickMillis * NANOS_PER_MILLI;
+        tickNanos = TimeUnit.MILLISECONDS.toNanos(tickMillis);
     }
 
     /**
@@ -141,7 +140,7 @@ public final class SessionTracker<C> {
     }
 
     private long deadlineNanos(Session<C> session, long timeouts) {
-        long end = session.heardNanos + timeouts * session.timeoutMillis() * NANOS_PER_MILLI;
+        long end = session.heardNanos + timeouts * TimeUnit.MILLISECONDS.toNanos(session.timeoutMillis());
         return (Math.floorDiv(end, tickNanos) + 1) * tickNanos;
     }
 

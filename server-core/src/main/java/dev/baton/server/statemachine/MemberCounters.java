@@ -11,12 +11,11 @@ import dev.baton.server.zab.election.PeerState;
 import dev.baton.server.zab.log.Zxid;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Counts the messages that a member exchanges with other members, and measures the duration of each protocol step. */
 final class MemberCounters {
-    private static final long NANOS_PER_MILLI = 1_000_000;
-
     /**
      * Measures how long a voter takes to acknowledge a proposal. While the voter is behind, it samples one proposal at
      * a time and ignores the others.
@@ -73,13 +72,13 @@ final class MemberCounters {
         }
         boolean serves = phase == ZabPhase.BROADCAST;
         if (serves && !available) {
-            long millis = (nowNanos - unavailableSinceNanos) / NANOS_PER_MILLI;
+            long millis = TimeUnit.NANOSECONDS.toMillis(nowNanos - unavailableSinceNanos);
             unavailableMillis.record(millis);
             if (next == PeerState.LEADING) {
                 leaderUnavailableMillis.record(millis);
             } else {
                 (next == PeerState.FOLLOWING ? followerSyncMillis : observerSyncMillis)
-                        .record((nowNanos - syncSinceNanos) / NANOS_PER_MILLI);
+                        .record(TimeUnit.NANOSECONDS.toMillis(nowNanos - syncSinceNanos));
             }
         } else if (!serves && available) {
             unavailableSinceNanos = nowNanos;
@@ -91,7 +90,7 @@ final class MemberCounters {
         if (next == PeerState.LOOKING) {
             lookingCount++;
         } else if (role == PeerState.LOOKING) {
-            electionMillis.record((nowNanos - roleSinceNanos) / NANOS_PER_MILLI);
+            electionMillis.record(TimeUnit.NANOSECONDS.toMillis(nowNanos - roleSinceNanos));
         }
         role = next;
         roleSinceNanos = nowNanos;
@@ -123,7 +122,7 @@ final class MemberCounters {
             meter.awaitedSinceNanos = proposedNanos;
         }
         if (zxid >= meter.awaited) {
-            meter.millis.record((nowNanos - meter.awaitedSinceNanos) / NANOS_PER_MILLI);
+            meter.millis.record(TimeUnit.NANOSECONDS.toMillis(nowNanos - meter.awaitedSinceNanos));
             meter.awaited = AckMeter.NOTHING;
         }
     }
@@ -161,7 +160,7 @@ final class MemberCounters {
                         learner -> learner.serving() && !learner.observer() && !config.isVoter(learner.id())),
                 status.countLearners(learner -> learner.serving() && learner.observer()),
                 status.pendingSyncCount(),
-                role == PeerState.LEADING ? (nowNanos - roleSinceNanos) / NANOS_PER_MILLI : 0,
+                role == PeerState.LEADING ? TimeUnit.NANOSECONDS.toMillis(nowNanos - roleSinceNanos) : 0,
                 lookingCount,
                 status.snapshotSyncCount(),
                 status.logSyncCount(),

@@ -25,6 +25,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,40 +42,38 @@ final class MemberMonitor {
     private static final String CONNECTION_CLOSED = "connection closed";
     private static final String NO_ANSWER = "no answer";
     private static final String SYNCHRONIZING = "synchronizing";
-    private static final long NANOS_PER_MILLI = 1_000_000;
-    private static final long SECOND_NANOS = 1_000_000_000L;
     private static final long NEVER = Long.MAX_VALUE;
-    private static final long REPORT_INTERVAL_NANOS = 60 * SECOND_NANOS;
+    private static final long REPORT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     /** How long a member may be missing before it is reported. An election takes less time than this. */
-    private static final long GRACE_NANOS = SECOND_NANOS;
+    private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** How long a starting member waits before it reports a missing quorum, since the others may still be starting. */
-    private static final long START_GRACE_NANOS = 2 * SECOND_NANOS;
+    private static final long START_GRACE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** The time within which members that can reach each other are expected to elect a leader. */
-    private static final long ELECTION_NANOS_MAX = 10 * SECOND_NANOS;
+    private static final long ELECTION_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
     /**
      * How long a leader waits before it reports a member that it has never heard from, since that member is probably
      * still starting.
      */
-    private static final long JOIN_GRACE_NANOS = 10 * SECOND_NANOS;
+    private static final long JOIN_GRACE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** While there is no leader, how long after its last message a member is still considered reachable. */
-    private static final long RECENT_NANOS = 10 * SECOND_NANOS;
+    private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /**
      * How long a member may be silent during an election before it counts as down. Votes are resent at least once a
      * minute, so this allows for two missed ones.
      */
-    private static final long VOTE_SILENCE_NANOS_MAX = 130 * SECOND_NANOS;
+    private static final long VOTE_SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(130);
 
     /**
      * The minimum interval between the health checks that a learner runs when it is pinged. It is needed because client
      * syncs cause extra pings.
      */
-    private static final long SHARE_NANOS = SECOND_NANOS / 4;
+    private static final long SHARE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** The state of a member, and the reason if it is not known to be available. */
     private record Evidence(
@@ -159,7 +158,7 @@ final class MemberMonitor {
         this.self = context.self();
         this.exchange = new HealthExchange(context);
         // The leader pings at least twice per tick.
-        this.leaderSilenceNanos = Math.max(SECOND_NANOS, context.zabConfig.tickNanos() * 3 / 4);
+        this.leaderSilenceNanos = Math.max(TimeUnit.SECONDS.toNanos(1), context.zabConfig.tickNanos() * 3 / 4);
     }
 
     void start() {
@@ -443,12 +442,13 @@ final class MemberMonitor {
         ServerEvents.Synchronisation sync = learner == null || learner.sync() == null || !synced
                 ? null
                 : new ServerEvents.Synchronisation(
-                        learner.sync(), learner.missingCount(), learner.syncNanos() / NANOS_PER_MILLI);
+                        learner.sync(), learner.missingCount(), TimeUnit.NANOSECONDS.toMillis(learner.syncNanos()));
         peer.clearLost(context.nowNanos);
         trends.observed(member, State.RETURNED, 0);
         String address = addressOf(member);
         ServerEvents.Quorum quorum = quorum();
-        context.out.report(events -> events.memberReturned(member, address, lostNanos / NANOS_PER_MILLI, sync, quorum));
+        context.out.report(events ->
+                events.memberReturned(member, address, TimeUnit.NANOSECONDS.toMillis(lostNanos), sync, quorum));
     }
 
     private void reportNoLeader(long now) {
@@ -472,7 +472,7 @@ final class MemberMonitor {
                 reachable,
                 unreachable,
                 isQuorumReachable(),
-                (now - sinceNanos) / NANOS_PER_MILLI,
+                TimeUnit.NANOSECONDS.toMillis(now - sinceNanos),
                 !hasServed,
                 context.config.features().readOnlyMode());
         context.out.report(events -> events.noLeader(state));
@@ -567,7 +567,7 @@ final class MemberMonitor {
         long silentNanos = context.nowNanos - peer.heardNanos;
         return silentNanos < RECENT_NANOS
                 ? new Evidence(Presence.ANSWERING, null, null)
-                : Evidence.unknown("last heard from " + silentNanos / SECOND_NANOS + " s ago");
+                : Evidence.unknown("last heard from " + TimeUnit.NANOSECONDS.toSeconds(silentNanos) + " s ago");
     }
 
     private Evidence ofLearner(LearnerStatus learner) {
@@ -674,9 +674,11 @@ final class MemberMonitor {
                     evidence.presence(),
                     evidence.conditions(),
                     evidence.problem(),
-                    (context.nowNanos - Math.max(changedNanos, sinceNanos)) / NANOS_PER_MILLI,
+                    TimeUnit.NANOSECONDS.toMillis(context.nowNanos - Math.max(changedNanos, sinceNanos)),
                     learner == null ? ServerView.MemberStatus.NO_LAG : learner.lagCount(),
-                    learner == null ? ServerView.MemberStatus.NO_LAG : learner.lagNanos() / NANOS_PER_MILLI,
+                    learner == null
+                            ? ServerView.MemberStatus.NO_LAG
+                            : TimeUnit.NANOSECONDS.toMillis(learner.lagNanos()),
                     evidence.presence() == Presence.MISSING ? evidence.problem() : peer.lastProblem));
         }
         return members;

@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Deletes empty containers and expired TTL nodes. A pass starts at each interval, or earlier if they pile up, and
@@ -42,15 +43,13 @@ final class Reaper {
      */
     private static final int PASSES_PER_INTERVAL_MAX = 60;
 
-    private static final long NANOS_PER_MILLI = 1_000_000;
-    private static final long NANOS_PER_MINUTE = 60_000 * NANOS_PER_MILLI;
-    private static final long STEP_NANOS = 5 * NANOS_PER_MILLI;
+    private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long NEVER = Long.MAX_VALUE;
 
     /**
      * The maximum burst under a rate limit: one step may delete as many znodes as the limit allows in this much time.
      */
-    private static final long BURST_NANOS = 100 * NANOS_PER_MILLI;
+    private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final ReaperPolicy policy;
     private final ServerContext context;
@@ -112,7 +111,8 @@ final class Reaper {
         this.preparer = preparer;
         policy = context.config.reaper();
         stepDeletionsMax = policy.limitsRate()
-                ? (int) Math.min(STEP_ZNODES_MAX, Math.max(1, policy.perMinuteMax() * BURST_NANOS / NANOS_PER_MINUTE))
+                ? (int) Math.min(
+                        STEP_ZNODES_MAX, Math.max(1, policy.perMinuteMax() * BURST_NANOS / TimeUnit.MINUTES.toNanos(1)))
                 : STEP_ZNODES_MAX;
         inFlightMax = Math.max(1, context.limits.proposalCountMax() / 2);
         inFlightCharsMax = Math.max(1, context.limits.proposalBytesMax() / 8);
@@ -129,7 +129,7 @@ final class Reaper {
     }
 
     private void scheduleNextPass() {
-        long intervalNanos = policy.checkIntervalMillis() * NANOS_PER_MILLI;
+        long intervalNanos = TimeUnit.MILLISECONDS.toNanos(policy.checkIntervalMillis());
         nextPassNanos = context.nowNanos + intervalNanos;
         earliestPassNanos = context.nowNanos + intervalNanos / PASSES_PER_INTERVAL_MAX;
         lowestBytes = context.tree.reapCandidateBytes();
@@ -203,7 +203,7 @@ final class Reaper {
         }
         if (isInPass() && now >= nextStepNanos) {
             int deleted = step(stepDeletionsMax);
-            long rateNanos = policy.limitsRate() ? deleted * NANOS_PER_MINUTE / policy.perMinuteMax() : 0;
+            long rateNanos = policy.limitsRate() ? TimeUnit.MINUTES.toNanos(deleted) / policy.perMinuteMax() : 0;
             // Schedule the next step relative to when this one was due, so that delays in the event loop don't lower
             // the deletion rate.
             nextStepNanos = Math.max(nextStepNanos + Math.max(STEP_NANOS, rateNanos), now + 1);
@@ -298,9 +298,9 @@ final class Reaper {
      * hypervisor sets the wall clock forward by hours, clients then still have time to renew their TTL nodes.
      */
     private void advanceReapMillis() {
-        long passedMillis = (context.nowNanos - reapMillisNanos) / NANOS_PER_MILLI;
+        long passedMillis = TimeUnit.NANOSECONDS.toMillis(context.nowNanos - reapMillisNanos);
         reapMillis = Math.min(context.wallMillis, reapMillis + passedMillis + passedMillis / 4);
-        reapMillisNanos += passedMillis * NANOS_PER_MILLI;
+        reapMillisNanos += TimeUnit.MILLISECONDS.toNanos(passedMillis);
     }
 
     /** Reports deletions once per pass or interval. One line per step would flood the log. */

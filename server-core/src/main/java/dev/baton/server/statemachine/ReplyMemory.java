@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +36,6 @@ final class ReplyMemory {
     /** A cached child list that is not read is evicted after one to two of these intervals. */
     private static final long SWEEP_NANOS = 30_000_000_000L;
 
-    private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long NEVER = Long.MAX_VALUE;
 
     private static final class Pool {
@@ -286,7 +286,8 @@ final class ReplyMemory {
     }
 
     private boolean makeRoom(Pool pool, long bytes) {
-        long stalledSince = context.nowNanos - context.config.sessions().tickMillis() * NANOS_PER_MILLI / 2;
+        long stalledSince = context.nowNanos
+                - TimeUnit.MILLISECONDS.toNanos(context.config.sessions().tickMillis()) / 2;
         for (ClientChannel holder : List.copyOf(holders)) {
             boolean holds = (pool == large ? holder.largeBytes : backlogOf(holder)) > 0;
             if (holds && holder.progressNanos <= stalledSince && !pool.fits(bytes)) {

@@ -17,12 +17,11 @@ import dev.baton.wire.op.OpCode;
 import dev.baton.wire.op.OpRequest;
 import dev.baton.wire.session.ConnectResponse;
 import dev.baton.wire.session.FrameLimits;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Writes frames to client channels, counts them, and enforces the limits on unsent bytes. */
 final class ReplyWriter implements ClientConnection.EventWriter {
-    private static final long NANOS_PER_MILLI = 1_000_000;
-
     private final ServerContext context;
     private final Handlers handlers;
     private final ReplyMemory memory;
@@ -220,7 +219,7 @@ final class ReplyWriter implements ClientConnection.EventWriter {
         connection.lastOp = op;
         connection.lastXid = xid;
         connection.lastZxid = zxid;
-        connection.lastResponseMillis = context.nowNanos / NANOS_PER_MILLI;
+        connection.lastResponseMillis = TimeUnit.NANOSECONDS.toMillis(context.nowNanos);
     }
 
     private void sent(ClientConnection connection, int length, boolean admittedLarge) {

@@ -16,12 +16,11 @@ import dev.baton.server.zab.ZabPhase;
 import dev.baton.server.zab.ZabStatus;
 import dev.baton.server.zab.election.PeerState;
 import dev.baton.server.zab.log.ZxidRanges;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The state that all parts of a server share. Only {@link Server} changes the time, the role and the mode. */
 final class ServerContext implements EnsembleView {
-    private static final long NANOS_PER_MILLI = 1_000_000;
-
     final ServerConfig config;
     final ServerLimits limits;
     final ZabConfig zabConfig;
@@ -109,7 +108,7 @@ final class ServerContext implements EnsembleView {
     }
 
     long uptimeMillis() {
-        return (nowNanos - startNanos) / NANOS_PER_MILLI;
+        return TimeUnit.NANOSECONDS.toMillis(nowNanos - startNanos);
     }
 
     /** Returns whether this server serves reads and writes. */

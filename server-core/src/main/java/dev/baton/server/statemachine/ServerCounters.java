@@ -5,14 +5,12 @@ import dev.baton.server.tree.DataTree;
 import java.util.ArrayDeque;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /** Counters maintained by the server thread. */
 final class ServerCounters {
     private static final int DIGESTS_MAX = 1_024;
     private static final int DIGEST_INTERVAL_MASK = 127;
-
-    private static final long NANOS_PER_MILLI = 1_000_000;
-    private static final long NANOS_PER_MICRO = 1_000;
 
     long readCount;
     long writeCount;
@@ -74,8 +72,8 @@ final class ServerCounters {
      */
     void answered(boolean update, long nanos) {
         latency.record(nanos);
-        (update ? updateMillis : readMillis).record(nanos / NANOS_PER_MILLI);
-        (update ? sampledWriteMicros : sampledReadMicros).record(nanos / NANOS_PER_MICRO);
+        (update ? updateMillis : readMillis).record(TimeUnit.NANOSECONDS.toMillis(nanos));
+        (update ? sampledWriteMicros : sampledReadMicros).record(TimeUnit.NANOSECONDS.toMicros(nanos));
     }
 
     /** Records the number of watchers that receive an event. */
@@ -190,8 +188,9 @@ final class ServerCounters {
         }
 
         ServerView.Latency view() {
-            double avgMillis = count == 0 ? 0 : (double) sumNanos / count / NANOS_PER_MILLI;
-            return new ServerView.Latency(minNanos / NANOS_PER_MILLI, avgMillis, maxNanos / NANOS_PER_MILLI);
+            double avgMillis = count == 0 ? 0 : (double) sumNanos / count / TimeUnit.MILLISECONDS.toNanos(1);
+            return new ServerView.Latency(
+                    TimeUnit.NANOSECONDS.toMillis(minNanos), avgMillis, TimeUnit.NANOSECONDS.toMillis(maxNanos));
         }
     }
 

@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -345,8 +346,6 @@ public final class ServerView {
     /** The digest of the tree at a zxid. */
     public record ZxidDigest(long zxid, long digest) {}
 
-    private static final long NANOS_PER_MILLI = 1_000_000;
-
     private final ServerContext context;
     private final ClientService service;
     private final MemberMonitor monitor;
@@ -539,7 +538,7 @@ public final class ServerView {
                     connection.lastXid,
                     connection.lastZxid,
                     connection.lastResponseMillis,
-                    connection.lastLatencyNanos / NANOS_PER_MILLI,
+                    TimeUnit.NANOSECONDS.toMillis(connection.lastLatencyNanos),
                     connection.latency.view()));
         }
         return all;

@@ -6,14 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Expires sessions that have timed out. In an ensemble, only the leader's clock counts, and learners report session
  * activity to the leader. Local sessions expire by their own member's clock.
  */
 final class SessionExpirer {
-    private static final long NANOS_PER_MILLI = 1_000_000;
-
     private final ServerContext context;
     private final Proposer proposer;
     private final TxnPreparer preparer;
@@ -95,8 +94,8 @@ final class SessionExpirer {
     List<ServerView.ExpiryBucket> buckets() {
         TreeMap<Long, TreeSet<Long>> byDeadline = new TreeMap<>();
         for (Session<ClientConnection> session : context.sessions.all()) {
-            long millis =
-                    context.wallMillis + (context.sessions.deadlineNanos(session) - context.nowNanos) / NANOS_PER_MILLI;
+            long millis = context.wallMillis
+                    + TimeUnit.NANOSECONDS.toMillis(context.sessions.deadlineNanos(session) - context.nowNanos);
             byDeadline.computeIfAbsent(millis, key -> new TreeSet<>()).add(session.id());
         }
         List<ServerView.ExpiryBucket> buckets = new ArrayList<>(byDeadline.size());
@@ -105,11 +104,11 @@ final class SessionExpirer {
     }
 
     private long lateNanos() {
-        return context.config.sessions().tickMillis() * NANOS_PER_MILLI / 2;
+        return TimeUnit.MILLISECONDS.toNanos(context.config.sessions().tickMillis()) / 2;
     }
 
     private long graceNanos() {
-        return context.config.sessions().tickMillis() * NANOS_PER_MILLI / 8;
+        return TimeUnit.MILLISECONDS.toNanos(context.config.sessions().tickMillis()) / 8;
     }
 
     private static boolean isHeldBack(Session<ClientConnection> session) {

@@ -4,6 +4,7 @@ import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.tree.TreeSnapshotter;
 import dev.baton.server.verify.Verify;
 import dev.baton.server.zab.StorageOp;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,12 +14,11 @@ import org.jspecify.annotations.Nullable;
  * @protocol storage.md#6-fuzzy-snapshots-recovery
  */
 final class SnapshotScheduler {
-    private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long NEVER = Long.MAX_VALUE;
     private static final int SHARE_STEPS = 1000;
 
     /** The delay before retrying a failed snapshot. */
-    private static final long RETRY_NANOS = 10_000 * NANOS_PER_MILLI;
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final SnapshotPolicy policy;
     private final ServerContext context;
@@ -82,7 +82,7 @@ final class SnapshotScheduler {
     void run() {
         if (context.nowNanos >= nextPurgeNanos) {
             context.out.add(new StorageOp.Purge(policy.retainCount()));
-            nextPurgeNanos = context.nowNanos + policy.purgeIntervalMillis() * NANOS_PER_MILLI;
+            nextPurgeNanos = context.nowNanos + TimeUnit.MILLISECONDS.toNanos(policy.purgeIntervalMillis());
         }
         if (context.nowNanos >= retryNanos) {
             retryNanos = NEVER;
@@ -169,7 +169,7 @@ final class SnapshotScheduler {
         if (ok) {
             lastZxid = zxid;
             context.counters.snapshotCount++;
-            context.counters.snapshotMillis.record((context.nowNanos - begunNanos) / NANOS_PER_MILLI);
+            context.counters.snapshotMillis.record(TimeUnit.NANOSECONDS.toMillis(context.nowNanos - begunNanos));
         } else {
             retryNanos = context.nowNanos + RETRY_NANOS;
         }

@@ -14,6 +14,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,8 +44,6 @@ public final class Trends {
      * displace correct ones.
      */
     private static final long AHEAD_MILLIS_MAX = 60_000;
-
-    private static final long NANOS_PER_MILLI = 1_000_000;
 
     /** One member's samples and state changes, oldest first. */
     public record Member(long id, List<Sample> samples, List<StateChange> changes) {}
@@ -88,7 +87,8 @@ public final class Trends {
         ServerView.Summary writes = context.counters.sampledWriteMicros.view();
         context.counters.sampledReadMicros.reset();
         context.counters.sampledWriteMicros.reset();
-        long millis = (context.nowNanos - (last == null ? context.startNanos : sampledNanos)) / NANOS_PER_MILLI;
+        long millis =
+                TimeUnit.NANOSECONDS.toMillis(context.nowNanos - (last == null ? context.startNanos : sampledNanos));
         sampledNanos = context.nowNanos;
         SortedMap<Long, Long> lags = new TreeMap<>();
         zab.status().learners().forEach(learner -> lags.put(learner.id(), learner.lagCount()));
@@ -131,7 +131,7 @@ public final class Trends {
      * learner that loses its leader may itself be the cause.
      */
     void observed(long member, State observed, long agoNanos) {
-        long since = context.wallMillis - agoNanos / NANOS_PER_MILLI;
+        long since = context.wallMillis - TimeUnit.NANOSECONDS.toMillis(agoNanos);
         StateChange change = new StateChange(member, since, observed, RoleChange.NO_LEADER);
         if (add(change) && context.isLeading()) {
             pass(change, member);

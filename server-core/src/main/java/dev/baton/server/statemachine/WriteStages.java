@@ -10,6 +10,7 @@ import dev.baton.wire.op.SetData;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Breaks the latency of a write down into stages. Each turn of the event loop records how far the log has grown and how
@@ -20,8 +21,6 @@ final class WriteStages {
     static final long SLOW_NANOS = 1_000_000_000L;
 
     private static final int PATH_CHARS_MAX = 1_024;
-    private static final long NANOS_PER_MILLI = 1_000_000;
-    private static final long NANOS_PER_MICRO = 1_000;
 
     /** The time at which the transaction log reached a zxid, either by appending it or by making it durable. */
     private record Mark(long zxid, long nanos) {}
@@ -99,10 +98,10 @@ final class WriteStages {
         long total = now - write.sinceNanos;
         long inLog = Math.max(write.proposedNanos, appended.reached(zxid, now));
         long onDisk = Math.max(inLog, durable.reached(zxid, now));
-        queueMicros.record((write.proposedNanos - write.sinceNanos) / NANOS_PER_MICRO);
-        leaderMicros.record((inLog - write.proposedNanos) / NANOS_PER_MICRO);
-        logMicros.record((onDisk - inLog) / NANOS_PER_MICRO);
-        quorumMicros.record((now - onDisk) / NANOS_PER_MICRO);
+        queueMicros.record(TimeUnit.NANOSECONDS.toMicros(write.proposedNanos - write.sinceNanos));
+        leaderMicros.record(TimeUnit.NANOSECONDS.toMicros(inLog - write.proposedNanos));
+        logMicros.record(TimeUnit.NANOSECONDS.toMicros(onDisk - inLog));
+        quorumMicros.record(TimeUnit.NANOSECONDS.toMicros(now - onDisk));
         if (total < SLOW_NANOS) {
             return;
         }
@@ -110,11 +109,11 @@ final class WriteStages {
                 request.op(),
                 shortened(pathOf(request)),
                 sessionId,
-                total / NANOS_PER_MILLI,
-                (write.proposedNanos - write.sinceNanos) / NANOS_PER_MILLI,
-                (inLog - write.proposedNanos) / NANOS_PER_MILLI,
-                (onDisk - inLog) / NANOS_PER_MILLI,
-                (now - onDisk) / NANOS_PER_MILLI,
+                TimeUnit.NANOSECONDS.toMillis(total),
+                TimeUnit.NANOSECONDS.toMillis(write.proposedNanos - write.sinceNanos),
+                TimeUnit.NANOSECONDS.toMillis(inLog - write.proposedNanos),
+                TimeUnit.NANOSECONDS.toMillis(onDisk - inLog),
+                TimeUnit.NANOSECONDS.toMillis(now - onDisk),
                 membersBehind(now));
         context.out.report(events -> events.slowWrite(slow));
     }

@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * protocol does not depend on this class.
  */
 final class WaitReporter {
-    private static final long SECOND = 1_000_000_000;
     private static final long NOT_WAITING = Long.MIN_VALUE;
     private static final String RUNBOOK = "See 'No quorum' in the runbook.";
 
@@ -242,7 +242,8 @@ final class WaitReporter {
         String unlimited = waited + ", and there is no time limit. ";
         return switch (wait.cause()) {
             case UNHEARD ->
-                waited + ", which may have data. It waits at most " + context.config.emptyStartWaitNanos() / SECOND
+                waited + ", which may have data. It waits at most "
+                        + TimeUnit.NANOSECONDS.toSeconds(context.config.emptyStartWaitNanos())
                         + " s after its start, and then starts a new ensemble without data. To stop waiting"
                         + " sooner, start " + name(awaited) + ".";
             case LOST_DATA ->
@@ -304,7 +305,7 @@ final class WaitReporter {
     }
 
     private long waitedSeconds() {
-        return (context.nowNanos() - since) / SECOND;
+        return TimeUnit.NANOSECONDS.toSeconds(context.nowNanos() - since);
     }
 
     private static String name(Collection<Long> members) {

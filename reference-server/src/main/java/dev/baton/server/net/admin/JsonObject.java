@@ -2,19 +2,16 @@ package dev.baton.server.net.admin;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The fields of a JSON object, in order. Values are strings, numbers, booleans, null, objects and lists. */
+/** The fields of a JSON object, in order. Values are strings, numbers, booleans, null, objects, maps and lists. */
 public final class JsonObject {
     private static final JsonFactory FACTORY = new JsonFactory();
 
@@ -34,37 +31,9 @@ public final class JsonObject {
 
     /** Parses the output of {@link #toBytes}. */
     static JsonObject parse(byte[] json) throws IOException {
-        try (JsonParser in = FACTORY.createParser(json)) {
-            if (in.nextToken() == JsonToken.START_OBJECT && read(in) instanceof JsonObject object) {
-                return object;
-            }
-            throw new IOException("expected a JSON object");
-        }
-    }
-
-    private static @Nullable Object read(JsonParser in) throws IOException {
-        return switch (in.currentToken()) {
-            case START_OBJECT -> {
-                JsonObject object = new JsonObject();
-                while (in.nextToken() != JsonToken.END_OBJECT) {
-                    String name = in.currentName();
-                    in.nextToken();
-                    object.with(name, read(in));
-                }
-                yield object;
-            }
-            case START_ARRAY -> {
-                List<@Nullable Object> list = new ArrayList<>();
-                while (in.nextToken() != JsonToken.END_ARRAY) {
-                    list.add(read(in));
-                }
-                yield list;
-            }
-            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> in.getNumberValue();
-            case VALUE_TRUE, VALUE_FALSE -> in.getBooleanValue();
-            case VALUE_NULL -> null;
-            default -> in.getText();
-        };
+        JsonObject object = new JsonObject();
+        object.members.putAll(JsonReader.readObject(new ByteArrayInputStream(json)));
+        return object;
     }
 
     /** Returns the JSON encoding, with line breaks for readability in a terminal. */
@@ -83,9 +52,11 @@ public final class JsonObject {
         if (value == null) {
             out.writeNull();
         } else if (value instanceof JsonObject object) {
+            write(object.members, out);
+        } else if (value instanceof Map<?, ?> map) {
             out.writeStartObject();
-            for (Map.Entry<String, @Nullable Object> member : object.members.entrySet()) {
-                out.writeFieldName(member.getKey());
+            for (Map.Entry<?, ?> member : map.entrySet()) {
+                out.writeFieldName(member.getKey().toString());
                 write(member.getValue(), out);
             }
             out.writeEndObject();

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * this member serves clients again. Confined to the event loop.
  */
 public final class LeaderMoves implements ServerEvents {
-    private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long ANSWER_SECONDS_MAX = 30;
 
     /** The target of a forwarded transfer request that leaves the choice of follower to the leader. */
@@ -142,7 +141,7 @@ public final class LeaderMoves implements ServerEvents {
         }
         running = null;
         if (move.to() == ANY ? leader != move.from() : leader == move.to()) {
-            long millis = (System.nanoTime() - move.beganNanos()) / NANOS_PER_MILLI;
+            long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - move.beganNanos());
             move.result().complete(new Moved(move.from(), leader, millis));
         } else {
             move.result()

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Collects the server's metrics for {@code monitor}, {@code mntr} and Prometheus. Their names and meanings match Apache
@@ -19,8 +20,6 @@ import java.util.TreeMap;
  * lists them.
  */
 final class Monitor {
-    private static final long MILLIS_PER_SECOND = 1000;
-
     private static final Map<WatchEventType, String> WATCH_COUNTS = new TreeMap<>(Map.of(
             WatchEventType.NODE_CREATED, "node_created_watch_count",
             WatchEventType.NODE_DELETED, "node_deleted_watch_count",
@@ -259,12 +258,13 @@ final class Monitor {
         if (files.certificateExpires() != null) {
             own.add(Metric.gauge(
                     "baton_certificate_expiry_seconds",
-                    files.certificateExpires().getEpochSecond() - files.readMillis() / MILLIS_PER_SECOND));
+                    files.certificateExpires().getEpochSecond() - TimeUnit.MILLISECONDS.toSeconds(files.readMillis())));
         }
         if (files.lastSnapshot() != null) {
             own.add(Metric.gauge(
                     "baton_snapshot_age_seconds",
-                    Math.max(0, files.readMillis() - files.lastSnapshot().wallMillis()) / MILLIS_PER_SECOND));
+                    TimeUnit.MILLISECONDS.toSeconds(Math.max(
+                            0, files.readMillis() - files.lastSnapshot().wallMillis()))));
         }
         return own;
     }

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /**
@@ -30,7 +31,6 @@ final class ProcessCommands {
             "user.home",
             "user.dir");
     private static final int MIB = 1 << 20;
-    private static final long MILLIS_PER_SECOND = 1000;
 
     /** Matches the names of system properties whose values are, or could be, secrets. */
     private static final Pattern SECRET =
@@ -111,7 +111,7 @@ final class ProcessCommands {
         FileFacts.Snapshot last = files.lastSnapshot();
         return new JsonObject()
                 .with("zxid", last == null ? "-1" : Long.toHexString(last.zxid()))
-                .with("timestamp", last == null ? -1 : last.wallMillis() / MILLIS_PER_SECOND);
+                .with("timestamp", last == null ? -1 : TimeUnit.MILLISECONDS.toSeconds(last.wallMillis()));
     }
 
     /** Lists digests of the data tree at earlier zxids, so that operators can compare servers. */

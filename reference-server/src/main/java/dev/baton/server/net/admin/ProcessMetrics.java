@@ -25,8 +25,6 @@ import org.jspecify.annotations.Nullable;
  * this class uses the names that dashboards expect.
  */
 final class ProcessMetrics {
-    private static final double MILLIS_PER_SECOND = 1000.0;
-    private static final double NANOS_PER_SECOND = 1e9;
     private static final long BYTES_PER_KIB = 1024;
     private static final Path STATUS = Path.of("/proc/self/status");
 
@@ -90,8 +88,7 @@ final class ProcessMetrics {
                     .labelled("pool", pool.getName()));
         }
         for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
-            Metric.Total total =
-                    new Metric.Total(collector.getCollectionCount(), collector.getCollectionTime() / MILLIS_PER_SECOND);
+            Metric.Total total = new Metric.Total(collector.getCollectionCount(), collector.getCollectionTime() / 1e3);
             out.add(Metric.total("jvm_gc_collection_seconds", total).labelled("gc", collector.getName()));
         }
     }
@@ -112,9 +109,9 @@ final class ProcessMetrics {
     private static void addProcess(List<Metric> out) {
         RuntimeMXBean runtime = ManagementFactory.getRuntimeMXBean();
         out.add(Metric.gauge("jvm_info", 1).labelled("version", runtime.getVmVersion()));
-        out.add(Metric.gauge("process_start_time_seconds", runtime.getStartTime() / MILLIS_PER_SECOND));
+        out.add(Metric.gauge("process_start_time_seconds", runtime.getStartTime() / 1e3));
         if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
-            out.add(Metric.counter("process_cpu_seconds_total", unix.getProcessCpuTime() / NANOS_PER_SECOND));
+            out.add(Metric.counter("process_cpu_seconds_total", unix.getProcessCpuTime() / 1e9));
             out.add(Metric.gauge("process_open_fds", unix.getOpenFileDescriptorCount()));
             out.add(Metric.gauge("process_max_fds", unix.getMaxFileDescriptorCount()));
             out.add(Metric.gauge("process_virtual_memory_bytes", unix.getCommittedVirtualMemorySize()));

@@ -7,7 +7,6 @@ import java.util.List;
 
 /** Prints what happens, one line at a time, and measures the time of each hand-over. */
 final class Story {
-    private static final double NANOS_PER_MILLI = 1e6;
 
     private final PrintStream out;
     private final long startNanos = System.nanoTime();
@@ -21,7 +20,7 @@ final class Story {
     }
 
     synchronized void tell(String who, String what) {
-        out.printf("%7.1f ms  %-6s %s%n", (System.nanoTime() - startNanos) / NANOS_PER_MILLI, who, what);
+        out.printf("%7.1f ms  %-6s %s%n", (System.nanoTime() - startNanos) / 1e6, who, what);
     }
 
     /** Records that a worker has acquired the lock. */
@@ -29,8 +28,7 @@ final class Story {
         String handOver = "as the first holder";
         if (free) {
             long nanos = System.nanoTime() - freeSinceNanos;
-            handOver =
-                    String.format("%.1f ms after the %s", nanos / NANOS_PER_MILLI, freedByRelease ? "release" : "cut");
+            handOver = String.format("%.1f ms after the %s", nanos / 1e6, freedByRelease ? "release" : "cut");
             if (freedByRelease) {
                 handOversNanos.add(nanos);
             }
@@ -64,8 +62,6 @@ final class Story {
         Collections.sort(sorted);
         return String.format(
                 "%d, median %.1f ms, worst %.1f ms",
-                sorted.size(),
-                sorted.get(sorted.size() / 2) / NANOS_PER_MILLI,
-                sorted.get(sorted.size() - 1) / NANOS_PER_MILLI);
+                sorted.size(), sorted.get(sorted.size() / 2) / 1e6, sorted.get(sorted.size() - 1) / 1e6);
     }
 }

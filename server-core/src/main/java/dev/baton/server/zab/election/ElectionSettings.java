@@ -23,11 +23,12 @@ public record ElectionSettings(
         NEVER
     }
 
-    private static final long MILLI = 1_000_000;
-
     /** The default settings. Apache ZooKeeper has the same, except that it backs off to a minute. */
-    public static final ElectionSettings DEFAULTS =
-            new ElectionSettings(200 * MILLI, 200 * MILLI, 2_000 * MILLI, EmptyStart.QUORUM);
+    public static final ElectionSettings DEFAULTS = new ElectionSettings(
+            TimeUnit.MILLISECONDS.toNanos(200),
+            TimeUnit.MILLISECONDS.toNanos(200),
+            TimeUnit.SECONDS.toNanos(2),
+            EmptyStart.QUORUM);
 
     public ElectionSettings {
         if (finalizeWaitNanos < 0 || resendMinNanos <= 0 || resendMaxNanos < resendMinNanos) {

@@ -3,6 +3,7 @@ package dev.baton.cli.net;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
 import dev.baton.client.AuthInfo;
+import dev.baton.server.net.admin.JsonReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -128,7 +129,7 @@ public record AdminClient(
                     status < HttpURLConnection.HTTP_BAD_REQUEST ? http.getInputStream() : http.getErrorStream();
             Map<String, @Nullable Object> answer;
             try (InputStream in = body == null ? InputStream.nullInputStream() : body) {
-                answer = Json.readObject(in);
+                answer = JsonReader.readObject(in);
             }
             Object error = answer.get("error");
             if (error != null || status >= HttpURLConnection.HTTP_BAD_REQUEST) {

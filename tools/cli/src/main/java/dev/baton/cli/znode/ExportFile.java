@@ -3,12 +3,12 @@ package dev.baton.cli.znode;
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
-import dev.baton.cli.net.Json;
 import dev.baton.cli.output.OutputFormat;
 import dev.baton.cli.output.Printer;
 import dev.baton.data.Acl;
 import dev.baton.data.Stat;
 import dev.baton.server.backup.ZnodeState;
+import dev.baton.server.net.admin.JsonReader;
 import dev.baton.server.tree.SequenceCounter;
 import dev.baton.server.tree.ZnodeLifetime;
 import dev.baton.wire.path.ZnodePath;
@@ -132,7 +132,7 @@ public final class ExportFile {
                     throw new IllegalArgumentException("the file is truncated: its end marker is missing");
                 }
                 Map<String, @Nullable Object> object =
-                        Json.readObject(new ByteArrayInputStream(line.getBytes(StandardCharsets.UTF_8)));
+                        JsonReader.readObject(new ByteArrayInputStream(line.getBytes(StandardCharsets.UTF_8)));
                 if (!object.containsKey(COMPLETE)) {
                     return znodeOf(object);
                 }

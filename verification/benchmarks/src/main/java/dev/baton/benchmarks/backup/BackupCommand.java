@@ -31,7 +31,6 @@ public final class BackupCommand implements Callable<Integer> {
     private static final double RATIO_MAX = 1.25;
     private static final int TOO_SLOW = 3;
     private static final int P99 = 99;
-    private static final double NANOS_PER_MILLI = 1e6;
 
     @Spec
     CommandSpec spec = CommandSpec.create();
@@ -89,7 +88,7 @@ public final class BackupCommand implements Callable<Integer> {
     }
 
     private double p99(PacedWrites load) {
-        return load.run(writes, Duration.ofSeconds(seconds)).getValueAtPercentile(P99) / NANOS_PER_MILLI;
+        return load.run(writes, Duration.ofSeconds(seconds)).getValueAtPercentile(P99) / 1e6;
     }
 
     private static double median(List<Double> values) {

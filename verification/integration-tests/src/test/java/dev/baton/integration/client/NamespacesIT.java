@@ -1,6 +1,5 @@
 package dev.baton.integration.client;
 
-import dev.baton.client.DeleteOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -8,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
 import dev.baton.client.CreateOptions;
+import dev.baton.client.DeleteOptions;
 import dev.baton.client.Transaction;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.event.ListenerRegistration;

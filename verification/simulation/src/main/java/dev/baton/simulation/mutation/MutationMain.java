@@ -26,7 +26,6 @@ public final class MutationMain {
     private record Outcome(Mutation mutation, boolean found, String rule, String seed, double seconds) {}
 
     private static final Pattern FAILED = Pattern.compile("FAILED (\\S+) seed (-?\\d+), step (\\d+)");
-    private static final double NANOS_PER_SECOND = 1e9;
 
     private final Path repository;
     private final String classPath;
@@ -144,7 +143,7 @@ public final class MutationMain {
                 .redirectOutput(output.toFile())
                 .start();
         process.waitFor();
-        double took = (System.nanoTime() - begun) / NANOS_PER_SECOND;
+        double took = (System.nanoTime() - begun) / 1e9;
         Matcher failed = FAILED.matcher(Files.readString(output, StandardCharsets.UTF_8));
         return failed.find()
                 ? new Outcome(mutation, true, failed.group(1), failed.group(2), took)

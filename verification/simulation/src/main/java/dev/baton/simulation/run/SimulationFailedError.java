@@ -7,7 +7,6 @@ import java.util.List;
 /** Thrown when a run fails. Says where it failed and how to reproduce it. */
 public final class SimulationFailedError extends AssertionError {
     private static final long serialVersionUID = 1L;
-    private static final double NANOS_PER_MILLI = 1e6;
 
     private final long seed;
     private final Mode mode;
@@ -15,7 +14,7 @@ public final class SimulationFailedError extends AssertionError {
     private final String rule;
 
     SimulationFailedError(long seed, Mode mode, long step, long nanos, List<Fault> faults, Throwable cause) {
-        super(String.format("seed %d, step %d, at %.3f ms: %s", seed, step, nanos / NANOS_PER_MILLI, cause), cause);
+        super(String.format("seed %d, step %d, at %.3f ms: %s", seed, step, nanos / 1e6, cause), cause);
         this.seed = seed;
         this.mode = mode;
         this.faults = List.copyOf(faults);

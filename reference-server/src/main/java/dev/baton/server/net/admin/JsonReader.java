@@ -1,4 +1,4 @@
-package dev.baton.cli.net;
+package dev.baton.server.net.admin;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads JSON into maps and lists. */
-public final class Json {
+/** Reads JSON into maps and lists, for the server and the command line. */
+public final class JsonReader {
     private static final JsonFactory FACTORY = new JsonFactory();
 
-    private Json() {}
+    private JsonReader() {}
 
     /** Reads a JSON object into a map. */
     public static Map<String, @Nullable Object> readObject(InputStream in) throws IOException {
