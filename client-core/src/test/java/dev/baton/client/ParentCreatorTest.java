@@ -52,6 +52,11 @@ class ParentCreatorTest {
             }
 
             @Override
+            public boolean containsRoot(String path) {
+                return false;
+            }
+
+            @Override
             public CompletableFuture<Optional<Stat>> existsOnServer(String path) {
                 return CompletableFuture.completedFuture(
                         nodes.contains(path) ? Optional.of(FakeServer.STAT) : Optional.empty());

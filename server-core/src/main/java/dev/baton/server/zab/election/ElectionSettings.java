@@ -1,5 +1,7 @@
 package dev.baton.server.zab.election;
 
+import java.util.concurrent.TimeUnit;
+
 /**
  * Election settings. Times are in nanoseconds.
  *
