@@ -730,7 +730,6 @@
                 <includeExclusively>true</includeExclusively>
                 <includes>
                   <include>dev.baton.data</include>
-                  <include>dev.baton.wire.io</include>
                   <include>dev.baton.client</include>
                   <include>dev.baton.client.cache</include>
                   <include>dev.baton.client.error</include>
@@ -963,7 +962,6 @@
                   <legacyMode>true</legacyMode>
                   <sourceFileIncludes>
                     <include>dev/baton/data/*.java</include>
-                    <include>dev/baton/wire/io/*.java</include>
                     <include>dev/baton/client/*.java</include>
                     <include>dev/baton/client/cache/*.java</include>
                     <include>dev/baton/client/error/*.java</include>

@@ -1,13 +1,16 @@
 /**
- * The protocol's records and frames. The types that appear in the client API, and their encoding, are exported to all
- * modules; the rest only to Baton's own.
+ * The protocol's records and frames. The types that appear in the client API are exported to all modules; the rest
+ * only to Baton's own.
  */
 @SuppressWarnings("module") // the compiler does not know the target modules yet, since they are built later
 module dev.baton.wire {
     requires static org.jspecify;
 
-    exports dev.baton.wire.io;
     exports dev.baton.data;
+    exports dev.baton.wire.io to
+            dev.baton.client,
+            dev.baton.server,
+            dev.baton.server.core;
     exports dev.baton.wire.op to
             dev.baton.client,
             dev.baton.server,

@@ -134,7 +134,7 @@ abstract sealed class BlockingOperations permits BatonClient {
 
     /**
      * Replaces the ACL of a znode. Throws {@code NoNodeException} if the znode does not exist, and
-     * {@code InvalidAclException} if the server does not accept the ACL.
+     * {@code ServerErrorException} if the server does not accept the ACL.
      */
     public Stat setAcl(String path, List<Acl> acl) {
         return write("setAcl", path, client -> client.setAclAsync(path, acl));

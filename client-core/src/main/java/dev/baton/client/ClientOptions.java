@@ -150,11 +150,6 @@ public final class ClientOptions {
         return with(v -> v.auth.add(auth));
     }
 
-    /** Adds credentials that the client sends on every connection. */
-    public ClientOptions withAuth(String scheme, byte[] credentials) {
-        return withAuth(AuthInfo.of(scheme, credentials));
-    }
-
     /**
      * Sets the executor that runs callbacks: watchers, listeners and the dependent stages of futures. The client
      * submits one task at a time, so any executor will do. By default, callbacks run on daemon threads shared by all

@@ -44,11 +44,6 @@ public record ConsistencyToken(long zxid) {
         throw new IllegalArgumentException("'" + text + "' is not a consistency token; it must begin with " + PREFIX);
     }
 
-    /** Returns the later of two positions. */
-    public ConsistencyToken max(ConsistencyToken other) {
-        return zxid >= other.zxid ? this : other;
-    }
-
     /**
      * Reads data that is at least as recent as this token. If the client has not yet seen the token's transaction, it
      * sends a {@code sync} ahead of the read. If the server is still behind after that, as a deposed Apache ZooKeeper

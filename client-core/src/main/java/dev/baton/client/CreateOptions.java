@@ -76,8 +76,8 @@ public final class CreateOptions {
     }
 
     /**
-     * Creates any missing parents, as containers with the ACL from the client's {@link AclProvider}. A missing chroot or
-     * namespace is created as a persistent znode.
+     * Creates any missing parents, as containers with the ACL from the client's {@link AclProvider}. A missing chroot
+     * or namespace is created as a persistent znode.
      */
     public CreateOptions withParents() {
         return with(v -> v.parents = true);
@@ -106,17 +106,19 @@ public final class CreateOptions {
     }
 
     /** Returns the create mode. */
-    public CreateMode mode() {
+    CreateMode mode() {
         return values.mode;
     }
 
     /** Returns the ACL, or null if it comes from the client's {@link AclProvider}. */
-    public @Nullable List<Acl> acl() {
+    @Nullable
+    List<Acl> acl() {
         return values.acl;
     }
 
     /** Returns the time to live, or null if none is set. */
-    public @Nullable Duration ttl() {
+    @Nullable
+    Duration ttl() {
         return values.ttl;
     }
 

@@ -50,7 +50,7 @@ public final class DeleteOptions {
     }
 
     /** Returns the expected data version, or {@link BatonClient#ANY_VERSION}. */
-    public int version() {
+    int version() {
         return values.version;
     }
 

@@ -72,19 +72,16 @@ final class ResponseMapper {
     static TransactionResult multi(@Nullable OpResponse response, long zxid, List<Transaction.Step> steps) {
         List<MultiResult> results = cast(Multi.Response.class, response).results();
         refuseFailed(results, steps, zxid);
-        List<OpResult> typed = new ArrayList<>(results.size());
+        List<@Nullable Object> typed = new ArrayList<>(results.size());
         for (int i = 0; i < results.size(); i++) {
             OpResponse body = results.get(i).response();
-            typed.add(
-                    switch (steps.get(i).kind()) {
-                        case CREATE ->
-                            new OpResult.Create(created(body, steps.get(i).chroot()));
-                        case SET_DATA -> new OpResult.SetData(setData(body));
-                        case DELETE -> new OpResult.Delete();
-                        case CHECK -> new OpResult.Check();
-                    });
+            if (body instanceof Create2.Response) {
+                typed.add(created(body, steps.get(i).chroot()));
+            } else {
+                typed.add(body instanceof SetData.Response set ? set.stat() : null);
+            }
         }
-        return new TransactionResult(List.copyOf(typed), zxid);
+        return new TransactionResult(typed, zxid);
     }
 
     /**

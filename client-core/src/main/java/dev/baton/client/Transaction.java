@@ -39,13 +39,13 @@ public final class Transaction {
         this.steps = steps;
     }
 
-    /** Adds an operation that creates a persistent znode. Its result is an {@link OpResult.Create}. */
+    /** Adds an operation that creates a persistent znode. See {@link TransactionResult#created}. */
     public Transaction create(String path, byte @Nullable [] data) {
         return create(path, data, CreateOptions.DEFAULT);
     }
 
     /**
-     * Adds an operation that creates a znode. Its result is an {@link OpResult.Create}.
+     * Adds an operation that creates a znode. See {@link TransactionResult#created}.
      *
      * @throws IllegalArgumentException if the options ask for parents, overwrite or protection, all of which need
      *     separate requests
@@ -57,19 +57,18 @@ public final class Transaction {
                     "a create in a transaction does not support withParents, withOverwrite or protection");
         }
         return plus(
-                OpResult.Kind.CREATE,
                 creatablePath(path, options.mode()),
                 at -> RequestMapper.create(at, data, options, client.requests().aclOf(path, options)));
     }
 
-    /** Adds an operation that replaces a znode's data. Its result is an {@link OpResult.SetData}. */
+    /** Adds an operation that replaces a znode's data. See {@link TransactionResult#stat}. */
     public Transaction setData(String path, byte @Nullable [] data) {
         return setData(path, data, BatonClient.ANY_VERSION);
     }
 
     /** Adds an operation that replaces a znode's data. The transaction fails if the data version does not match. */
     public Transaction setData(String path, byte @Nullable [] data, int version) {
-        return plus(OpResult.Kind.SET_DATA, Arguments.anyPath(path), at -> new SetData.Request(at, data, version));
+        return plus(Arguments.anyPath(path), at -> new SetData.Request(at, data, version));
     }
 
     /** Adds an operation that deletes a znode. */
@@ -79,7 +78,7 @@ public final class Transaction {
 
     /** Adds an operation that deletes a znode. The transaction fails if the data version does not match. */
     public Transaction delete(String path, int version) {
-        return plus(OpResult.Kind.DELETE, Arguments.anyPath(path), at -> new Delete.Request(at, version));
+        return plus(Arguments.anyPath(path), at -> new Delete.Request(at, version));
     }
 
     /** Adds a condition: the transaction fails if the znode does not exist. */
@@ -89,7 +88,7 @@ public final class Transaction {
 
     /** Adds a condition: the transaction fails if the znode does not exist or its data version does not match. */
     public Transaction check(String path, int version) {
-        return plus(OpResult.Kind.CHECK, Arguments.anyPath(path), at -> new Check.Request(at, version));
+        return plus(Arguments.anyPath(path), at -> new Check.Request(at, version));
     }
 
     /**
@@ -114,7 +113,6 @@ public final class Transaction {
     /**
      * Commits the transaction and waits for the result for up to the client's operation timeout.
      *
-     * @return one result per operation, in order
      * @throws dev.baton.client.error.ServerErrorException if an operation fails; the exception has the same type as if
      *     the operation had been sent on its own, and {@code opIndex()} returns its index
      */
@@ -132,10 +130,10 @@ public final class Transaction {
         return steps;
     }
 
-    private Transaction plus(OpResult.Kind kind, String path, Function<String, OpRequest> request) {
+    private Transaction plus(String path, Function<String, OpRequest> request) {
         List<Step> longer = new ArrayList<>(steps.size() + 1);
         longer.addAll(steps);
-        longer.add(new Step(kind, path, client.requests().chroot(), request));
+        longer.add(new Step(path, client.requests().chroot(), request));
         return new Transaction(client, Collections.unmodifiableList(longer));
     }
 
@@ -158,7 +156,7 @@ public final class Transaction {
      * @param request builds the request from the server path; throws {@link IllegalArgumentException} if the user's ACL
      *     provider fails
      */
-    record Step(OpResult.Kind kind, String path, Chroot chroot, Function<String, OpRequest> request) {
+    record Step(String path, Chroot chroot, Function<String, OpRequest> request) {
         OpRequest toRequest() {
             return request.apply(chroot.toServer(path));
         }

@@ -2,14 +2,20 @@ package dev.baton.client;
 
 import dev.baton.data.Stat;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/**
- * The result of a committed {@link Transaction}.
- *
- * @param results one result per operation, in order
- * @param zxid the zxid of the transaction
- */
-public record TransactionResult(List<OpResult> results, long zxid) {
+/** The result of a committed {@link Transaction}. Deletes and checks have no results of their own. */
+public final class TransactionResult {
+    /** For each operation, the {@link CreateResult} of a create, the {@link Stat} of a setData, or null. */
+    private final List<@Nullable Object> results;
+
+    private final long zxid;
+
+    TransactionResult(List<@Nullable Object> results, long zxid) {
+        this.results = results;
+        this.zxid = zxid;
+    }
+
     /**
      * Returns the znode that an operation created. ZooKeeper 3.6 and early 3.7 and 3.8 releases do not return its stat;
      * the client then derives the stat from the transaction, with {@code ctime} and {@code mtime} set to 0.
@@ -17,11 +23,10 @@ public record TransactionResult(List<OpResult> results, long zxid) {
      * @param index the zero-based position of the operation in the transaction
      */
     public CreateResult created(int index) {
-        if (results.get(index) instanceof OpResult.Create create) {
-            return create.created();
+        if (results.get(index) instanceof CreateResult created) {
+            return created;
         }
-        throw new IllegalArgumentException(
-                "operation " + index + " is " + results.get(index).kind() + ", not CREATE");
+        throw new IllegalArgumentException("operation " + index + " is not a create");
     }
 
     /**
@@ -30,10 +35,24 @@ public record TransactionResult(List<OpResult> results, long zxid) {
      * @param index the zero-based position of the operation in the transaction
      */
     public Stat stat(int index) {
-        if (results.get(index) instanceof OpResult.SetData setData) {
-            return setData.stat();
+        if (results.get(index) instanceof Stat stat) {
+            return stat;
         }
-        throw new IllegalArgumentException(
-                "operation " + index + " is " + results.get(index).kind() + ", not SET_DATA");
+        throw new IllegalArgumentException("operation " + index + " is not a setData");
+    }
+
+    /** Returns the number of operations. */
+    public int size() {
+        return results.size();
+    }
+
+    /** Returns the zxid of the transaction. */
+    public long zxid() {
+        return zxid;
+    }
+
+    @Override
+    public String toString() {
+        return "TransactionResult[" + size() + " operations, zxid=0x" + Long.toHexString(zxid) + "]";
     }
 }

@@ -111,7 +111,7 @@ class DiagnosticsTest {
                 BatonClient client = BatonClient.connect(ClientOptions.of(fake.address())
                         .withRequestListener((operation, path, elapsedNanos, error) -> {
                             seen.add(operation + " " + path + " " + (elapsedNanos >= 0) + " "
-                                    + (error == null ? "ok" : error.advice().id()));
+                                    + (error == null ? "ok" : error.errorId()));
                             throw new IllegalStateException("an observer that fails");
                         }))) {
             client.getData("/x");

@@ -2,7 +2,6 @@ package dev.baton.client;
 
 import dev.baton.data.Stat;
 import dev.baton.data.WatchEventType;
-import dev.baton.data.WatcherEvent;
 import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireRecord;
 import dev.baton.wire.io.WireWriter;
@@ -14,6 +13,7 @@ import dev.baton.wire.op.MultiRead;
 import dev.baton.wire.op.MultiResult;
 import dev.baton.wire.op.OpCode;
 import dev.baton.wire.op.OpRequest;
+import dev.baton.wire.op.WatcherEvent;
 import dev.baton.wire.session.ConnectRequest;
 import dev.baton.wire.session.ConnectResponse;
 import dev.baton.wire.session.ReplyHeader;

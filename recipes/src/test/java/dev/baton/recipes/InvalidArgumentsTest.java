@@ -293,7 +293,7 @@ class InvalidArgumentsTest {
                 JobSpec.of("job", LIMIT),
                 discovery,
                 instance,
-                ServiceInstance.builder("orders"),
+                ServiceInstance.builder().name("orders"),
                 discovery.register(instance),
                 discovery.view("orders"),
                 discovery.loadBalancer("orders"),

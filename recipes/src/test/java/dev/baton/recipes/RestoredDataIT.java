@@ -3,6 +3,7 @@ package dev.baton.recipes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.baton.client.AuthInfo;
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
 import dev.baton.client.DataCodec;
@@ -130,7 +131,7 @@ class RestoredDataIT extends RecipeSuite {
         ClientOptions options = ClientOptions.of(other.connectString() + "," + own.connectString())
                 .withShuffledServers(false)
                 .withOperationTimeout(LIMIT)
-                .withAuth("ensemble", bytes("orders"));
+                .withAuth(AuthInfo.of("ensemble", bytes("orders")));
 
         BatonClient client = closing(BatonClient.connect(options));
 

@@ -138,7 +138,7 @@ class FreshnessTest {
                             ? change.type() + " " + change.path() + "="
                                     + new String(change.data(), StandardCharsets.UTF_8)
                             : item.toString());
-        } while (item.kind() != StreamItem.Kind.RESYNCED);
+        } while (!(item instanceof StreamItem.Resynced));
         return texts;
     }
 

@@ -1,9 +1,5 @@
 package dev.baton.data;
 
-import dev.baton.wire.io.WireReader;
-import dev.baton.wire.io.WireRecord;
-import dev.baton.wire.io.WireWriter;
-
 /**
  * The metadata of a znode.
  *
@@ -30,39 +26,4 @@ public record Stat(
         long ephemeralOwner,
         int dataLength,
         int numChildren,
-        long pzxid)
-        implements WireRecord {
-    /** The encoded size in bytes. */
-    public static final int BYTES = 68;
-
-    /** Decodes a stat. */
-    public static Stat read(WireReader in) {
-        return new Stat(
-                in.readLong(),
-                in.readLong(),
-                in.readLong(),
-                in.readLong(),
-                in.readInt(),
-                in.readInt(),
-                in.readInt(),
-                in.readLong(),
-                in.readInt(),
-                in.readInt(),
-                in.readLong());
-    }
-
-    @Override
-    public void writeTo(WireWriter out) {
-        out.writeLong(czxid);
-        out.writeLong(mzxid);
-        out.writeLong(ctime);
-        out.writeLong(mtime);
-        out.writeInt(version);
-        out.writeInt(cversion);
-        out.writeInt(aversion);
-        out.writeLong(ephemeralOwner);
-        out.writeInt(dataLength);
-        out.writeInt(numChildren);
-        out.writeLong(pzxid);
-    }
-}
+        long pzxid) {}

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestMetrics implements RequestListener {
     /** The name of the timer. */
-    public static final String REQUESTS = "baton.client.requests";
+    static final String REQUESTS = "baton.client.requests";
 
     private static final String OK = "ok";
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestObservations implements RequestListener {
     /** The name of the observations. */
-    public static final String REQUEST = "baton.client.request";
+    static final String REQUEST = "baton.client.request";
 
     private final ObservationRegistry registry;
     private final boolean withPath;

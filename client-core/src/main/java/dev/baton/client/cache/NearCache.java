@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NearCache implements AutoCloseable {
     /** The default limit on the total size of data and paths: 64 MiB. */
-    public static final long DEFAULT_BYTES_MAX = 64L << 20;
+    static final long DEFAULT_BYTES_MAX = 64L << 20;
 
     private static final int ENTRY_BYTES = 160;
     private static final Duration RETRY = Duration.ofMillis(500);
@@ -103,7 +103,7 @@ public final class NearCache implements AutoCloseable {
         entries = emptyStore(Arguments.atLeast("bytesMax", bytesMax, 1));
     }
 
-    /** Creates a cache for a znode and all its descendants, with the default size limit. Sends no request. */
+    /** Creates a cache for a znode and all its descendants, with a size limit of 64 MiB. Sends no request. */
     @CheckReturnValue
     public static NearCache on(BatonClient client, String root) {
         return on(client, root, DEFAULT_BYTES_MAX);

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A blocking iterator over a {@link WatchStream}, for use by a single thread. */
-public final class StreamIterator implements AutoCloseable, Flow.Subscriber<StreamItem> {
+public final class StreamIterator implements AutoCloseable {
     private static final int AHEAD = 64;
     private static final StreamItem END = new StreamItem.Resynced(-1, -1);
 
@@ -53,32 +53,6 @@ public final class StreamIterator implements AutoCloseable, Flow.Subscriber<Stre
         return Optional.ofNullable(item);
     }
 
-    @Override
-    public void onSubscribe(Flow.Subscription source) {
-        subscription = source;
-        if (closed) {
-            source.cancel();
-        } else {
-            source.request(AHEAD);
-        }
-    }
-
-    @Override
-    public void onNext(StreamItem item) {
-        items.add(item);
-    }
-
-    @Override
-    public void onError(Throwable error) {
-        failure = error;
-        items.add(END);
-    }
-
-    @Override
-    public void onComplete() {
-        items.add(END);
-    }
-
     /** Cancels the subscription. */
     @Override
     public void close() {
@@ -88,5 +62,33 @@ public final class StreamIterator implements AutoCloseable, Flow.Subscriber<Stre
             source.cancel();
         }
         items.add(END);
+    }
+
+    final class Subscriber implements Flow.Subscriber<StreamItem> {
+        @Override
+        public void onSubscribe(Flow.Subscription source) {
+            subscription = source;
+            if (closed) {
+                source.cancel();
+            } else {
+                source.request(AHEAD);
+            }
+        }
+
+        @Override
+        public void onNext(StreamItem item) {
+            items.add(item);
+        }
+
+        @Override
+        public void onError(Throwable error) {
+            failure = error;
+            items.add(END);
+        }
+
+        @Override
+        public void onComplete() {
+            items.add(END);
+        }
     }
 }

@@ -91,11 +91,10 @@ final class StreamSubscription implements Flow.Subscription, TreeMirrorDriver.Li
     }
 
     private static long lastZxidOf(StreamItem item) {
-        return switch (item.kind()) {
-            case CHANGE -> ((Change) item).zxid();
-            case GAP -> ((Gap) item).toZxid();
-            case RESYNCED -> ((StreamItem.Resynced) item).toZxid();
-        };
+        if (item instanceof Change change) {
+            return change.zxid();
+        }
+        return item instanceof Gap gap ? gap.toZxid() : ((StreamItem.Resynced) item).toZxid();
     }
 
     /**

@@ -27,7 +27,7 @@ import java.util.concurrent.Flow;
  */
 public final class WatchStream implements Flow.Publisher<StreamItem>, AutoCloseable {
     /** The default number of items buffered for a slow subscriber. */
-    public static final int DEFAULT_BUFFER_ITEMS = 4_096;
+    private static final int DEFAULT_BUFFER_ITEMS = 4_096;
 
     private final BatonClient client;
     private final String root;
@@ -45,7 +45,10 @@ public final class WatchStream implements Flow.Publisher<StreamItem>, AutoClosea
         driver = TreeMirrorDriver.ofSubtree(client, root, true);
     }
 
-    /** Creates a stream of the changes to a znode and all its descendants. Sends no request. */
+    /**
+     * Creates a stream of the changes to a znode and all its descendants, with a buffer of 4,096 items. Sends no
+     * request.
+     */
     @CheckReturnValue
     public static WatchStream on(BatonClient client, String root) {
         return on(client, root, DEFAULT_BUFFER_ITEMS, RecipeContext.of(client)::runOffLoop);
@@ -92,7 +95,7 @@ public final class WatchStream implements Flow.Publisher<StreamItem>, AutoClosea
     @CheckReturnValue
     public StreamIterator iterator() {
         StreamIterator iterator = new StreamIterator(client);
-        subscribe(iterator);
+        subscribe(iterator.new Subscriber());
         return iterator;
     }
 

@@ -1,6 +1,7 @@
 package dev.baton.client.error;
 
 import java.io.Serial;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,19 @@ public abstract sealed class BatonException extends RuntimeException
                 RecipeException {
     @Serial
     private static final long serialVersionUID = 1L;
+
+    /** The errors that the client raises itself, in the order of their ids. Add new ones at the end. */
+    private static final List<Class<?>> CLIENT_ERRORS = List.of(
+            OutcomeUnknownException.class,
+            SessionExpiredException.class,
+            AuthFailedException.class,
+            ClientClosedException.class,
+            OverloadedException.class,
+            RequestTooLargeException.class,
+            ResponseTooLargeException.class,
+            DeadlineExceededException.class,
+            ProtocolViolationException.class,
+            RequestInterruptedException.class);
 
     private final ErrorContext context;
     private final Applied applied;
@@ -71,16 +85,23 @@ public abstract sealed class BatonException extends RuntimeException
         return context.diagnostics();
     }
 
-    /** Returns the error's id, likely cause and remedy. */
-    public final ErrorAdvice advice() {
-        return ErrorAdvice.of(this);
+    /** Returns the stable id under which {@code docs/errors.md} explains the error: {@code BTN-} and four digits. */
+    public final String errorId() {
+        return this instanceof ServerErrorException refused
+                ? "BTN-" + (2000 + Math.abs(refused.code().code()))
+                : idOf(getClass());
+    }
+
+    static String idOf(Class<?> type) {
+        int index = CLIENT_ERRORS.indexOf(type);
+        return "BTN-" + (index < 0 ? 3000 : 1001 + index);
     }
 
     /** Returns what happened, followed by the error id and the diagnostics. */
     @Override
     public final String getMessage() {
         RequestDiagnostics diagnostics = context.diagnostics();
-        return super.getMessage() + " [" + advice().id() + (diagnostics == null ? "" : " " + diagnostics) + "]";
+        return super.getMessage() + " [" + errorId() + (diagnostics == null ? "" : " " + diagnostics) + "]";
     }
 
     /**

@@ -7,9 +7,6 @@ public final class ResponseTooLargeException extends BatonException {
     @Serial
     private static final long serialVersionUID = 1L;
 
-    private final long sizeBytes;
-    private final int limitBytes;
-
     public ResponseTooLargeException(ErrorContext context, Applied applied, long sizeBytes, int limitBytes) {
         super(
                 context + ": the reply is " + sizeBytes + " bytes, which exceeds the client's limit of " + limitBytes
@@ -17,22 +14,10 @@ public final class ResponseTooLargeException extends BatonException {
                 context,
                 applied,
                 null);
-        this.sizeBytes = sizeBytes;
-        this.limitBytes = limitBytes;
     }
 
     @Override
     public boolean retryable() {
         return false;
-    }
-
-    /** Returns the size of the reply in bytes. */
-    public long sizeBytes() {
-        return sizeBytes;
-    }
-
-    /** Returns the size limit in bytes. */
-    public int limitBytes() {
-        return limitBytes;
     }
 }

@@ -4,8 +4,8 @@ import dev.baton.data.ErrorCode;
 import java.io.Serial;
 
 /**
- * Thrown when the server rejects a request. The request changed nothing. The most common error codes have their own
- * subclasses; use {@link #code()} to tell the others apart.
+ * Thrown when the server rejects a request. The request changed nothing. The error codes that applications
+ * handle have their own subclasses; use {@link #code()} to tell the others apart.
  */
 public sealed class ServerErrorException extends BatonException
         permits NoNodeException,
@@ -13,14 +13,10 @@ public sealed class ServerErrorException extends BatonException
                 BadVersionException,
                 NotEmptyException,
                 NoAuthException,
-                InvalidAclException,
-                NoChildrenForEphemeralsException,
-                BadArgumentsException,
                 UnimplementedException,
                 NoWatcherException,
                 NotReadOnlyException,
-                QuotaExceededException,
-                ThrottledException {
+                QuotaExceededException {
     /** The value of {@link #opIndex()} for a request that is not a transaction. */
     public static final int NO_INDEX = -1;
 
@@ -53,17 +49,21 @@ public sealed class ServerErrorException extends BatonException
             case BAD_VERSION -> new BadVersionException(context, opIndex);
             case NOT_EMPTY -> new NotEmptyException(context, opIndex);
             case NO_AUTH -> new NoAuthException(context, opIndex);
-            case INVALID_ACL -> new InvalidAclException(context, opIndex);
-            case NO_CHILDREN_FOR_EPHEMERALS -> new NoChildrenForEphemeralsException(context, opIndex);
-            case BAD_ARGUMENTS -> new BadArgumentsException(context, opIndex);
             case UNIMPLEMENTED -> new UnimplementedException(context, opIndex);
             case NO_WATCHER -> new NoWatcherException(context, opIndex);
             case NOT_READ_ONLY -> new NotReadOnlyException(context, opIndex);
             case QUOTA_EXCEEDED -> new QuotaExceededException(context, opIndex);
-            case THROTTLED_OP -> new ThrottledException(context, opIndex);
-            default ->
-                new ServerErrorException(
-                        code, "the server replied with " + code + " (" + code.code() + ")", context, opIndex);
+            default -> new ServerErrorException(code, describe(code), context, opIndex);
+        };
+    }
+
+    private static String describe(ErrorCode code) {
+        return switch (code) {
+            case BAD_ARGUMENTS -> "the server rejected the arguments as invalid";
+            case NO_CHILDREN_FOR_EPHEMERALS -> "the parent is ephemeral and cannot have children";
+            case INVALID_ACL -> "the ACL is empty or names a scheme or id that the server does not accept";
+            case THROTTLED_OP -> "the server is overloaded and rejected the request; retry later";
+            default -> "the server replied with " + code + " (" + code.code() + ")";
         };
     }
 

@@ -1,8 +1,8 @@
 package dev.baton.client.session;
 
-import dev.baton.data.WatcherEvent;
 import dev.baton.wire.io.MalformedRecordException;
 import dev.baton.wire.io.WireReader;
+import dev.baton.wire.op.WatcherEvent;
 import dev.baton.wire.session.ConnectResponse;
 import dev.baton.wire.session.ReplyHeader;
 import dev.baton.wire.session.ReservedXids;

@@ -6,16 +6,6 @@ import org.jspecify.annotations.Nullable;
 
 /** One item of a stream of changes. */
 public sealed interface StreamItem {
-    /** Returns the type of the item. */
-    Kind kind();
-
-    /** The type of an item. */
-    enum Kind {
-        CHANGE,
-        GAP,
-        RESYNCED
-    }
-
     /** The type of a change. */
     enum ChangeType {
         /** The znode existed when the stream began. */
@@ -50,11 +40,6 @@ public sealed interface StreamItem {
             Objects.requireNonNull(path, "path");
         }
 
-        @Override
-        public Kind kind() {
-            return Kind.CHANGE;
-        }
-
         /** Returns a description that omits the data. */
         @Override
         public String toString() {
@@ -71,11 +56,6 @@ public sealed interface StreamItem {
         public Gap {
             Objects.requireNonNull(path, "path");
         }
-
-        @Override
-        public Kind kind() {
-            return Kind.GAP;
-        }
     }
 
     /**
@@ -85,10 +65,5 @@ public sealed interface StreamItem {
      * @param fromZxid the last transaction that the stream reflected before it resynced; 0 at the start
      * @param toZxid the last transaction that the stream reflects now
      */
-    record Resynced(long fromZxid, long toZxid) implements StreamItem {
-        @Override
-        public Kind kind() {
-            return Kind.RESYNCED;
-        }
-    }
+    record Resynced(long fromZxid, long toZxid) implements StreamItem {}
 }

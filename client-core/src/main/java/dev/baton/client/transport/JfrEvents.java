@@ -65,7 +65,7 @@ final class JfrEvents {
     static void operationFailed(BatonException error) {
         OperationFailed event = new OperationFailed();
         if (event.isEnabled()) {
-            event.error = error.advice().id();
+            event.error = error.errorId();
             event.operation = error.operation();
             event.message = error.getMessage();
             event.commit();

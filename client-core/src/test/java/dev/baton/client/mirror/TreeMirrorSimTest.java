@@ -53,9 +53,9 @@ class TreeMirrorSimTest {
             } catch (AssertionError | RuntimeException e) {
                 throw new AssertionError("seed " + (base + i) + " scope=" + scope + ": " + e.getMessage(), e);
             }
-            gaps += world.count(StreamItem.Kind.GAP);
-            resyncs += world.count(StreamItem.Kind.RESYNCED);
-            changes += world.count(StreamItem.Kind.CHANGE);
+            gaps += world.count(StreamItem.Gap.class);
+            resyncs += world.count(StreamItem.Resynced.class);
+            changes += world.count(StreamItem.Change.class);
         }
         // Make sure that the random runs have actually exercised the difficult cases.
         assertThat(gaps).isGreaterThan(SEEDS);
@@ -106,8 +106,8 @@ class TreeMirrorSimTest {
             tree.put("/", new ServerNode(zxid));
         }
 
-        int count(StreamItem.Kind kind) {
-            return (int) items.stream().filter(item -> item.kind() == kind).count();
+        int count(Class<? extends StreamItem> kind) {
+            return (int) items.stream().filter(kind::isInstance).count();
         }
 
         void run() {

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.ProtocolViolationException;
+import dev.baton.client.error.ServerErrorException;
 import dev.baton.client.error.SessionExpiredException;
-import dev.baton.client.error.ThrottledException;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.session.MachineRig.Probe;
 import dev.baton.client.session.MachineRig.Seen;
@@ -167,7 +167,8 @@ class ReadBatcherTest {
     void anErrorOfTheWholeIsEachOnes() {
         List<Probe> reads = submit(get("/a"), get("/b"));
         rig.refuse(rig.nextSent(), 5, ErrorCode.THROTTLED_OP);
-        reads.forEach(read -> read.error(ThrottledException.class));
+        reads.forEach(read ->
+                assertThat(read.error(ServerErrorException.class).code()).isEqualTo(ErrorCode.THROTTLED_OP));
 
         List<Probe> later = submit(get("/a"), get("/b"));
         rig.refuse(rig.nextSent(), 5, ErrorCode.SESSION_EXPIRED);

@@ -259,7 +259,7 @@ class SessionMachineFailureTest {
         WireWriter header = new WireWriter();
         new ReplyHeader(rig.nextSent().xid(), 5, 0).writeTo(header);
         rig.step(new SessionInput.OversizedFrame(rig.attempt, header.toByteArray(), 5_000_000));
-        assertThat(big.error(ResponseTooLargeException.class).sizeBytes()).isEqualTo(5_000_000);
+        assertThat(big.error(ResponseTooLargeException.class)).hasMessageContaining("is 5000000 bytes");
         rig.reply(rig.nextSent(), 6, MachineRig.data());
         assertThat(small.isOpen()).isFalse();
         assertThat(rig.machine.state()).isEqualTo(ConnectionState.CONNECTED);
@@ -272,7 +272,7 @@ class SessionMachineFailureTest {
         MachineRig.Probe over = rig.submit("over", new SetData.Request("/x", new byte[0xFFFFF - 21], -1), "/x");
         MachineRig.Probe next = rig.get("/next");
         RequestTooLargeException error = over.error(RequestTooLargeException.class);
-        assertThat(error.sizeBytes()).isEqualTo(0xFFFFF + 1);
+        assertThat(error).hasMessageContaining("is " + (0xFFFFF + 1) + " bytes");
         assertThat(error.applied()).isEqualTo(Applied.NO);
         rig.step(new SessionInput.Writable(true));
         rig.reply(rig.nextSent(), 1, new SetData.Response(MachineRig.stat(1)));

@@ -22,48 +22,48 @@ import java.util.concurrent.CompletableFuture;
  * }</pre>
  *
  * <ul>
- *   <li><b>Guarantee:</b> {@code enter} returns only if, at some point since the call, all members were present at the
- *       same time.
+ *   <li><b>Guarantee:</b> {@code enter} returns only if, at some point since the call, all participants were present at
+ *       the same time.
  *   <li><b>If the connection is lost</b>, waiting continues. <b>If the session expires</b>, the client recreates its
  *       znode in the next session.
- *   <li><b>If the timeout expires or the caller cancels the future</b>, the client removes its znode. Other members
- *       that have already counted it may have entered.
+ *   <li><b>If the timeout expires or the caller cancels the future</b>, the client removes its znode. Other
+ *       participants that have already counted it may have entered.
  *   <li><b>If a reply is lost, or someone deletes the znode</b>, the client looks for the znode and recreates it if
  *       necessary.
  *   <li><b>If the client is closed</b>, calls fail with {@link dev.baton.client.error.ClientClosedException}.
  * </ul>
  *
- * <p>The znode layout is that of Curator's {@code DistributedDoubleBarrier}: each member has a uniquely named ephemeral
- * znode under the barrier's path. The last member to arrive creates the znode {@code ready}, which lets the others
- * enter. {@code ready} stores the zxid up to which members were counted, so that it does not admit a member that
- * arrives later.
+ * <p>The znode layout is that of Curator's {@code DistributedDoubleBarrier}: each participant has a uniquely named
+ * ephemeral znode under the barrier's path. The last participant to arrive creates the znode {@code ready}, which lets
+ * the others enter. {@code ready} stores the zxid up to which participants were counted, so that it does not admit a
+ * participant that arrives later.
  */
 public final class DistributedDoubleBarrier {
     private final BatonClient client;
     private final String path;
-    private final int members;
+    private final int participants;
 
-    private DistributedDoubleBarrier(BatonClient client, String path, int members) {
+    private DistributedDoubleBarrier(BatonClient client, String path, int participants) {
         this.client = client;
         this.path = path;
-        this.members = members;
+        this.participants = participants;
     }
 
     /**
      * Returns the barrier at a path. Sends no request.
      *
-     * @param members the number of members, at least 1. All clients must use the same number
+     * @param participants the number of participants, at least 1. All clients must use the same number
      */
-    public static DistributedDoubleBarrier on(BatonClient client, String path, int members) {
+    public static DistributedDoubleBarrier on(BatonClient client, String path, int participants) {
         Objects.requireNonNull(client, "client");
-        Arguments.atLeast("members", members, 1);
-        return new DistributedDoubleBarrier(client, Arguments.path(path), members);
+        Arguments.atLeast("participants", participants, 1);
+        return new DistributedDoubleBarrier(client, Arguments.path(path), participants);
     }
 
     /**
-     * Enters the barrier and waits until all members have entered. An interrupt withdraws the entry.
+     * Enters the barrier and waits until all participants have entered. An interrupt withdraws the entry.
      *
-     * @throws DeadlineExceededException if a member is still missing when the timeout expires
+     * @throws DeadlineExceededException if a participant is still missing when the timeout expires
      */
     @CheckReturnValue
     public DoubleBarrierEntry enter(Duration timeout) throws InterruptedException {
@@ -75,11 +75,11 @@ public final class DistributedDoubleBarrier {
     public CompletableFuture<DoubleBarrierEntry> enterAsync(Duration timeout) {
         Arguments.positive(timeout);
         return RecipeContext.of(client)
-                .call(() -> DoubleBarrierEntry.enter(client, path, members, timeout), DoubleBarrierEntry::close);
+                .call(() -> DoubleBarrierEntry.enter(client, path, participants, timeout), DoubleBarrierEntry::close);
     }
 
     @Override
     public String toString() {
-        return "DistributedDoubleBarrier[" + path + ", " + members + " members]";
+        return "DistributedDoubleBarrier[" + path + ", " + participants + " participants]";
     }
 }

@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This client's membership in a {@link DistributedDoubleBarrier}, from {@code enter} until {@link #leave}. Thread-safe.
+ * This client's place in a {@link DistributedDoubleBarrier}, from {@code enter} until {@link #leave}. Thread-safe.
  */
 public final class DoubleBarrierEntry implements AutoCloseable {
     private static final Duration ANNOUNCEMENT_TIMEOUT = Duration.ofMillis(200);
@@ -36,19 +36,19 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     private final RecipeContext context;
     private final BatonClient client;
     private final String path;
-    private final int members;
+    private final int participants;
     private final String name = UUID.randomUUID().toString();
     private final ReadyNode ready;
     private final CompletableFuture<DoubleBarrierEntry> entered = new CompletableFuture<>();
     private final CompletableFuture<Void> left = new CompletableFuture<>();
 
-    /** Completes when this member starts waiting for the other members to enter. */
+    /** Completes when this participant starts waiting for the other participants to enter. */
     private final CompletableFuture<Boolean> awaiting = new CompletableFuture<>();
 
     private EphemeralNode node;
-    private volatile long fencingToken;
+    private long arrivalZxid;
 
-    /** The zxid at which this client saw all members present; 0 until then. */
+    /** The zxid at which this client saw all participants present; 0 until then. */
     private long completeZxid;
 
     /**
@@ -57,20 +57,23 @@ public final class DoubleBarrierEntry implements AutoCloseable {
      */
     private CompletableFuture<@Nullable Void> announcing = CompletableFuture.completedFuture(null);
 
-    /** Whether the {@code ready} znode is known to exist and to admit all the members that this client has counted. */
+    /**
+     * Whether the {@code ready} znode is known to exist and to admit all the participants that this client has counted.
+     */
     private boolean announced;
 
     @SuppressWarnings("NullAway.Init") // the node field is initialized by enter()
-    private DoubleBarrierEntry(BatonClient client, String path, int members) {
+    private DoubleBarrierEntry(BatonClient client, String path, int participants) {
         this.context = RecipeContext.of(client);
         this.client = context.client();
         this.path = path;
-        this.members = members;
+        this.participants = participants;
         this.ready = new ReadyNode(this.client, path, ZnodePath.child(path, name));
     }
 
-    static CompletableFuture<DoubleBarrierEntry> enter(BatonClient client, String path, int members, Duration timeout) {
-        DoubleBarrierEntry entry = new DoubleBarrierEntry(client, path, members);
+    static CompletableFuture<DoubleBarrierEntry> enter(
+            BatonClient client, String path, int participants, Duration timeout) {
+        DoubleBarrierEntry entry = new DoubleBarrierEntry(client, path, participants);
         MaintainedNode.Listener listener = new MaintainedNode.Listener() {
             @Override
             public void present(long czxid) {
@@ -80,7 +83,7 @@ public final class DoubleBarrierEntry implements AutoCloseable {
         entry.node = EphemeralNode.brief(client, ZnodePath.child(path, entry.name), new byte[0], listener)
                 .start();
         Runnable giveUp = () -> entry.entered.completeExceptionally(
-                Failures.waitedTooLong("enter barrier", path, client, "not all members have entered", timeout));
+                Failures.waitedTooLong("enter barrier", path, client, "not all participants have entered", timeout));
         Waits.onWaitTimeout(client, entry.entered, timeout, () -> entry.awaiting.thenRun(giveUp), giveUp);
         entry.node.established().whenComplete((done, error) -> {
             if (error != null) {
@@ -96,33 +99,28 @@ public final class DoubleBarrierEntry implements AutoCloseable {
         return entry.entered;
     }
 
-    /** Returns the zxid that created this member's znode. Members that enter later have larger tokens. */
-    public long fencingToken() {
-        return fencingToken;
-    }
-
     private void onPresent(long czxid) {
         if (entered.isDone()) {
             return;
         }
-        if (fencingToken == 0) {
-            fencingToken = czxid;
+        if (arrivalZxid == 0) {
+            arrivalZxid = czxid;
         }
         count(czxid);
     }
 
     /**
-     * Counts the members that have arrived. The last member to arrive is certain to see all the others, and creates the
-     * {@code ready} znode. Any other member that sees everyone enters too, but creates {@code ready} only if it is
-     * still missing after a while or when that member leaves. This avoids a burst of failing creates, each of which
-     * costs the server as much as a successful write.
+     * Counts the participants that have arrived. The last participant to arrive is certain to see all the others, and
+     * creates the {@code ready} znode. Any other participant that sees everyone enters too, but creates {@code ready}
+     * only if it is still missing after a while or when that participant leaves. This avoids a burst of failing
+     * creates, each of which costs the server as much as a successful write.
      */
     private void count(long own) {
         client.getChildrenAsync(path).whenComplete((children, error) -> {
             if (entered.isDone()) {
                 return;
             }
-            if (error != null || membersOf(children.names()).size() < members) {
+            if (error != null || participantsOf(children.names()).size() < participants) {
                 awaitReady();
                 return;
             }
@@ -149,8 +147,8 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     }
 
     /**
-     * Creates the {@code ready} znode if necessary. Every member that has entered must make sure that it exists,
-     * because other members may still be waiting for it.
+     * Creates the {@code ready} znode if necessary. Every participant that has entered must make sure that it exists,
+     * because other participants may still be waiting for it.
      */
     private void announceReady() {
         if (announced || left.isDone()) {
@@ -167,8 +165,8 @@ public final class DoubleBarrierEntry implements AutoCloseable {
             } else if (certain) {
                 onAnnounced();
             } else {
-                // The ready znode may not have been created. Wait until another member creates it, or until this client
-                // counts the members again and retries.
+                // The ready znode may not have been created. Wait until another participant creates it, or until this
+                // client counts the participants again and retries.
                 awaitReady();
             }
             return null;
@@ -184,7 +182,7 @@ public final class DoubleBarrierEntry implements AutoCloseable {
         if (entered.isDone() || !awaiting.complete(true)) {
             return;
         }
-        var readiness = ready.await(fencingToken);
+        var readiness = ready.await(arrivalZxid);
         readiness.whenComplete((snapshot, error) -> {
             if (error == null) {
                 onAnnounced();
@@ -197,14 +195,14 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     }
 
     /**
-     * Counts the members again periodically, in case those that should create the {@code ready} znode have crashed. No
-     * watch would report that, because their znodes remain until their sessions expire.
+     * Counts the participants again periodically, in case those that should create the {@code ready} znode have
+     * crashed. No watch would report that, because their znodes remain until their sessions expire.
      */
     private void countAgainLater() {
         long period = client.sessionTimeout().toNanos() / COUNTS_PER_SESSION_TIMEOUT;
         var timer = context.scheduleNanos(Math.max(COUNT_NANOS_MIN, period), () -> {
             if (!entered.isDone()) {
-                count(fencingToken);
+                count(arrivalZxid);
                 countAgainLater();
             }
         });
@@ -212,14 +210,14 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     }
 
     /**
-     * Leaves the barrier and waits until all members have left. A member whose session expires counts as having left,
-     * even if it is still working.
+     * Leaves the barrier and waits until all participants have left. A participant whose session expires counts as
+     * having left, even if it is still working.
      *
-     * @return false if a member is still present when the timeout expires. This client has left either way
+     * @return false if a participant is still present when the timeout expires. This client has left either way
      */
     public boolean leave(Duration timeout) throws InterruptedException {
         context.checkMayBlock();
-        return Futures.await(leaveAsync(timeout)); // an interrupted member still leaves, without waiting
+        return Futures.await(leaveAsync(timeout)); // an interrupted participant still leaves, without waiting
     }
 
     /** Asynchronous version of {@link #leave}. */
@@ -237,7 +235,7 @@ public final class DoubleBarrierEntry implements AutoCloseable {
         CompletableFuture<Void> gone = removeNode();
         inside.whenComplete((children, error) -> gone.whenComplete((done, ignored) -> {
             if (error == null || error instanceof NoNodeException) {
-                Set<String> others = error == null ? membersOf(children.names()) : new TreeSet<>();
+                Set<String> others = error == null ? participantsOf(children.names()) : new TreeSet<>();
                 others.remove(name);
                 awaitGone(others, departure);
                 if (!others.isEmpty()) {
@@ -258,17 +256,17 @@ public final class DoubleBarrierEntry implements AutoCloseable {
         });
 
         // Keep waiting in the background after a timeout, so that the ready znode is still removed once the session of
-        // a dead member has expired.
+        // a dead participant has expired.
         result.whenComplete(
                 (done, error) -> context.onTimeout(departure, cleanUpLimit(), () -> departure.cancel(false)));
         return Waits.completesWithin(client, result, blocked, timeout);
     }
 
     /**
-     * The state of the barrier's znode after all members have left.
+     * The state of the barrier's znode after all participants have left.
      *
      * @param onlyReady whether {@code ready} is the only child. If false, either {@code ready} does not exist or a
-     *     member of the next round may need it
+     *     participant of the next round may need it
      * @param version the version of the barrier's znode
      */
     private record Remains(boolean onlyReady, int version) {
@@ -286,8 +284,8 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     }
 
     /**
-     * Waits until the other members have left. The member whose name sorts first then removes the {@code ready} znode.
-     * If that member does not, all the others try to remove it.
+     * Waits until the other participants have left. The participant whose name sorts first then removes the {@code
+     * ready} znode. If that participant does not, all the others try to remove it.
      */
     private void awaitGone(Set<String> others, CompletableFuture<Remains> departure) {
         if (departure.isDone()) {
@@ -310,7 +308,7 @@ public final class DoubleBarrierEntry implements AutoCloseable {
         return allGone && (cleansUp || !Remains.of(snapshot).onlyReady());
     }
 
-    /** Removes the {@code ready} znode after a delay, in case the member that is responsible for it does not. */
+    /** Removes the {@code ready} znode after a delay, in case the participant that is responsible for it does not. */
     private void cleanUpLater(NodeSnapshot snapshot, CompletableFuture<Remains> departure) {
         if (Remains.of(snapshot).onlyReady()) {
             var timer = context.schedule(CLEANUP_TIMEOUT, () -> cleanUpIfNecessary(departure));
@@ -319,8 +317,8 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     }
 
     /**
-     * Lists the children again, and triggers the removal of the {@code ready} znode if it is the only child. If members
-     * are present, the next round has begun and may need that znode.
+     * Lists the children again, and triggers the removal of the {@code ready} znode if it is the only child. If
+     * participants are present, the next round has begun and may need that znode.
      */
     private void cleanUpIfNecessary(CompletableFuture<Remains> departure) {
         client.getChildrenAsync(path).whenComplete((children, error) -> {
@@ -333,10 +331,10 @@ public final class DoubleBarrierEntry implements AutoCloseable {
         });
     }
 
-    private static Set<String> membersOf(List<String> names) {
-        Set<String> members = new TreeSet<>(names);
-        members.remove(ReadyNode.NAME);
-        return members;
+    private static Set<String> participantsOf(List<String> names) {
+        Set<String> participants = new TreeSet<>(names);
+        participants.remove(ReadyNode.NAME);
+        return participants;
     }
 
     /** Leaves the barrier without waiting for the others. */
@@ -350,8 +348,8 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     }
 
     /**
-     * Removes the {@code ready} znode if no members remain after this member has left. Members that left earlier could
-     * not remove {@code ready}, because this member was still present.
+     * Removes the {@code ready} znode if no participants remain after this participant has left. Participants that left
+     * earlier could not remove {@code ready}, because this participant was still present.
      */
     private void cleanUpAfter(CompletableFuture<Void> removal) {
         removal.thenCompose(done -> Requests.retry(
@@ -371,12 +369,14 @@ public final class DoubleBarrierEntry implements AutoCloseable {
         return now.onlyReady() ? ready.remove(now.version()) : CompletableFuture.completedFuture(null);
     }
 
-    /** Removes this member's znode, first creating {@code ready} if other members may still be waiting for it. */
+    /**
+     * Removes this participant's znode, first creating {@code ready} if other participants may still be waiting for it.
+     */
     private CompletableFuture<Void> removeNode() {
         if (left.isDone() || announced || !entered.isDone() || entered.isCompletedExceptionally()) {
-            // No other member depends on us to create the ready znode, so delete our own znode immediately. If leave()
-            // has just requested the member list, the server executes that request before the delete, so the list still
-            // includes us.
+            // No other participant depends on us to create the ready znode, so delete our own znode immediately. If
+            // leave() has just requested the participant list, the server executes that request before the delete, so
+            // the list still includes us.
             left.complete(null);
             return node.closeAsync();
         }
@@ -386,7 +386,7 @@ public final class DoubleBarrierEntry implements AutoCloseable {
                         announceReady();
                     }
                     // Wait until the ready znode has been created. That can take several requests, and they succeed
-                    // only while our own member znode exists.
+                    // only while our own participant znode exists.
                     return announcing;
                 })
                 .thenCompose(done -> {

@@ -19,15 +19,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code ready} znode of a {@link DistributedDoubleBarrier}, which announces to waiting members that everyone has
- * arrived.
+ * The {@code ready} znode of a {@link DistributedDoubleBarrier}, which announces to waiting participants that everyone
+ * has arrived.
  *
- * <p>It stores the zxid up to which a member has counted the others, so a {@code ready} left over from an earlier round
- * does not admit members that arrived later. Curator clients write no data; their {@code ready} admits the members that
- * arrived before it was created.
+ * <p>It stores the zxid up to which a participant has counted the others, so a {@code ready} left over from an earlier
+ * round does not admit participants that arrived later. Curator clients write no data; their {@code ready} admits the
+ * participants that arrived before it was created.
  *
  * <p>Each announcement also writes the barrier's znode, whose version thus distinguishes announcements. A client that
- * removes {@code ready} checks the version at which it saw no members, so that it never removes a later announcement.
+ * removes {@code ready} checks the version at which it saw no participants, so that it never removes a later
+ * announcement.
  */
 final class ReadyNode {
     static final String NAME = "ready";
@@ -38,18 +39,18 @@ final class ReadyNode {
 
     private final BatonClient client;
     private final String barrier;
-    private final String member;
+    private final String participant;
     private final String path;
 
     /**
      * Creates a handle for the {@code ready} znode of a barrier.
      *
-     * @param member the znode of this client's member, which must exist for it to write {@code ready}
+     * @param participant the znode of this client's participant, which must exist for it to write {@code ready}
      */
-    ReadyNode(BatonClient client, String barrier, String member) {
+    ReadyNode(BatonClient client, String barrier, String participant) {
         this.client = client;
         this.barrier = barrier;
-        this.member = member;
+        this.participant = participant;
         this.path = ZnodePath.child(barrier, NAME);
     }
 
@@ -57,7 +58,7 @@ final class ReadyNode {
         return (COMPLETE_AT + Long.toHexString(completeZxid)).getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Returns whether a znode with this data and czxid admits the members that arrived up to the given zxid. */
+    /** Returns whether a znode with this data and czxid admits the participants that arrived up to the given zxid. */
     static boolean admits(long zxid, byte @Nullable [] data, long czxid) {
         String text = data == null ? "" : new String(data, StandardCharsets.UTF_8);
         if (!text.startsWith(COMPLETE_AT)) {
@@ -70,13 +71,13 @@ final class ReadyNode {
         }
     }
 
-    /** Waits until the znode admits the members that arrived up to the given zxid. */
+    /** Waits until the znode admits the participants that arrived up to the given zxid. */
     CompletableFuture<NodeSnapshot> await(long zxid) {
         return NodeWatch.awaitAsync(
                 client, path, snapshot -> snapshot.exists() && admits(zxid, snapshot.data(), snapshot.czxid()), false);
     }
 
-    /** Returns whether the znode exists and admits members that arrived up to a zxid. */
+    /** Returns whether the znode exists and admits participants that arrived up to a zxid. */
     CompletableFuture<Boolean> existsFor(long zxid) {
         return client.getDataAsync(path)
                 .thenApply(node -> admits(zxid, node.data(), node.stat().czxid()))
@@ -84,9 +85,9 @@ final class ReadyNode {
     }
 
     /**
-     * Creates or updates the {@code ready} znode, so that it admits all members that arrived up to the given zxid. The
-     * transaction checks this member's znode, because otherwise it could create {@code ready} after the last member has
-     * left, and nobody would remove it.
+     * Creates or updates the {@code ready} znode, so that it admits all participants that arrived up to the given zxid.
+     * The transaction checks this participant's znode, because otherwise it could create {@code ready} after the last
+     * participant has left, and nobody would remove it.
      *
      * @return a future that completes with true if the znode is known to exist; it fails if the server rejects the
      *     request
@@ -97,7 +98,7 @@ final class ReadyNode {
     }
 
     private Transaction whilePresent() {
-        return client.transaction().check(member);
+        return client.transaction().check(participant);
     }
 
     /**
@@ -118,8 +119,8 @@ final class ReadyNode {
     }
 
     /**
-     * Replaces an existing {@code ready} znode that is too old to admit the current members, unless another member
-     * replaces it first.
+     * Replaces an existing {@code ready} znode that is too old to admit the current participants, unless another
+     * participant replaces it first.
      */
     private CompletableFuture<Boolean> replace(long completeZxid) {
         var parent = client.existsAsync(barrier);
@@ -145,8 +146,8 @@ final class ReadyNode {
     }
 
     /**
-     * Removes the {@code ready} znode if the barrier's znode still has the given version, that is, if no member has
-     * written {@code ready} since.
+     * Removes the {@code ready} znode if the barrier's znode still has the given version, that is, if no participant
+     * has written {@code ready} since.
      */
     CompletableFuture<Void> remove(int version) {
         CompletableFuture<Void> result = new CompletableFuture<>();

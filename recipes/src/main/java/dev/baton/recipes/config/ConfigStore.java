@@ -402,24 +402,21 @@ public final class ConfigStore {
 
     /**
      * Applies each version that an instance should see, and reports the result to the store.
-     *
-     * @param applier applies a version, or throws an exception if it cannot. It is called serially, on a separate
-     *     thread
      */
     @Incubating
-    public ConfigSubscriber subscribe(ConfigInstance instance, Consumer<ConfigVersion> applier) {
+    public ConfigSubscriber subscribe(ConfigInstance instance, ConfigApplier applier) {
         Objects.requireNonNull(applier, "applier");
         return new ConfigSubscriber(updater, instance, null, applier);
     }
 
     /**
-     * Like {@link #subscribe(ConfigInstance, Consumer)}, but also saves the last applied version to a file, like
+     * Like {@link #subscribe(ConfigInstance, ConfigApplier)}, but also saves the last applied version to a file, like
      * {@link #view(Path)}.
      *
      * @param lastKnownFile a file that no other instance uses
      */
     @Incubating
-    public ConfigSubscriber subscribe(ConfigInstance instance, Path lastKnownFile, Consumer<ConfigVersion> applier) {
+    public ConfigSubscriber subscribe(ConfigInstance instance, Path lastKnownFile, ConfigApplier applier) {
         Objects.requireNonNull(lastKnownFile, "lastKnownFile");
         Objects.requireNonNull(applier, "applier");
         return new ConfigSubscriber(updater, instance, lastKnownFile, applier);

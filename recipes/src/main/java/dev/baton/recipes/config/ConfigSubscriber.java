@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -46,10 +45,7 @@ public final class ConfigSubscriber implements AutoCloseable {
     private volatile boolean closed;
 
     ConfigSubscriber(
-            ConfigStateUpdater updater,
-            ConfigInstance instance,
-            @Nullable Path lastKnown,
-            Consumer<ConfigVersion> applier) {
+            ConfigStateUpdater updater, ConfigInstance instance, @Nullable Path lastKnown, ConfigApplier applier) {
         this.instance = instance;
         String path = ZnodePath.child(updater.acknowledgements(), instance.id());
         byte[] noVersion = ConfigStateJson.writeAcknowledgement(new Acknowledgement(instance, 0, true, ""));
@@ -70,10 +66,10 @@ public final class ConfigSubscriber implements AutoCloseable {
         return CompletableFuture.runAsync(() -> {}, worker);
     }
 
-    private void apply(Consumer<ConfigVersion> applier, ConfigVersion version) {
+    private void apply(ConfigApplier applier, ConfigVersion version) {
         Acknowledgement answer;
         try {
-            applier.accept(version);
+            applier.apply(version);
             applied = version;
             view.save(version);
             answer = new Acknowledgement(instance, version.number(), true, "");

@@ -4,7 +4,6 @@ import dev.baton.client.internal.Arguments;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.random.RandomGenerator;
 
 /**
  * Chooses one of several instances for a call. A {@link LoadBalancer} calls its policy from one thread at a time.
@@ -22,13 +21,7 @@ public interface LoadBalancingPolicy {
 
     /** Chooses each instance with the same probability. */
     static LoadBalancingPolicy random() {
-        return random(threadLocalRandom());
-    }
-
-    /** Like {@link #random()}, but with the given source of randomness. */
-    static LoadBalancingPolicy random(RandomGenerator random) {
-        Objects.requireNonNull(random, "random");
-        return candidates -> candidates.get(random.nextInt(candidates.size()));
+        return candidates -> candidates.get(ThreadLocalRandom.current().nextInt(candidates.size()));
     }
 
     /** Chooses the same instance for the same key. If an instance leaves, only its keys move to others. */
@@ -46,13 +39,8 @@ public interface LoadBalancingPolicy {
      * and busy instances receive less traffic.
      */
     static LoadBalancingPolicy powerOfTwoChoices() {
-        return powerOfTwoChoices(threadLocalRandom());
-    }
-
-    /** Like {@link #powerOfTwoChoices()}, but with the given source of randomness. */
-    static LoadBalancingPolicy powerOfTwoChoices(RandomGenerator random) {
-        Objects.requireNonNull(random, "random");
-        return new LoadBalancingPolicies.PowerOfTwo(random);
+        return new LoadBalancingPolicies.PowerOfTwo(
+                () -> ThreadLocalRandom.current().nextLong());
     }
 
     /**
@@ -77,7 +65,8 @@ public interface LoadBalancingPolicy {
     /**
      * Chooses among a stable subset of the instances. Use it for a service with so many instances that each client
      * should connect to only some of them. Clients with different names use different subsets. An instance that leaves
-     * or is ejected is replaced by a single other instance. See {@link ServiceSnapshot#subset}.
+     * or is ejected is replaced by a single other instance. Across many clients, each instance gets about the
+     * same number of clients.
      *
      * @param client the name of this client, which should stay the same across restarts
      * @param size the number of instances in the subset
@@ -87,14 +76,5 @@ public interface LoadBalancingPolicy {
         Arguments.notBlank("client", client);
         Objects.requireNonNull(within, "within");
         return new LoadBalancingPolicies.Subset(client, Arguments.atLeast("size", size, 1), within);
-    }
-
-    private static RandomGenerator threadLocalRandom() {
-        return new RandomGenerator() {
-            @Override
-            public long nextLong() {
-                return ThreadLocalRandom.current().nextLong();
-            }
-        };
     }
 }

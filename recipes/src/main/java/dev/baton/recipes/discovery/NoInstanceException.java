@@ -13,16 +13,8 @@ public final class NoInstanceException extends RecipeException {
     @Serial
     private static final long serialVersionUID = 1L;
 
-    private final String service;
-
     NoInstanceException(ErrorContext context, String service, String reason) {
         super("no instance of service '" + service + "' is available: " + reason, context, Applied.NO, null);
-        this.service = service;
-    }
-
-    /** Returns the name of the service. */
-    public String service() {
-        return service;
     }
 
     /** Returns true: an instance can appear at any time. */

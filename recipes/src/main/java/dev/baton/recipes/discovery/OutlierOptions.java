@@ -15,11 +15,6 @@ public final class OutlierOptions {
      */
     public static final OutlierOptions DEFAULT = new OutlierOptions(new Values());
 
-    /** Never ejects an instance. */
-    public static final OutlierOptions OFF = DEFAULT.withConsecutiveFailures(0)
-            .withEjectionTime(Duration.ZERO, Duration.ZERO)
-            .withMaxEjectedFraction(0);
-
     private final Values values;
 
     /** Holds the option values. Must not be modified after being passed to the options constructor. */

@@ -64,7 +64,7 @@ public final class ServiceDiscovery {
     }
 
     /** Returns the path of the registry. */
-    public String base() {
+    public String path() {
         return base;
     }
 

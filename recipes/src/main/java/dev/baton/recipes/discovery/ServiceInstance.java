@@ -139,20 +139,15 @@ public final class ServiceInstance {
      * @param port the plaintext port
      */
     public static ServiceInstance of(String name, String id, String host, int port) {
-        return builder(name).host(host).id(id).port(port).build();
+        return builder().name(name).host(host).id(id).port(port).build();
     }
 
     /** Like {@link #of(String, String, String, int)}, but with a random id. */
     public static ServiceInstance of(String name, String host, int port) {
-        return builder(name).host(host).port(port).build();
+        return builder().name(name).host(host).port(port).build();
     }
 
-    /** Returns a builder for an instance of the given service. See {@link #of(String, String, String, int)}. */
-    public static Builder builder(String name) {
-        return builder().name(name);
-    }
-
-    /** Returns a builder with no service name set. */
+    /** Returns a builder, which unlike {@link #of(String, String, int)} can create an instance with only a TLS port. */
     public static Builder builder() {
         Builder builder = new Builder().id(UUID.randomUUID().toString());
         builder.address = null;
@@ -286,7 +281,8 @@ public final class ServiceInstance {
     }
 
     /** Returns the {@linkplain #withUriTemplate URI template} in Curator's JSON format, or null if there is none. */
-    public @Nullable String uriSpec() {
+    @Nullable
+    String uriSpec() {
         return uriSpec;
     }
 

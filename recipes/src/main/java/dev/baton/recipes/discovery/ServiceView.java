@@ -41,8 +41,8 @@ import org.slf4j.Logger;
  *       as not current. It re-reads all instances after reconnecting.
  *   <li><b>If many instances vanish at once</b>, the view retains them for a while as suspects; see
  *       {@link ServiceViewOptions}.
- *   <li><b>If the ensemble is unreachable at startup</b>, the view shows the instances from the snapshot file, if there
- *       is one. Once connected, it treats those that are no longer registered as having vanished.
+ *   <li><b>If the ensemble is unreachable at startup</b>, the view shows the instances from the last-known file, if
+ *       there is one. Once connected, it treats those that are no longer registered as having vanished.
  *   <li><b>If the server is read-only</b>, the view shows that server's instances and marks them as not current.
  *   <li><b>If the client lacks permission to read an instance</b>, the view omits it and logs a warning. If it can read
  *       none of them, the view does not become ready or current until it can.
@@ -91,8 +91,8 @@ public final class ServiceView implements AutoCloseable {
         this.service = service;
         this.path = path;
         this.guard = options.newGuard();
-        Path snapshotFile = options.snapshotFile();
-        this.file = snapshotFile == null ? null : new LastKnownFile(snapshotFile, context.newWorker());
+        Path lastKnownFile = options.lastKnownFile();
+        this.file = lastKnownFile == null ? null : new LastKnownFile(lastKnownFile, context.newWorker());
         if (file != null) {
             loadFile(); // load synchronously, because the caller needs the instances immediately
         }
@@ -220,7 +220,7 @@ public final class ServiceView implements AutoCloseable {
             try {
                 instances.add(InstanceJson.read(item));
             } catch (IOException e) {
-                LOG.warn("ignoring an invalid instance in the snapshot file path={}", path, e);
+                LOG.warn("ignoring an invalid instance in the last-known file path={}", path, e);
             }
         }
         guard.update(instances, Set.of(), System.nanoTime());

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class ServiceViewOptions {
     /**
      * The default options: if more than half of the instances vanish within 30 seconds, the view retains them for 5
-     * minutes. No snapshot file is used.
+     * minutes. No last-known file is used.
      */
     public static final ServiceViewOptions DEFAULT = new ServiceViewOptions(new Values());
 
@@ -28,7 +28,7 @@ public final class ServiceViewOptions {
         private double massExpiryFraction = 0.5;
         private Duration massExpiryWindow = Duration.ofSeconds(30);
         private Duration suspectTime = Duration.ofMinutes(5);
-        private @Nullable Path snapshotFile;
+        private @Nullable Path lastKnownFile;
     }
 
     private ServiceViewOptions(Values values) {
@@ -42,7 +42,7 @@ public final class ServiceViewOptions {
         copy.massExpiryFraction = values.massExpiryFraction;
         copy.massExpiryWindow = values.massExpiryWindow;
         copy.suspectTime = values.suspectTime;
-        copy.snapshotFile = values.snapshotFile;
+        copy.lastKnownFile = values.lastKnownFile;
         change.accept(copy);
         return new ServiceViewOptions(copy);
     }
@@ -72,9 +72,9 @@ public final class ServiceViewOptions {
      * Saves the instances to a file after each change. The view loads the file at startup, as a fallback in case the
      * ensemble is unreachable.
      */
-    public ServiceViewOptions withSnapshotFile(Path file) {
+    public ServiceViewOptions withLastKnownFile(Path file) {
         Objects.requireNonNull(file, "file");
-        return with(v -> v.snapshotFile = file);
+        return with(v -> v.lastKnownFile = file);
     }
 
     MassExpiryGuard newGuard() {
@@ -86,7 +86,7 @@ public final class ServiceViewOptions {
     }
 
     @Nullable
-    Path snapshotFile() {
-        return values.snapshotFile;
+    Path lastKnownFile() {
+        return values.lastKnownFile;
     }
 }

@@ -467,7 +467,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
         }
 
         private void committed(TransactionResult done, boolean withTicket) {
-            if (withTicket && done.results().size() > whole.size()) {
+            if (withTicket && done.size() > whole.size()) {
                 queue.reader.line().created(done.created(whole.size()).path());
             }
             succeeded();

@@ -313,7 +313,7 @@ class DiscoveryIT extends RecipeSuite {
     void aViewKeepsSuspectsAndReadsItsFileWithoutAConnection(BackEnd kind) throws Exception {
         Path file = directory.resolve("orders");
         ServiceView view = closing(ServiceDiscovery.on(client(kind), path)
-                .view("orders", ServiceViewOptions.DEFAULT.withSnapshotFile(file)));
+                .view("orders", ServiceViewOptions.DEFAULT.withLastKnownFile(file)));
         BatonClient owner = client(kind);
         for (String id : List.of("a", "b", "c", "d")) {
             get(ServiceDiscovery.on(owner, path).register(instance(id)).registered());
@@ -327,9 +327,9 @@ class DiscoveryIT extends RecipeSuite {
         FaultProxy dead = link(kind);
         dead.refuse();
         ServiceDiscovery unreachable = ServiceDiscovery.on(client(dead, LONG_SESSION), path);
-        // Poll, because the view writes its snapshot file asynchronously.
+        // Poll, because the view writes its last-known file asynchronously.
         await().atMost(LIMIT).until(() -> {
-            try (ServiceView cold = unreachable.view("orders", ServiceViewOptions.DEFAULT.withSnapshotFile(file))) {
+            try (ServiceView cold = unreachable.view("orders", ServiceViewOptions.DEFAULT.withLastKnownFile(file))) {
                 return cold.snapshot().instances().size() == 4
                         && !cold.snapshot().current();
             }
@@ -337,7 +337,7 @@ class DiscoveryIT extends RecipeSuite {
 
         get(ServiceDiscovery.on(client(kind), path).register(instance("b")).registered());
         ServiceView late = closing(ServiceDiscovery.on(client(kind), path)
-                .view("orders", ServiceViewOptions.DEFAULT.withSnapshotFile(file)));
+                .view("orders", ServiceViewOptions.DEFAULT.withLastKnownFile(file)));
         await().atMost(LIMIT).until(() -> late.snapshot().current());
         awaitUp(late, "a", "b", "c", "d");
         assertThat(late.snapshot().suspectIds()).containsExactly("a", "c", "d");

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class LoadBalancerTest {
+    private static final OutlierOptions NO_EJECTION = OutlierOptions.DEFAULT.withConsecutiveFailures(0);
     private static final long SECOND = 1_000_000_000L;
     private long now;
     private List<ServiceInstance> up = instances(4);
@@ -40,7 +41,7 @@ class LoadBalancerTest {
 
     @Test
     void chooseFollowsThePolicy() {
-        LoadBalancer balancer = balancer(LoadBalancingPolicy.roundRobin(), OutlierOptions.OFF);
+        LoadBalancer balancer = balancer(LoadBalancingPolicy.roundRobin(), NO_EJECTION);
         assertThat(Stream.generate(balancer::choose).limit(4)).containsExactlyInAnyOrderElementsOf(up);
     }
 
@@ -106,7 +107,7 @@ class LoadBalancerTest {
 
     @Test
     void roundRobinKeepsTheOrderWhenInstancesLeave() {
-        LoadBalancer balancer = balancer(LoadBalancingPolicy.roundRobin(), OutlierOptions.OFF);
+        LoadBalancer balancer = balancer(LoadBalancingPolicy.roundRobin(), NO_EJECTION);
         assertThat(calls(balancer, 40)).containsOnlyKeys("i0", "i1", "i2", "i3").containsValue(10);
         up = up.subList(1, 3);
         assertThat(calls(balancer, 40)).containsEntry("i1", 20).containsEntry("i2", 20);
@@ -114,8 +115,7 @@ class LoadBalancerTest {
 
     @Test
     void randomChoosesAllInstancesAboutEquallyOften() {
-        Map<String, Integer> calls =
-                calls(balancer(LoadBalancingPolicy.random(new Random(3)), OutlierOptions.OFF), 4_000);
+        Map<String, Integer> calls = calls(balancer(LoadBalancingPolicy.random(), NO_EJECTION), 4_000);
         assertThat(calls.values())
                 .hasSize(4)
                 .allSatisfy(count -> assertThat(count).isBetween(850, 1_150));
@@ -123,7 +123,7 @@ class LoadBalancerTest {
 
     @Test
     void weightedChoosesExactlyInProportionToTheWeights() {
-        LoadBalancer balancer = balancer(LoadBalancingPolicy.weighted(), OutlierOptions.OFF);
+        LoadBalancer balancer = balancer(LoadBalancingPolicy.weighted(), NO_EJECTION);
         assertThat(calls(balancer, 10)).isEqualTo(Map.of("i0", 1, "i1", 2, "i2", 3, "i3", 4));
         assertThat(calls(balancer, 1_000)).isEqualTo(Map.of("i0", 100, "i1", 200, "i2", 300, "i3", 400));
     }
@@ -132,12 +132,12 @@ class LoadBalancerTest {
     void stickyMovesOnlyTheKeysOfAnInstanceThatLeaves() {
         Map<String, String> before = new HashMap<>();
         for (int key = 0; key < 400; key++) {
-            before.put("k" + key, only(calls(balancer(LoadBalancingPolicy.sticky("k" + key), OutlierOptions.OFF), 3)));
+            before.put("k" + key, only(calls(balancer(LoadBalancingPolicy.sticky("k" + key), NO_EJECTION), 3)));
         }
         assertThat(before.values()).contains("i0", "i1", "i2", "i3");
         up = up.subList(0, 3);
         before.forEach((key, former) -> {
-            String after = only(calls(balancer(LoadBalancingPolicy.sticky(key), OutlierOptions.OFF), 3));
+            String after = only(calls(balancer(LoadBalancingPolicy.sticky(key), NO_EJECTION), 3));
             if (!former.equals("i3")) {
                 assertThat(after).isEqualTo(former);
             }
@@ -151,7 +151,7 @@ class LoadBalancerTest {
 
     @Test
     void powerOfTwoChoicesGivesASlowInstanceLess() {
-        LoadBalancer balancer = balancer(LoadBalancingPolicy.powerOfTwoChoices(new Random(5)), OutlierOptions.OFF);
+        LoadBalancer balancer = balancer(new LoadBalancingPolicies.PowerOfTwo(new Random(5)), NO_EJECTION);
         Map<String, Integer> calls = new HashMap<>();
         for (int i = 0; i < 2_000; i++) {
             Call call = Call.begin(balancer);
@@ -164,7 +164,7 @@ class LoadBalancerTest {
 
     @Test
     void powerOfTwoChoicesSpreadsCallsThatHaveNotEnded() {
-        LoadBalancer balancer = balancer(LoadBalancingPolicy.powerOfTwoChoices(new Random(6)), OutlierOptions.OFF);
+        LoadBalancer balancer = balancer(new LoadBalancingPolicies.PowerOfTwo(new Random(6)), NO_EJECTION);
         List<Call> open = new ArrayList<>();
         Map<String, Integer> calls = new HashMap<>();
         for (int i = 0; i < 400; i++) {
@@ -178,7 +178,7 @@ class LoadBalancerTest {
     @Test
     void callsStayInTheZoneWhileItHasEnoughInstances() {
         LoadBalancer balancer =
-                balancer(LoadBalancingPolicy.zoneAware("b", 2, LoadBalancingPolicy.roundRobin()), OutlierOptions.OFF);
+                balancer(LoadBalancingPolicy.zoneAware("b", 2, LoadBalancingPolicy.roundRobin()), NO_EJECTION);
         assertThat(calls(balancer, 20)).containsOnlyKeys("i2", "i3");
         up = up.subList(0, 3);
         assertThat(calls(balancer, 30)).containsOnlyKeys("i0", "i1", "i2");
@@ -324,7 +324,7 @@ class LoadBalancerTest {
     /** Failing fast must not make an instance look fast. */
     @Test
     void powerOfTwoChoicesAvoidsAnInstanceThatFailsQuickly() {
-        LoadBalancer balancer = balancer(LoadBalancingPolicy.powerOfTwoChoices(new Random(7)), OutlierOptions.OFF);
+        LoadBalancer balancer = balancer(new LoadBalancingPolicies.PowerOfTwo(new Random(7)), NO_EJECTION);
         Map<String, Integer> calls = new HashMap<>();
         for (int i = 0; i < 1_000; i++) {
             Call call = Call.begin(balancer);
@@ -344,7 +344,7 @@ class LoadBalancerTest {
     @Test
     void powerOfTwoChoicesTriesASlowInstanceAgainLater() {
         up = instances(2);
-        LoadBalancer balancer = balancer(LoadBalancingPolicy.powerOfTwoChoices(new Random(9)), OutlierOptions.OFF);
+        LoadBalancer balancer = balancer(new LoadBalancingPolicies.PowerOfTwo(new Random(9)), NO_EJECTION);
         for (int i = 0; i < 200; i++) {
             Call call = Call.begin(balancer);
             now += i < 100 && call.id().equals("i0") ? SECOND : 1_000_000;
@@ -417,8 +417,8 @@ class LoadBalancerTest {
         up = instances(10);
         LoadBalancingPolicy policy = LoadBalancingPolicy.subset("client-1", 5, LoadBalancingPolicy.roundRobin());
         LoadBalancer balancer = balancer(policy, outliers(1, Duration.ofSeconds(10), Duration.ofMinutes(5), 0.5));
-        List<String> subset = new ServiceSnapshot(up, List.of(), true)
-                .subset("client-1", 5).stream().map(ServiceInstance::id).toList();
+        List<String> subset = List.copyOf(RendezvousHash.closest(
+                "client-1", up.stream().map(ServiceInstance::id).toList(), 5));
         assertThat(calls(balancer, 50)).hasSize(5).containsOnlyKeys(subset).containsValue(10);
         Call call = Call.begin(balancer);
         call.fail();

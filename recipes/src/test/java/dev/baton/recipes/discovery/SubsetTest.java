@@ -1,8 +1,6 @@
 package dev.baton.recipes.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatNullPointerException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,21 +15,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@link ServiceSnapshot#subset} chooses the part of a large service that one client uses. */
+/** {@link RendezvousHash} chooses the part of a large service that one client uses. */
 class SubsetTest {
     /** The number of membership changes. {@code -Dbaton.full=true} raises it to 400. */
     private static final int CHANGES = Boolean.getBoolean("baton.full") ? 400 : 100;
 
-    private static ServiceSnapshot services(Iterable<String> ids) {
-        List<ServiceInstance> all = new ArrayList<>();
-        ids.forEach(id -> all.add(ServiceInstance.of("s", id, "h", 80)));
-        return new ServiceSnapshot(all, List.of(), true);
-    }
-
-    private static Set<String> subset(ServiceSnapshot services, String client, int size) {
-        Set<String> ids = new HashSet<>();
-        services.subset(client, size).forEach(instance -> ids.add(instance.id()));
-        return ids;
+    private static Set<String> subset(List<String> ids, String client, int size) {
+        return RendezvousHash.closest(client, ids, size);
     }
 
     /** Random instances join and leave. Each change replaces at most one instance of a subset. */
@@ -41,13 +31,13 @@ class SubsetTest {
         Random random = new Random(seed);
         Set<String> ids = new HashSet<>();
         for (int step = 0; step < CHANGES; step++) {
-            ServiceSnapshot before = services(ids);
+            List<String> before = List.copyOf(ids);
             String id = "i" + random.nextInt(60);
             boolean joins = ids.add(id);
             if (!joins) {
                 ids.remove(id);
             }
-            ServiceSnapshot after = services(ids);
+            List<String> after = List.copyOf(ids);
             for (int client = 0; client < 5; client++) {
                 Set<String> former = subset(before, "c" + client, 7);
                 Set<String> now = subset(after, "c" + client, 7);
@@ -80,7 +70,7 @@ class SubsetTest {
             for (int i = 0; i < 100; i++) {
                 ids.add(instanceName.apply(i));
             }
-            ServiceSnapshot services = services(ids);
+            List<String> services = List.copyOf(ids);
             for (IntFunction<String> clientName : names) {
                 Map<String, Integer> uses = new HashMap<>();
                 for (int client = 0; client < 1_000; client++) {
@@ -90,21 +80,5 @@ class SubsetTest {
                 assertThat(uses.values()).allMatch(count -> Math.abs(count - 200) <= 63, "about 200");
             }
         }
-    }
-
-    @Test
-    void aSubsetHasOnlyInstancesThatAreUp() {
-        List<ServiceInstance> all = List.of(
-                ServiceInstance.of("s", "a", "h", 80).withState(InstanceState.DRAINING),
-                ServiceInstance.of("s", "b", "h", 80),
-                ServiceInstance.of("s", "c", "h", 80));
-        ServiceSnapshot services = new ServiceSnapshot(all, List.of(), true);
-        assertThat(subset(services, "client", 2)).containsExactlyInAnyOrder("b", "c");
-        assertThatThrownBy(() -> services.subset("client", 0)).isInstanceOf(IllegalArgumentException.class);
-    }
-
-    @Test
-    void theClientNeedsAName() {
-        assertThatNullPointerException().isThrownBy(() -> ServiceSnapshot.NONE.subset(null, 1));
     }
 }

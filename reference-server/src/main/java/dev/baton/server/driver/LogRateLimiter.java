@@ -1,5 +1,7 @@
 package dev.baton.server.driver;
 
+import java.util.concurrent.TimeUnit;
+
 /** Allows a fixed number of log lines per second and counts the suppressed ones. Not thread-safe. */
 public final class LogRateLimiter {
     private final int perSecond;

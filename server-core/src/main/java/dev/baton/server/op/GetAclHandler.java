@@ -5,6 +5,7 @@ import dev.baton.data.Perms;
 import dev.baton.server.auth.Identities;
 import dev.baton.server.tree.Znode;
 import dev.baton.wire.io.WireWriter;
+import dev.baton.wire.op.DataRecords;
 import dev.baton.wire.op.GetAcl;
 import java.util.List;
 
@@ -24,7 +25,7 @@ final class GetAclHandler implements Handler<GetAcl.Request> {
             List<Acl> acl = reader.aclOf(node);
             boolean all = reader.access().seesSecrets(acl, who);
             WireWriter entries = new WireWriter();
-            entries.writeRecords(all ? acl : reader.access().masked(acl));
+            DataRecords.writeAcl(entries, all ? acl : reader.access().masked(acl));
             reply.worked((long) ReplyBuilder.ZNODE_WORK * acl.size());
             if (!reply.reserve(entries.size())) {
                 return NO_ROOM;

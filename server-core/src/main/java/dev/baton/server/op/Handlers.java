@@ -6,6 +6,7 @@ import dev.baton.server.tree.DataTree;
 import dev.baton.server.watch.WatchManager;
 import dev.baton.wire.op.AddWatch;
 import dev.baton.wire.op.CheckWatches;
+import dev.baton.wire.op.DataRecords;
 import dev.baton.wire.op.Exists;
 import dev.baton.wire.op.GetAcl;
 import dev.baton.wire.op.GetAllChildrenNumber;
@@ -96,7 +97,7 @@ public final class Handlers {
                 .sum())) {
             return Handler.NO_ROOM;
         }
-        reply.body().writeRecords(who.describe());
+        DataRecords.writeClientInfo(reply.body(), who.describe());
         return Handler.OK;
     }
 

@@ -1,9 +1,9 @@
 package dev.baton.server.op;
 
-import dev.baton.data.Stat;
 import dev.baton.server.auth.Identities;
 import dev.baton.server.tree.Znode;
 import dev.baton.wire.io.WireWriter;
+import dev.baton.wire.op.DataRecords;
 import dev.baton.wire.op.GetChildren;
 import dev.baton.wire.op.GetData;
 import dev.baton.wire.op.MultiRead;
@@ -48,7 +48,7 @@ final class MultiReadHandler implements Handler<MultiRead.Request> {
             bytes += RESULT_BYTES;
             if (node != null && refusals[i] == OK) {
                 readable[i] = node;
-                bytes += wantsData ? node.dataLength() + (long) Stat.BYTES : lists.measure(node, reply);
+                bytes += wantsData ? node.dataLength() + (long) DataRecords.STAT_BYTES : lists.measure(node, reply);
                 // Count the children even if their list is cached, so that whether a request hits the limit doesn't
                 // depend on the cache.
                 children += wantsData ? 0 : node.childCount();

@@ -4,6 +4,7 @@ import dev.baton.server.tree.ApplyResult;
 import dev.baton.server.txn.TxnType;
 import dev.baton.server.verify.Verify;
 import dev.baton.wire.io.WireWriter;
+import dev.baton.wire.op.DataRecords;
 import dev.baton.wire.op.MultiResult;
 import dev.baton.wire.op.OpCode;
 
@@ -26,13 +27,11 @@ public final class MultiResults {
                 case CREATE2, CREATE_CONTAINER, CREATE_TTL -> {
                     success(out, OpCode.CREATE2.code());
                     out.writeString(Verify.notNull(sub.path(), "the result of a create must have a path"));
-                    Verify.notNull(sub.stat(), "the result of a write must include a Stat")
-                            .writeTo(out);
+                    DataRecords.writeStat(out, Verify.notNull(sub.stat(), "the result of a write must include a Stat"));
                 }
                 case SET_DATA -> {
                     success(out, OpCode.SET_DATA.code());
-                    Verify.notNull(sub.stat(), "the result of a write must include a Stat")
-                            .writeTo(out);
+                    DataRecords.writeStat(out, Verify.notNull(sub.stat(), "the result of a write must include a Stat"));
                 }
                 case DELETE, CHECK -> success(out, sub.type().code());
                 case CREATE_SESSION, CLOSE_SESSION, SET_ACL, MULTI, RECONFIG, DELETE_CONTAINER, ERROR ->

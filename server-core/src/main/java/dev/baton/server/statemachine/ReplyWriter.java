@@ -11,6 +11,7 @@ import dev.baton.server.tree.Znode;
 import dev.baton.server.txn.TxnType;
 import dev.baton.server.verify.Verify;
 import dev.baton.wire.io.WireWriter;
+import dev.baton.wire.op.DataRecords;
 import dev.baton.wire.op.GetChildren;
 import dev.baton.wire.op.GetChildren2;
 import dev.baton.wire.op.OpCode;
@@ -156,8 +157,7 @@ final class ReplyWriter implements ClientConnection.EventWriter {
     }
 
     private void writeStat(ApplyResult result) {
-        Verify.notNull(result.stat(), "the result of a write must include a Stat")
-                .writeTo(reply.body());
+        DataRecords.writeStat(reply.body(), Verify.notNull(result.stat(), "the result of a write must include a Stat"));
     }
 
     private byte @Nullable [] configuration() {

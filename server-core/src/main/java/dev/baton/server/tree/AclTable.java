@@ -3,6 +3,7 @@ package dev.baton.server.tree;
 import dev.baton.data.Acl;
 import dev.baton.server.auth.AclOrder;
 import dev.baton.wire.io.WireWriter;
+import dev.baton.wire.op.DataRecords;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -143,7 +144,7 @@ public final class AclTable {
             List<Acl> acl = lists.get(reference);
             if (acl != null) {
                 out.writeLong(reference);
-                out.writeRecords(acl);
+                DataRecords.writeAcl(out, acl);
             }
         }
     }

@@ -35,6 +35,6 @@ public record MultiTxn(List<SubTxn> txns) implements Txn {
 
     @Override
     public void writeTo(WireWriter out) {
-        out.writeRecords(txns);
+        out.writeList(txns, (to, txn) -> txn.writeTo(to));
     }
 }

@@ -3,6 +3,7 @@ package dev.baton.server.txn;
 import dev.baton.data.Acl;
 import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireWriter;
+import dev.baton.wire.op.DataRecords;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +30,7 @@ public record SetAclTxn(String path, @Nullable List<Acl> acl, int version) imple
     @Override
     public void writeTo(WireWriter out) {
         out.writeString(path);
-        out.writeRecords(acl);
+        DataRecords.writeAcl(out, acl);
         out.writeInt(version);
     }
 }

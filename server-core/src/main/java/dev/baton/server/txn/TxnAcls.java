@@ -2,6 +2,7 @@ package dev.baton.server.txn;
 
 import dev.baton.data.Acl;
 import dev.baton.wire.io.WireReader;
+import dev.baton.wire.op.DataRecords;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +11,7 @@ final class TxnAcls {
     private TxnAcls() {}
 
     static @Nullable List<Acl> read(WireReader in) {
-        return in.readNullableList(Acl.MIN_BYTES, Acl::read);
+        return DataRecords.readNullableAcl(in);
     }
 
     static @Nullable List<Acl> copy(@Nullable List<Acl> acl) {

@@ -2,7 +2,6 @@ package dev.baton.server.watch;
 
 import dev.baton.data.Acl;
 import dev.baton.data.AddWatchMode;
-import dev.baton.data.KeeperState;
 import dev.baton.data.Perms;
 import dev.baton.data.WatchEventType;
 import dev.baton.data.WatcherType;
@@ -12,6 +11,7 @@ import dev.baton.server.tree.NameHash;
 import dev.baton.server.tree.TreeListener;
 import dev.baton.server.tree.Znode;
 import dev.baton.wire.io.WireWriter;
+import dev.baton.wire.op.WatcherEvent;
 import dev.baton.wire.path.ZnodePath;
 import dev.baton.wire.session.ReplyHeader;
 import dev.baton.wire.session.ReservedXids;
@@ -298,7 +298,7 @@ public final class WatchManager implements TreeListener {
         int mark = frame.beginFrame();
         ReplyHeader.write(frame, ReservedXids.NOTIFICATION, zxid, 0);
         frame.writeInt(type.code());
-        frame.writeInt(KeeperState.SYNC_CONNECTED.code());
+        frame.writeInt(WatcherEvent.SYNC_CONNECTED);
         frame.writeString(path);
         frame.endFrame(mark);
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.data.Acl;
 import dev.baton.wire.io.WireReader;
+import dev.baton.wire.op.DataRecords;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -25,8 +26,7 @@ final class BodyReader {
         for (int left = in.readInt(); left > 0; left--) {
             long reference = in.readLong();
             assertThat(reference).isPositive();
-            assertThat(acls.put(reference, in.readNullableList(Acl.MIN_BYTES, Acl::read)))
-                    .isNull();
+            assertThat(acls.put(reference, DataRecords.readNullableAcl(in))).isNull();
         }
         ZnodeDigest digests = new ZnodeDigest();
         Map<String, NodeImage> nodes = new TreeMap<>();

@@ -6,6 +6,7 @@ import dev.baton.data.Acl;
 import dev.baton.data.AclId;
 import dev.baton.server.txn.TxnEntry;
 import dev.baton.wire.io.WireWriter;
+import dev.baton.wire.op.DataRecords;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -140,10 +141,10 @@ class FuzzySnapshotTest {
         out.writeInt(references.size() + 1);
         references.forEach((acl, reference) -> {
             out.writeLong(reference);
-            out.writeRecords(acl);
+            DataRecords.writeAcl(out, acl);
         });
         out.writeLong(Long.MAX_VALUE);
-        out.writeRecords(List.of(new Acl(31, new AclId("ip", "unused"))));
+        DataRecords.writeAcl(out, List.of(new Acl(31, new AclId("ip", "unused"))));
         return references;
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.baton.data.Stat;
 import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireWriter;
+import dev.baton.wire.op.DataRecords;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -83,7 +84,7 @@ record TreeImage(Map<String, NodeImage> nodes, Map<Long, Integer> sessions) {
         node.writeChildNames(out);
         node.writeData(out);
         WireReader in = new WireReader(out.toByteArray());
-        Stat stat = Stat.read(in);
+        Stat stat = DataRecords.readStat(in);
         assertThat(stat).isEqualTo(node.stat());
         assertThat(stat.cversion()).isEqualTo(2 * node.cversion() - names.size());
         assertThat(stat.numChildren()).isEqualTo(names.size());

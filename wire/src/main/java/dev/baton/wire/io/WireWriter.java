@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -132,15 +133,15 @@ public final class WireWriter {
         size = at + length;
     }
 
-    /** Writes a vector of records; null is written as count -1. */
-    public void writeRecords(@Nullable List<? extends WireRecord> records) {
-        if (records == null) {
+    /** Writes a vector; null is written as count -1. */
+    public <T> void writeList(@Nullable List<T> elements, BiConsumer<WireWriter, T> encoder) {
+        if (elements == null) {
             writeInt(-1);
             return;
         }
-        writeInt(records.size());
-        for (WireRecord element : records) {
-            element.writeTo(this);
+        writeInt(elements.size());
+        for (T element : elements) {
+            encoder.accept(this, element);
         }
     }
 

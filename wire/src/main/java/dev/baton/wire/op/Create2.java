@@ -17,11 +17,7 @@ public final class Create2 {
     public record Request(
             String path, byte @Nullable [] data, @Nullable List<Acl> acl, int flags) implements CreateRequest {
         public static Request read(WireReader in) {
-            return new Request(
-                    in.readString(),
-                    in.readNullableBuffer(),
-                    in.readNullableList(Acl.MIN_BYTES, Acl::read),
-                    in.readInt());
+            return new Request(in.readString(), in.readNullableBuffer(), DataRecords.readNullableAcl(in), in.readInt());
         }
 
         @Override
@@ -33,7 +29,7 @@ public final class Create2 {
         public void writeTo(WireWriter out) {
             out.writeString(path);
             out.writeBuffer(data);
-            out.writeRecords(acl);
+            DataRecords.writeAcl(out, acl);
             out.writeInt(flags);
         }
     }
@@ -41,13 +37,13 @@ public final class Create2 {
     /** The path and the stat of the new znode. The server also sends this reply to createContainer and createTTL. */
     public record Response(String path, Stat stat) implements OpResponse {
         public static Response read(WireReader in) {
-            return new Response(in.readString(), Stat.read(in));
+            return new Response(in.readString(), DataRecords.readStat(in));
         }
 
         @Override
         public void writeTo(WireWriter out) {
             out.writeString(path);
-            stat.writeTo(out);
+            DataRecords.writeStat(out, stat);
         }
     }
 }

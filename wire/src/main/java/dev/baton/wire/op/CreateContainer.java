@@ -16,11 +16,7 @@ public final class CreateContainer {
     public record Request(
             String path, byte @Nullable [] data, @Nullable List<Acl> acl, int flags) implements CreateRequest {
         public static Request read(WireReader in) {
-            return new Request(
-                    in.readString(),
-                    in.readNullableBuffer(),
-                    in.readNullableList(Acl.MIN_BYTES, Acl::read),
-                    in.readInt());
+            return new Request(in.readString(), in.readNullableBuffer(), DataRecords.readNullableAcl(in), in.readInt());
         }
 
         @Override
@@ -32,7 +28,7 @@ public final class CreateContainer {
         public void writeTo(WireWriter out) {
             out.writeString(path);
             out.writeBuffer(data);
-            out.writeRecords(acl);
+            DataRecords.writeAcl(out, acl);
             out.writeInt(flags);
         }
     }

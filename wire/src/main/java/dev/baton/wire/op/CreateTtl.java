@@ -20,7 +20,7 @@ public final class CreateTtl {
             return new Request(
                     in.readString(),
                     in.readNullableBuffer(),
-                    in.readNullableList(Acl.MIN_BYTES, Acl::read),
+                    DataRecords.readNullableAcl(in),
                     in.readInt(),
                     in.readLong());
         }
@@ -34,7 +34,7 @@ public final class CreateTtl {
         public void writeTo(WireWriter out) {
             out.writeString(path);
             out.writeBuffer(data);
-            out.writeRecords(acl);
+            DataRecords.writeAcl(out, acl);
             out.writeInt(flags);
             out.writeLong(ttlMillis);
         }

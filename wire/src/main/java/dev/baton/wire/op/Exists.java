@@ -31,12 +31,12 @@ public final class Exists {
     /** The stat of the znode. */
     public record Response(Stat stat) implements OpResponse {
         public static Response read(WireReader in) {
-            return new Response(Stat.read(in));
+            return new Response(DataRecords.readStat(in));
         }
 
         @Override
         public void writeTo(WireWriter out) {
-            stat.writeTo(out);
+            DataRecords.writeStat(out, stat);
         }
     }
 }

@@ -32,13 +32,13 @@ public final class GetAcl {
     /** The znode's ACL and stat. */
     public record Response(List<Acl> acl, Stat stat) implements OpResponse {
         public static Response read(WireReader in) {
-            return new Response(in.readList(Acl.MIN_BYTES, Acl::read), Stat.read(in));
+            return new Response(DataRecords.readAcl(in), DataRecords.readStat(in));
         }
 
         @Override
         public void writeTo(WireWriter out) {
-            out.writeRecords(acl);
-            stat.writeTo(out);
+            DataRecords.writeAcl(out, acl);
+            DataRecords.writeStat(out, stat);
         }
     }
 }

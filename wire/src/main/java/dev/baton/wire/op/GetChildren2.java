@@ -32,13 +32,13 @@ public final class GetChildren2 {
     /** The children's names, without the parent's path, and the parent's stat. */
     public record Response(List<String> children, Stat stat) implements OpResponse {
         public static Response read(WireReader in) {
-            return new Response(in.readStrings(), Stat.read(in));
+            return new Response(in.readStrings(), DataRecords.readStat(in));
         }
 
         @Override
         public void writeTo(WireWriter out) {
             out.writeStrings(children);
-            stat.writeTo(out);
+            DataRecords.writeStat(out, stat);
         }
     }
 }

@@ -32,13 +32,13 @@ public final class GetData {
     /** The znode's data and stat. The data is null if the client stored null. */
     public record Response(byte @Nullable [] data, Stat stat) implements OpResponse {
         public static Response read(WireReader in) {
-            return new Response(in.readNullableBuffer(), Stat.read(in));
+            return new Response(in.readNullableBuffer(), DataRecords.readStat(in));
         }
 
         @Override
         public void writeTo(WireWriter out) {
             out.writeBuffer(data);
-            stat.writeTo(out);
+            DataRecords.writeStat(out, stat);
         }
     }
 }

@@ -19,7 +19,7 @@ public final class SetAcl {
      */
     public record Request(String path, @Nullable List<Acl> acl, int version) implements OpRequest {
         public static Request read(WireReader in) {
-            return new Request(in.readUncheckedPath(), in.readNullableList(Acl.MIN_BYTES, Acl::read), in.readInt());
+            return new Request(in.readUncheckedPath(), DataRecords.readNullableAcl(in), in.readInt());
         }
 
         @Override
@@ -30,7 +30,7 @@ public final class SetAcl {
         @Override
         public void writeTo(WireWriter out) {
             out.writeString(path);
-            out.writeRecords(acl);
+            DataRecords.writeAcl(out, acl);
             out.writeInt(version);
         }
     }
@@ -38,12 +38,12 @@ public final class SetAcl {
     /** The znode's stat after the change. */
     public record Response(Stat stat) implements OpResponse {
         public static Response read(WireReader in) {
-            return new Response(Stat.read(in));
+            return new Response(DataRecords.readStat(in));
         }
 
         @Override
         public void writeTo(WireWriter out) {
-            stat.writeTo(out);
+            DataRecords.writeStat(out, stat);
         }
     }
 }

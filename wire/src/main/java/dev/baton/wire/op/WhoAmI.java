@@ -31,12 +31,12 @@ public final class WhoAmI {
     /** The connection's identities, with one entry for each. */
     public record Response(List<ClientInfo> clientInfo) implements OpResponse {
         public static Response read(WireReader in) {
-            return new Response(in.readList(ClientInfo.MIN_BYTES, ClientInfo::read));
+            return new Response(DataRecords.readClientInfo(in));
         }
 
         @Override
         public void writeTo(WireWriter out) {
-            out.writeRecords(clientInfo);
+            DataRecords.writeClientInfo(out, clientInfo);
         }
     }
 }

@@ -134,7 +134,7 @@ public final class TreeMirrorDriver implements AutoCloseable {
         void item(StreamItem item) {
             if (begun) {
                 tell(() -> listener.item(item));
-            } else if (item.kind() == StreamItem.Kind.RESYNCED) {
+            } else if (item instanceof StreamItem.Resynced) {
                 begin();
             }
         }

@@ -8,7 +8,6 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.CreateResult;
 import dev.baton.client.NodeChildren;
 import dev.baton.client.NodeData;
-import dev.baton.client.OpResult;
 import dev.baton.client.RecipeContext;
 import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.Transaction;
@@ -233,8 +232,11 @@ final class SimulatedClients implements BeforeEachCallback, AfterEachCallback {
                         (String) creations.get(1)[0],
                         (byte[]) creations.get(0)[1],
                         -1,
-                        node -> new TransactionResult(
-                                List.of(new OpResult.Create(new CreateResult(NodeWorld.PATH, statOf(node)))), 0));
+                        node -> mock(
+                                TransactionResult.class,
+                                withSettings()
+                                        .stubOnly()
+                                        .defaultAnswer(created -> new CreateResult(NodeWorld.PATH, statOf(node)))));
             }));
         }
 

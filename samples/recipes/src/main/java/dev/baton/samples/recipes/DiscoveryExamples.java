@@ -91,7 +91,7 @@ final class DiscoveryExamples {
     void viewOptions(Path file) {
         // tag::viewOptions[]
         ServiceViewOptions careful = ServiceViewOptions.DEFAULT
-                .withSnapshotFile(file) // lets the application start while disconnected
+                .withLastKnownFile(file) // lets the application start while disconnected
                 .withMassExpiry(0.3, Duration.ofSeconds(10), Duration.ofMinutes(2));
         ServiceView payments = discovery.view("payments", careful);
         // end::viewOptions[]

@@ -9,6 +9,7 @@ import dev.baton.server.zab.log.LogEntry;
 import dev.baton.wire.io.MalformedRecordException;
 import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireWriter;
+import dev.baton.wire.op.DataRecords;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,7 +79,7 @@ public final class QuorumCodec {
         int code = in.readInt();
         long zxid = in.readLong();
         byte[] data = in.readNullableBuffer();
-        List<AclId> identities = in.readNullableList(AclId.MIN_BYTES, AclId::read);
+        List<AclId> identities = DataRecords.readNullableIds(in);
         PacketType type = PacketType.of(code);
         return type == null ? null : message(type, zxid, data, identities);
     }
@@ -280,7 +281,7 @@ public final class QuorumCodec {
         out.writeInt(request.opCode());
         out.writeBytes(request.body(), 0, request.body().length);
         out.endFrame(mark);
-        out.writeRecords(request.identities());
+        DataRecords.writeIds(out, request.identities());
     }
 
     private static PeerMessage readRequest(WireReader in, @Nullable List<AclId> identities) {

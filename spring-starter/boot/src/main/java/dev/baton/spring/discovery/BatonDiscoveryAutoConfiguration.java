@@ -145,7 +145,10 @@ public final class BatonDiscoveryAutoConfiguration {
         if (!properties.zone().isEmpty()) {
             metadata.put("zone", properties.zone());
         }
-        BatonConfigurationException.checked("baton.discovery.service-name", name, () -> ServiceInstance.builder(name));
+        BatonConfigurationException.checked(
+                "baton.discovery.service-name",
+                name,
+                () -> ServiceInstance.builder().name(name));
         int port = Objects.requireNonNullElse(properties.port(), 0);
         ServiceInstance sample = BatonConfigurationException.checked(
                 "baton.discovery.port", port, () -> ServiceInstance.of(name, "sample", port));

@@ -97,12 +97,12 @@ final class ServiceCatalog implements SmartLifecycle {
         try {
             // Watch the whole registry recursively, because services that were never looked up, or not recently, have
             // no watch of their own.
-            client.addWatch(discovery.base(), AddWatchMode.PERSISTENT_RECURSIVE, event -> requestUpdate());
+            client.addWatch(discovery.path(), AddWatchMode.PERSISTENT_RECURSIVE, event -> requestUpdate());
             watchedSession = session;
         } catch (RequestInterruptedException e) {
             // An interrupt is not a registry failure. The interrupt flag is still set.
         } catch (BatonException e) {
-            LOG.warn("cannot watch the service registry root={} reason={}", discovery.base(), e.getMessage());
+            LOG.warn("cannot watch the service registry root={} reason={}", discovery.path(), e.getMessage());
         }
     }
 
@@ -114,7 +114,7 @@ final class ServiceCatalog implements SmartLifecycle {
         } catch (RequestInterruptedException e) {
             // An interrupt is not a registry failure. The interrupt flag is still set.
         } catch (BatonException e) {
-            LOG.warn("cannot read the service names root={} reason={}", discovery.base(), e.getMessage());
+            LOG.warn("cannot read the service names root={} reason={}", discovery.path(), e.getMessage());
         }
         List<String> known = names;
         return known == null ? List.of() : known;

@@ -115,7 +115,7 @@ final class ServiceViews implements AutoCloseable {
     private FollowedService follow(String service) {
         ServiceViewOptions options = ServiceViewOptions.DEFAULT;
         if (lastKnownDir != null) {
-            options = options.withSnapshotFile(fileOf(lastKnownDir, service));
+            options = options.withLastKnownFile(fileOf(lastKnownDir, service));
         }
         return new FollowedService(discovery.view(service, options), () -> listener.run());
     }

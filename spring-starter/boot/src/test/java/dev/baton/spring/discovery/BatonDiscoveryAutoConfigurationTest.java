@@ -117,7 +117,7 @@ class BatonDiscoveryAutoConfigurationTest {
     void usesTheDiscoveryOfTheApplication() {
         runner.withUserConfiguration(WithDiscovery.class)
                 .run(context -> assertThat(
-                                context.getBean(ServiceDiscovery.class).base())
+                                context.getBean(ServiceDiscovery.class).path())
                         .isEqualTo("/own"));
     }
 

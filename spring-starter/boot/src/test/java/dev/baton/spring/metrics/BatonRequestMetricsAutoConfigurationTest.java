@@ -73,7 +73,7 @@ class BatonRequestMetricsAutoConfigurationTest {
                     .run(context -> {
                         MeterRegistry meters = context.getBean(MeterRegistry.class);
                         context.getBean(BatonClient.class).exists("/");
-                        assertThat(meters.get(RequestMetrics.REQUESTS)
+                        assertThat(meters.get("baton.client.requests")
                                         .tag("operation", "exists")
                                         .timer()
                                         .count())

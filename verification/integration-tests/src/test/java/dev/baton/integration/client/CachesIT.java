@@ -132,15 +132,11 @@ class CachesIT {
     }
 
     private String text(StreamItem item) {
-        return switch (item.kind()) {
-            case CHANGE -> {
-                Change change = (Change) item;
-                yield change.type() + " " + change.path().substring(root.length())
-                        + (change.data() == null ? "" : "=" + new String(change.data(), StandardCharsets.UTF_8));
-            }
-            case GAP -> "GAP " + ((Gap) item).path().substring(root.length());
-            case RESYNCED -> "RESYNCED";
-        };
+        if (item instanceof Change change) {
+            return change.type() + " " + change.path().substring(root.length())
+                    + (change.data() == null ? "" : "=" + new String(change.data(), StandardCharsets.UTF_8));
+        }
+        return item instanceof Gap gap ? "GAP " + gap.path().substring(root.length()) : "RESYNCED";
     }
 
     @Test
@@ -186,7 +182,7 @@ class CachesIT {
             do {
                 last = changes.next(LIMIT).orElseThrow();
                 seen.add(text(last));
-            } while (last.kind() != StreamItem.Kind.RESYNCED);
+            } while (!(last instanceof StreamItem.Resynced));
             assertThat(seen)
                     .contains(
                             "DATA_CHANGED /once=1",

@@ -192,7 +192,7 @@ class NamespacesIT {
         data.create("/x", new byte[] {1});
         LockHandle lock = Mutex.on(client.namespace(root + "/locks"), "/a").acquire(SECONDS_30);
         Transaction write = data.transaction().setData("/x", new byte[] {2});
-        assertThat(lock.fence(write).commit().results()).hasSize(2);
+        assertThat(lock.fence(write).commit().stat(1).version()).isOne();
         lock.releaseAsync().join();
         assertThatThrownBy(() -> lock.fence(write).commit())
                 .isInstanceOfSatisfying(

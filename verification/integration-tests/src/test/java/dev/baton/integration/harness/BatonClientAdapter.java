@@ -7,11 +7,11 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
 import dev.baton.client.CreateOptions;
 import dev.baton.client.DeleteOptions;
-import dev.baton.client.OpResult;
 import dev.baton.client.ReadBatch;
 import dev.baton.client.ReadResult;
 import dev.baton.client.Reconfiguration;
 import dev.baton.client.Transaction;
+import dev.baton.client.TransactionResult;
 import dev.baton.client.error.AuthFailedException;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.error.ServerErrorException;
@@ -46,6 +46,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Adapts Baton's client to {@link ClientUnderTest}. */
@@ -160,8 +161,9 @@ final class BatonClientAdapter implements ClientUnderTest {
             transaction = plus(transaction, op);
         }
         try {
-            return join(transaction.commitAsync()).results().stream()
-                    .map(BatonClientAdapter::result)
+            TransactionResult done = join(transaction.commitAsync());
+            return IntStream.range(0, done.size())
+                    .mapToObj(i -> result(ops.get(i), done, i))
                     .toList();
         } catch (OperationRefusedException e) {
             if (e.getCause() instanceof ServerErrorException refused
@@ -202,16 +204,15 @@ final class BatonClientAdapter implements ClientUnderTest {
         throw new IllegalArgumentException("not allowed in a multi: " + op);
     }
 
-    private static MultiResult result(OpResult result) {
-        if (result instanceof OpResult.Create create) {
-            var created = create.created();
+    private static MultiResult result(OpRequest op, TransactionResult done, int index) {
+        if (op instanceof CreateRequest) {
+            var created = done.created(index);
             return MultiResult.success(OpCode.CREATE2, new Create2.Response(created.path(), created.stat()));
         }
-        if (result instanceof OpResult.SetData set) {
-            return MultiResult.success(OpCode.SET_DATA, new SetData.Response(set.stat()));
+        if (op instanceof SetData.Request) {
+            return MultiResult.success(OpCode.SET_DATA, new SetData.Response(done.stat(index)));
         }
-        return MultiResult.success(
-                result instanceof OpResult.Delete ? OpCode.DELETE : OpCode.CHECK, EmptyResponse.INSTANCE);
+        return MultiResult.success(op instanceof Delete.Request ? OpCode.DELETE : OpCode.CHECK, EmptyResponse.INSTANCE);
     }
 
     @Override

@@ -1,13 +1,13 @@
 package dev.baton.integration.harness;
 
 import dev.baton.data.ErrorCode;
-import dev.baton.data.WatcherEvent;
 import dev.baton.testing.harness.ServerUnderTest;
 import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireRecord;
 import dev.baton.wire.io.WireWriter;
 import dev.baton.wire.op.OpRequest;
 import dev.baton.wire.op.OpResponse;
+import dev.baton.wire.op.WatcherEvent;
 import dev.baton.wire.session.ConnectRequest;
 import dev.baton.wire.session.ConnectResponse;
 import dev.baton.wire.session.ReplyHeader;

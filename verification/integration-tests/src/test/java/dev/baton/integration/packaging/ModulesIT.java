@@ -51,7 +51,7 @@ class ModulesIT {
 
     /** The packages that each module exports to all other modules. */
     private static final Map<String, Set<String>> EXPORTED = Map.of(
-            "dev.baton.wire", Set.of("dev.baton.wire.io", "dev.baton.data"),
+            "dev.baton.wire", Set.of("dev.baton.data"),
             "dev.baton.client",
                     Set.of(
                             "dev.baton.client",

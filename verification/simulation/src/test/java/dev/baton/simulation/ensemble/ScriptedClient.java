@@ -2,7 +2,6 @@ package dev.baton.simulation.ensemble;
 
 import dev.baton.data.Acl;
 import dev.baton.data.ErrorCode;
-import dev.baton.data.WatcherEvent;
 import dev.baton.server.statemachine.CloseReason;
 import dev.baton.simulation.context.SimContext;
 import dev.baton.simulation.context.ViolationError;
@@ -17,6 +16,7 @@ import dev.baton.wire.op.Create;
 import dev.baton.wire.op.OpRequest;
 import dev.baton.wire.op.OpResponse;
 import dev.baton.wire.op.Ping;
+import dev.baton.wire.op.WatcherEvent;
 import dev.baton.wire.session.ConnectRequest;
 import dev.baton.wire.session.ConnectResponse;
 import dev.baton.wire.session.ReplyHeader;

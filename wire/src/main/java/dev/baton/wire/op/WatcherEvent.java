@@ -1,5 +1,6 @@
-package dev.baton.data;
+package dev.baton.wire.op;
 
+import dev.baton.data.WatchEventType;
 import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireRecord;
 import dev.baton.wire.io.WireWriter;
@@ -7,9 +8,11 @@ import dev.baton.wire.io.WireWriter;
 /**
  * The body of a watch notification in the protocol.
  *
- * @param state a {@link KeeperState#code()}
+ * @param state the connection state; servers send only {@link #SYNC_CONNECTED}
  */
 public record WatcherEvent(WatchEventType type, int state, String path) implements WireRecord {
+    public static final int SYNC_CONNECTED = 3;
+
     /** Decodes a notification. */
     public static WatcherEvent read(WireReader in) {
         return new WatcherEvent(WatchEventType.of(in.readInt()), in.readInt(), in.readString());
