@@ -99,14 +99,6 @@ class BarrierIT extends RecipeSuite {
                 .isInstanceOf(MalformedValueException.class);
     }
 
-    private void awaitWrites(BackEnd kind, int count) {
-        await(count + " writes")
-                .atMost(LIMIT)
-                .until(() -> get(observer(kind).existsAsync(path))
-                        .filter(stat -> stat.version() + 1 >= count)
-                        .isPresent());
-    }
-
     @ParameterizedTest
     @OnBackEnds
     void waitingSurvivesTheSession(BackEnd kind) throws Exception {

@@ -75,11 +75,10 @@ public final class BatchedNodeUpdater {
     /**
      * The result of one change.
      *
-     * @param before the znode before this change, including earlier changes in the same batch
      * @param after the data after this change
      * @param written whether this change wrote data
      */
-    public record Outcome(NodeSnapshot before, byte[] after, boolean written) {}
+    public record Outcome(byte[] after, boolean written) {}
 
     public BatchedNodeUpdater(BatonClient client, String path) {
         this.context = RecipeContext.of(client);
@@ -298,10 +297,8 @@ public final class BatchedNodeUpdater {
                 pending.result.completeExceptionally(pending.failure);
             } else {
                 byte[] after = pending.after;
-                pending.result.complete(new Outcome(
-                        pending.before,
-                        after == null ? pending.before.bytes() : after,
-                        after != null && result.written()));
+                pending.result.complete(
+                        new Outcome(after == null ? pending.before.bytes() : after, after != null && result.written()));
             }
         }
         startNext();
