@@ -1,5 +1,6 @@
 package dev.baton.recipes.config;
 
+import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -44,10 +45,10 @@ class RolloutIT extends RecipeSuite {
         final ConcurrentLinkedQueue<String> applied = new ConcurrentLinkedQueue<>();
         ConfigSubscriber subscriber;
 
-        void apply(ConfigVersion version) {
+        void apply(ConfigVersion version) throws IOException {
             String value = version.values().get("key");
             if (value.equals("bad")) {
-                throw new IllegalArgumentException("bad is bad");
+                throw new IOException("bad is bad");
             }
             applied.add(value);
         }

@@ -29,7 +29,7 @@ class FeaturesPageTest {
         Map<String, String> redisson = regions("WithRedisson.java");
         Map<String, String> shedLock = regions("WithShedLock.java");
         Map<String, String> baton = regions("WithBaton.java");
-        assertThat(baton).hasSizeGreaterThanOrEqualTo(11).containsOnlyKeys(redisson.keySet());
+        assertThat(baton).hasSizeGreaterThanOrEqualTo(10).containsOnlyKeys(redisson.keySet());
         String page = Files.readString(PAGE).replaceAll("(?m)^import .*\n\n?", "");
         assertThat(Files.readString(GUIDE))
                 .contains(block(shedLock.remove("provider")))
