@@ -1,6 +1,5 @@
 package dev.baton.recipes.config;
 
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -14,6 +13,7 @@ import dev.baton.testing.FaultProxy;
 import dev.baton.testing.harness.BackEnd;
 import dev.baton.testing.harness.BuildDirectory;
 import dev.baton.testing.harness.OnBackEnds;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
