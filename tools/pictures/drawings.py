@@ -102,9 +102,9 @@ def work_queue():
 
 def double_barrier():
     return recipe(
-        "To enter, A and B wait for the znode ready, which the last member creates."
+        "To enter, A and B wait for the znode ready, which the last participant creates."
         " To leave, they wait until C's znode is deleted.", 7.5,
-        "This barrier has three members. C enters last and creates ready. One member deletes it when all have left.",
+        "This barrier has three participants. C enters last and creates ready. One of them deletes it when all have left.",
         [text(CLIENT_LEFT, middle(0) + 5, "Enter: C has not arrived", font_weight=600)]
         + tree(0, "/barriers/race", ("<uuid of A>", PLAIN), ("ready  (does not exist yet)", ABSENT), ("<uuid of B>", PLAIN))
         + client(1, "A waits for ready", PLAIN, owns=[1], waits_for=[2])
