@@ -2,8 +2,8 @@ package dev.baton.testing;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.internal.SharedThreads;
+import dev.baton.client.internal.recipe.RecipeContext;
 import java.util.concurrent.CountDownLatch;
 
 /**

@@ -5,11 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.cache.StreamIterator;
 import dev.baton.client.cache.TreeCache;
 import dev.baton.client.cache.WatchStream;
 import dev.baton.client.event.ConnectionState;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.client.stream.Freshness;
 import dev.baton.client.stream.Freshness.Level;
 import dev.baton.client.stream.StreamItem;

@@ -1,8 +1,8 @@
 package dev.baton.client.cache;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.internal.Arguments;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.client.stream.StreamItem;
 import java.time.Duration;
 import java.util.NoSuchElementException;

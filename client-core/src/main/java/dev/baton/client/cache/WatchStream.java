@@ -2,9 +2,9 @@ package dev.baton.client.cache;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.mirror.TreeMirrorDriver;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.client.stream.Freshness;
 import dev.baton.client.stream.StreamItem;
 import java.util.Objects;

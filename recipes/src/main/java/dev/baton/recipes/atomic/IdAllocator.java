@@ -2,10 +2,10 @@ package dev.baton.recipes.atomic;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.error.OutcomeUnknownException;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.client.internal.recipe.RecipeContext;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.OptionalLong;

@@ -2,9 +2,9 @@ package dev.baton.recipes.barrier;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.internal.Arguments;
+import dev.baton.client.internal.recipe.RecipeContext;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

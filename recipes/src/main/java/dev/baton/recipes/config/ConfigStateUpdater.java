@@ -2,7 +2,6 @@ package dev.baton.recipes.config;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.Transaction;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.BadVersionException;
@@ -16,6 +15,7 @@ import dev.baton.client.error.OutcomeUnknownException;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.Futures;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.data.CreateMode;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.NodeWatch;

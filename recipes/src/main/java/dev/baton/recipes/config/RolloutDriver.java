@@ -1,9 +1,9 @@
 package dev.baton.recipes.config;
 
-import dev.baton.client.RecipeContext;
-import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.client.internal.recipe.RecipeContext.Timer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

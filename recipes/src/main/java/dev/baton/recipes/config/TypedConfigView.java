@@ -1,11 +1,11 @@
 package dev.baton.recipes.config;
 
 import com.google.errorprone.annotations.CheckReturnValue;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.internal.node.Listeners;
 import dev.baton.recipes.internal.node.Waits;
 import java.time.Duration;

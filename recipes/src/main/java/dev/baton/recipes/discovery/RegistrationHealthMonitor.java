@@ -1,7 +1,7 @@
 package dev.baton.recipes.discovery;
 
-import dev.baton.client.RecipeContext;
-import dev.baton.client.RecipeContext.Timer;
+import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.client.internal.recipe.RecipeContext.Timer;
 import dev.baton.recipes.HealthCheck;
 import dev.baton.recipes.internal.contention.HealthChecker;
 import java.time.Duration;

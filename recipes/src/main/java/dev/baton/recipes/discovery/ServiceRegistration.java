@@ -2,12 +2,12 @@ package dev.baton.recipes.discovery;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.HealthCheck;
 import dev.baton.recipes.internal.node.EphemeralNode;
 import dev.baton.recipes.internal.node.MaintainedNode;

@@ -1,7 +1,7 @@
 package dev.baton.recipes.discovery;
 
-import dev.baton.client.RecipeContext;
 import dev.baton.client.internal.Arguments;
+import dev.baton.client.internal.recipe.RecipeContext;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;

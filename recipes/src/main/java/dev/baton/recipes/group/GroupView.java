@@ -2,10 +2,10 @@ package dev.baton.recipes.group;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
-import dev.baton.client.RecipeContext;
-import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.Futures;
+import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.client.internal.recipe.RecipeContext.Timer;
 import dev.baton.recipes.internal.node.ChildrenSnapshots;
 import dev.baton.recipes.internal.node.Listeners;
 import dev.baton.recipes.internal.node.Waits;

@@ -1,12 +1,12 @@
 package dev.baton.recipes.group;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.RecipeContext;
-import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.Transaction;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.FailureLog;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.client.internal.recipe.RecipeContext.Timer;
 import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import dev.baton.recipes.leader.EndReason;

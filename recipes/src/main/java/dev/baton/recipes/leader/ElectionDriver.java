@@ -2,8 +2,6 @@ package dev.baton.recipes.leader;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeChildren;
-import dev.baton.client.RecipeContext;
-import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.error.ErrorContext;
@@ -13,6 +11,8 @@ import dev.baton.client.internal.ExponentialBackoff;
 import dev.baton.client.internal.FailureLog;
 import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.client.internal.recipe.RecipeContext.Timer;
 import dev.baton.recipes.HealthCheck;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.contention.ContentionDriver;

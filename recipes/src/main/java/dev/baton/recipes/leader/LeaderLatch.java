@@ -2,9 +2,9 @@ package dev.baton.recipes.leader;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.Arguments;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.internal.node.Waits;
 import java.time.Duration;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.baton.recipes.leader;
 
-import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.error.RequestInterruptedException;
 import dev.baton.client.internal.Durations;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.TaskThread;
+import dev.baton.client.internal.recipe.RecipeContext.Timer;
 import dev.baton.recipes.internal.contention.LeaseWatchdog;
 import java.time.Duration;
 import java.util.concurrent.Executor;

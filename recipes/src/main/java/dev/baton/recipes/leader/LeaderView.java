@@ -2,11 +2,11 @@ package dev.baton.recipes.leader;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.internal.node.Listeners;
 import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;

@@ -1,7 +1,7 @@
 package dev.baton.recipes.lock;
 
-import dev.baton.client.RecipeContext;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.LockState;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,12 +1,12 @@
 package dev.baton.recipes.lock;
 
 import com.google.errorprone.annotations.CheckReturnValue;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.LockLostException;
 import java.time.Duration;
 import java.util.Objects;

@@ -1,7 +1,7 @@
 package dev.baton.recipes.lock;
 
-import dev.baton.client.RecipeContext;
 import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.node.Listeners;

@@ -2,9 +2,9 @@ package dev.baton.recipes.lock;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.Futures;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.internal.contention.ContentionDriver;
 import dev.baton.recipes.internal.contention.ContentionSpec;
 import dev.baton.recipes.internal.contention.SessionMonitor;

@@ -1,11 +1,11 @@
 package dev.baton.recipes.lock;
 
-import dev.baton.client.RecipeContext;
 import dev.baton.client.Transaction;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.TaskThread;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.FencedLease;
 import dev.baton.recipes.LockLostException;

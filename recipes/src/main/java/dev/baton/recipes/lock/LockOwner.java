@@ -1,6 +1,6 @@
 package dev.baton.recipes.lock;
 
-import dev.baton.client.RecipeContext;
+import dev.baton.client.internal.recipe.RecipeContext;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -1,12 +1,12 @@
 package dev.baton.recipes.lock;
 
 import com.google.errorprone.annotations.CheckReturnValue;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.LostReason;

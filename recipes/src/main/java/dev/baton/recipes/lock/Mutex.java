@@ -2,8 +2,8 @@ package dev.baton.recipes.lock;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.internal.Arguments;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.internal.contention.SessionMonitor;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
 import java.util.List;

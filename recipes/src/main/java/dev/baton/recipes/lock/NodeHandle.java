@@ -1,8 +1,8 @@
 package dev.baton.recipes.lock;
 
-import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.Transaction;
 import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.recipe.RecipeContext.Timer;
 import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.HealthCheck;
 import dev.baton.recipes.LockState;

@@ -1,11 +1,11 @@
 package dev.baton.recipes.lock;
 
-import dev.baton.client.RecipeContext;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.Futures;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.contention.ContentionDriver;

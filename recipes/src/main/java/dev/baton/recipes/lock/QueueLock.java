@@ -1,7 +1,7 @@
 package dev.baton.recipes.lock;
 
 import com.google.errorprone.annotations.CheckReturnValue;
-import dev.baton.client.RecipeContext;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.internal.contention.ContentionSpec;
 import dev.baton.recipes.internal.contention.SessionMonitor;
 import dev.baton.recipes.internal.hook.BlockingLockHook;

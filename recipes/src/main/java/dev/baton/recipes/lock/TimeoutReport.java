@@ -1,11 +1,11 @@
 package dev.baton.recipes.lock;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.error.NoAuthException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.data.Stat;
 import dev.baton.recipes.internal.contention.ContentionDriver;
 import dev.baton.recipes.internal.node.Failures;

@@ -2,7 +2,6 @@ package dev.baton.recipes.queue;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
-import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.Transaction;
 import dev.baton.client.TransactionResult;
 import dev.baton.client.error.Applied;
@@ -14,6 +13,7 @@ import dev.baton.client.error.ServerErrorException;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.client.internal.recipe.RecipeContext.Timer;
 import dev.baton.data.Stat;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.internal.node.Failures;

@@ -1,9 +1,9 @@
 package dev.baton.recipes.queue;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.Transaction;
 import dev.baton.client.event.ConnectionState;
+import dev.baton.client.internal.recipe.RecipeContext;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.baton.recipes.queue;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.RecipeContext;
+import dev.baton.client.internal.recipe.RecipeContext;
 import java.util.HashSet;
 import java.util.Set;
 

@@ -2,8 +2,6 @@ package dev.baton.recipes.queue;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeChildren;
-import dev.baton.client.RecipeContext;
-import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.event.WatchedEvent;
@@ -11,6 +9,8 @@ import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.ExponentialBackoff;
 import dev.baton.client.internal.FailureLog;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.client.internal.recipe.RecipeContext.Timer;
 import dev.baton.data.AddWatchMode;
 import dev.baton.data.WatchEventType;
 import dev.baton.recipes.internal.node.Failures;

@@ -2,7 +2,7 @@ package dev.baton.recipes.queue;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeChildren;
-import dev.baton.client.RecipeContext;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.internal.node.Requests;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Instant;

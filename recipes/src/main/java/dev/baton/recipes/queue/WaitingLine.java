@@ -2,8 +2,6 @@ package dev.baton.recipes.queue;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
-import dev.baton.client.RecipeContext;
-import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.Transaction;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.BatonException;
@@ -11,6 +9,8 @@ import dev.baton.client.error.NoNodeException;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.FailureLog;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.client.internal.recipe.RecipeContext.Timer;
 import dev.baton.data.CreateMode;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.Requests;

@@ -2,7 +2,6 @@ package dev.baton.recipes.queue;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
@@ -10,6 +9,7 @@ import dev.baton.client.internal.Durations;
 import dev.baton.client.internal.FailureLog;
 import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.client.internal.recipe.RecipeContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.baton.recipes.queue;
 
-import dev.baton.client.RecipeContext;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.Durations;
+import dev.baton.client.internal.recipe.RecipeContext;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

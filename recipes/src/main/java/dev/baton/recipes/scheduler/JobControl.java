@@ -1,8 +1,8 @@
 package dev.baton.recipes.scheduler;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.internal.Futures;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.NodeUpdate;
 import dev.baton.recipes.internal.node.NodeUpdate.WriteIdentity;

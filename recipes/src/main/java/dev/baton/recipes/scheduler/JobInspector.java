@@ -2,10 +2,10 @@ package dev.baton.recipes.scheduler;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.wire.path.ZnodePath;
 import java.io.IOException;

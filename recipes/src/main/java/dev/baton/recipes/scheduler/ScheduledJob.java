@@ -2,8 +2,6 @@ package dev.baton.recipes.scheduler;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
-import dev.baton.client.RecipeContext;
-import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.Transaction;
 import dev.baton.client.error.RequestInterruptedException;
 import dev.baton.client.event.ConnectionState;
@@ -13,6 +11,8 @@ import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.ExponentialBackoff;
 import dev.baton.client.internal.FailureLog;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.client.internal.recipe.RecipeContext.Timer;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.internal.node.ClockCheck;
 import dev.baton.recipes.internal.node.Failures;

@@ -2,7 +2,6 @@ package dev.baton.client.internal.mirror;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.error.NoAuthException;
@@ -17,6 +16,7 @@ import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.ExponentialBackoff;
 import dev.baton.client.internal.FailureLog;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.client.mirror.TreeCopy;
 import dev.baton.client.mirror.TreeMirror;
 import dev.baton.client.mirror.TreeMirrorInput;

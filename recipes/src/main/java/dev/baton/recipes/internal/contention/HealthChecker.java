@@ -1,9 +1,9 @@
 package dev.baton.recipes.internal.contention;
 
-import dev.baton.client.RecipeContext;
-import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.internal.Durations;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.client.internal.recipe.RecipeContext.Timer;
 import dev.baton.recipes.HealthCheck;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

@@ -1,11 +1,11 @@
 package dev.baton.recipes.internal.contention;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.RecipeContext;
-import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.client.internal.recipe.RecipeContext.Timer;
 import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.LostReason;

@@ -1,9 +1,9 @@
 package dev.baton.recipes.internal.contention;
 
-import dev.baton.client.RecipeContext;
 import dev.baton.client.internal.Durations;
 import dev.baton.client.internal.FailureLog;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.client.internal.recipe.RecipeContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 package dev.baton.recipes.internal.contention;
 
-import dev.baton.client.RecipeContext;
-import dev.baton.client.RecipeContext.Timer;
+import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.client.internal.recipe.RecipeContext.Timer;
 import java.util.function.LongSupplier;
 
 /** Calls an action once when the remaining lease is shorter than a margin, even if the event loop is stalled. Thread-safe. */

@@ -1,7 +1,7 @@
 package dev.baton.recipes.internal.contention;
 
-import dev.baton.client.RecipeContext;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.internal.statemachine.QueuePosition;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,9 +2,9 @@ package dev.baton.recipes.internal.contention;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.data.Stat;
 import dev.baton.recipes.internal.node.Batches;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;

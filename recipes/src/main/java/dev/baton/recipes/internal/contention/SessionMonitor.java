@@ -1,9 +1,9 @@
 package dev.baton.recipes.internal.contention;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.RecipeContext;
-import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.client.internal.recipe.RecipeContext.Timer;
 import dev.baton.recipes.internal.node.Sessions;
 import dev.baton.recipes.internal.statemachine.ContentionMachine;
 import dev.baton.recipes.internal.statemachine.SessionEvents;

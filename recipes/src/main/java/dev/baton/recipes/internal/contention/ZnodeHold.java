@@ -1,8 +1,8 @@
 package dev.baton.recipes.internal.contention;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.error.NoNodeException;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.internal.node.Requests;
 import java.util.concurrent.CompletableFuture;

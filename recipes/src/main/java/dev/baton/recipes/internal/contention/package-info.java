@@ -4,7 +4,7 @@
  * delivers session changes and timer events to all participants of one recipe object.
  * {@link dev.baton.recipes.internal.contention.HeldNode} is the znode of an admitted participant.
  *
- * <p>The code follows the threading rule of {@link dev.baton.client.RecipeContext}.
+ * <p>The code follows the threading rule of {@link dev.baton.client.internal.recipe.RecipeContext}.
  *
  * <p>The recipes are thin wrappers around this package, which knows nothing about locks or leaders. It is not part of
  * the API and can change at any time.

@@ -1,10 +1,10 @@
 package dev.baton.recipes.internal.node;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.RecipeContext;
-import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.error.OutcomeUnknownException;
 import dev.baton.client.internal.Arguments;
+import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.client.internal.recipe.RecipeContext.Timer;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -2,12 +2,12 @@ package dev.baton.recipes.internal.node;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.mirror.TreeMirrorDriver;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.client.stream.Freshness;
 import dev.baton.client.stream.StreamItem;
 import dev.baton.data.Stat;

@@ -2,12 +2,12 @@ package dev.baton.recipes.internal.node;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.data.AddWatchMode;
 import dev.baton.recipes.internal.statemachine.NodeFailure;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;

@@ -1,11 +1,11 @@
 package dev.baton.recipes.internal.node;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.ExponentialBackoff;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.client.internal.recipe.RecipeContext;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;

@@ -2,7 +2,6 @@ package dev.baton.recipes.internal.node;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.error.NoAuthException;
 import dev.baton.client.error.NodeExistsException;
@@ -11,6 +10,7 @@ import dev.baton.client.error.RecipeException;
 import dev.baton.client.event.Watcher;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.ExponentialBackoff;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.data.WatcherType;
 import dev.baton.recipes.internal.statemachine.NodeFailure;
 import java.time.Duration;

@@ -1,14 +1,14 @@
 package dev.baton.recipes.internal.node;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.RecipeContext;
-import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ConnectionStateChange;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.client.internal.recipe.RecipeContext.Timer;
 import dev.baton.recipes.internal.statemachine.SessionEvents;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

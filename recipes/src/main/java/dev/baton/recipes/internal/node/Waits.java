@@ -1,13 +1,13 @@
 package dev.baton.recipes.internal.node;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.Futures;
+import dev.baton.client.internal.recipe.RecipeContext;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

@@ -3,7 +3,7 @@ package dev.baton.recipes.internal.contention;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.baton.client.RecipeContext;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.HealthCheck;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -5,7 +5,7 @@ import static org.mockito.Mockito.doAnswer;
 import static org.mockito.Mockito.mock;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.RecipeContext;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.LostReason;
 import java.util.ArrayList;
 import java.util.List;

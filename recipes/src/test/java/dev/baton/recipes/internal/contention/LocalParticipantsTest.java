@@ -3,7 +3,7 @@ package dev.baton.recipes.internal.contention;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.RecipeContext;
+import dev.baton.client.internal.recipe.RecipeContext;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

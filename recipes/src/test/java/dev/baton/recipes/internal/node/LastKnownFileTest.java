@@ -3,7 +3,7 @@ package dev.baton.recipes.internal.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.baton.client.RecipeContext;
+import dev.baton.client.internal.recipe.RecipeContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

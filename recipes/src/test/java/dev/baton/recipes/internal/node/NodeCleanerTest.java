@@ -3,7 +3,7 @@ package dev.baton.recipes.internal.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.RecipeContext;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.internal.node.NodeCleaner.Fingerprint;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,7 @@
 package dev.baton.spring.annotation;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.RecipeContext;
+import dev.baton.client.internal.recipe.RecipeContext;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.scheduler.Scheduler;

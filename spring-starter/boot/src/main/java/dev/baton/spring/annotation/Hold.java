@@ -1,7 +1,7 @@
 package dev.baton.spring.annotation;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.RecipeContext;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.spring.lock.ActiveLock;

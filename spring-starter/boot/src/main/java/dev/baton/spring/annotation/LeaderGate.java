@@ -1,9 +1,9 @@
 package dev.baton.spring.annotation;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.LayoutMismatchException;
 import dev.baton.recipes.leader.EndReason;
 import dev.baton.recipes.leader.LeaderLatch;

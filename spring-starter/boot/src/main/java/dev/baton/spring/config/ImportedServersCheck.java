@@ -2,8 +2,8 @@ package dev.baton.spring.config;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.ServerAddress;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.autoconfigure.BatonConnectionDetails;
 import java.util.Collections;

@@ -1,6 +1,6 @@
 package dev.baton.spring.discovery;
 
-import dev.baton.client.RecipeContext;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.discovery.ServiceDiscovery;
 import dev.baton.recipes.discovery.ServiceViewOptions;
 import java.io.IOException;

@@ -2,12 +2,12 @@ package dev.baton.spring.shedlock;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.error.BadVersionException;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.error.NoAuthException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.NotEmptyException;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package dev.baton.simulation.recipe;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.RecipeContext;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.scheduler.JobContext;
 import dev.baton.recipes.scheduler.JobSpec;
 import dev.baton.recipes.scheduler.MisfirePolicy;

@@ -1,10 +1,10 @@
 package dev.baton.simulation.recipe;
 
 import dev.baton.client.DataCodec;
-import dev.baton.client.RecipeContext;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.error.DeadlineExceededException;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.queue.ItemOutcomeUnknownException;
 import dev.baton.recipes.queue.SimpleQueue;
 import dev.baton.simulation.client.SimClient;
