@@ -11,7 +11,6 @@ import dev.baton.client.session.ScopedWatcher;
 import dev.baton.client.session.WatchUpdate;
 import dev.baton.client.transport.SessionDriver;
 import dev.baton.data.Acl;
-import dev.baton.data.CreateMode;
 import dev.baton.data.Stat;
 import dev.baton.data.WatcherType;
 import dev.baton.wire.op.CheckWatches;
@@ -51,7 +50,7 @@ final class RequestSender implements ParentCreator.Requests {
     private final Caller caller;
     private final BooleanSupplier abandoned;
 
-    /** Whether the namespace root is known to exist. Shared by all senders for the namespace. */
+    /** Whether the namespace root existed when a create last needed it. Shared by all senders for the namespace. */
     private final AtomicBoolean namespaceMade;
 
     /** Creates a sender for the user's requests. */
@@ -162,8 +161,7 @@ final class RequestSender implements ParentCreator.Requests {
         if (options.hasParents()) {
             return new ParentCreator(this, target, data, options).run();
         }
-        CompletableFuture<CreateResult> created = createOnce(target, data, options);
-        return namespaceMade.get() ? created : createdInNamespace(created, target, data, options);
+        return namespace().isEmpty() ? createOnce(target, data, options) : createInNamespace(target, data, options);
     }
 
     @Nullable
@@ -211,11 +209,19 @@ final class RequestSender implements ParentCreator.Requests {
     }
 
     /** Creates a znode in the namespace. If the namespace root turns out to be missing, creates it and retries. */
-    private CompletableFuture<CreateResult> createdInNamespace(
-            CompletableFuture<CreateResult> first, String target, byte @Nullable [] data, CreateOptions options) {
+    private CompletableFuture<CreateResult> createInNamespace(
+            String target, byte @Nullable [] data, CreateOptions options) {
+        boolean madeBefore = namespaceMade.get();
+        CompletableFuture<CreateResult> first = createOnce(target, data, options);
         CompletableFuture<CreateResult> result = new CompletableFuture<>();
         first.whenComplete((created, error) -> {
-            if (error instanceof NoNodeException) {
+            // The root can disappear at any time: Curator, or a recipe outside the namespace, may have created it as
+            // a container. Clearing the flag also retries the creates of descendants that follow this one.
+            if (error instanceof NoNodeException
+                    && target.lastIndexOf('/') <= chroot.prefix().length()) {
+                namespaceMade.set(false);
+            }
+            if (error instanceof NoNodeException && !(madeBefore && namespaceMade.get())) {
                 makeNamespace().whenComplete((made, failure) -> {
                     if (failure == null) {
                         namespaceMade.set(true);
@@ -235,8 +241,12 @@ final class RequestSender implements ParentCreator.Requests {
     }
 
     private CompletableFuture<?> makeNamespace() {
-        CreateOptions asContainer = CreateOptions.of(CreateMode.CONTAINER);
-        return new ParentCreator(this, chroot.prefix(), null, asContainer).ensureExists();
+        return new ParentCreator(this, chroot.prefix(), null, CreateOptions.DEFAULT).ensureExists();
+    }
+
+    @Override
+    public boolean containsRoot(String server) {
+        return ZnodePath.isWithin(chroot.toServer(ZnodePath.ROOT), server);
     }
 
     /** Returns the stat of a znode by its server path, which may be part of the chroot. */

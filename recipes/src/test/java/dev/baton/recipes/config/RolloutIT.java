@@ -13,6 +13,7 @@ import dev.baton.testing.FaultProxy;
 import dev.baton.testing.harness.BackEnd;
 import dev.baton.testing.harness.BuildDirectory;
 import dev.baton.testing.harness.OnBackEnds;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,10 +45,10 @@ class RolloutIT extends RecipeSuite {
         final ConcurrentLinkedQueue<String> applied = new ConcurrentLinkedQueue<>();
         ConfigSubscriber subscriber;
 
-        void apply(ConfigVersion version) {
+        void apply(ConfigVersion version) throws IOException {
             String value = version.values().get("key");
             if (value.equals("bad")) {
-                throw new IllegalArgumentException("bad is bad");
+                throw new IOException("bad is bad");
             }
             applied.add(value);
         }

@@ -11,18 +11,18 @@ import dev.baton.server.tree.Znode;
 import dev.baton.server.txn.TxnType;
 import dev.baton.server.verify.Verify;
 import dev.baton.wire.io.WireWriter;
+import dev.baton.wire.op.DataRecords;
 import dev.baton.wire.op.GetChildren;
 import dev.baton.wire.op.GetChildren2;
 import dev.baton.wire.op.OpCode;
 import dev.baton.wire.op.OpRequest;
 import dev.baton.wire.session.ConnectResponse;
 import dev.baton.wire.session.FrameLimits;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Writes frames to client channels, counts them, and enforces the limits on unsent bytes. */
 final class ReplyWriter implements ClientConnection.EventWriter {
-    private static final long NANOS_PER_MILLI = 1_000_000;
-
     private final ServerContext context;
     private final Handlers handlers;
     private final ReplyMemory memory;
@@ -157,8 +157,7 @@ final class ReplyWriter implements ClientConnection.EventWriter {
     }
 
     private void writeStat(ApplyResult result) {
-        Verify.notNull(result.stat(), "the result of a write must include a Stat")
-                .writeTo(reply.body());
+        DataRecords.writeStat(reply.body(), Verify.notNull(result.stat(), "the result of a write must include a Stat"));
     }
 
     private byte @Nullable [] configuration() {
@@ -220,7 +219,7 @@ final class ReplyWriter implements ClientConnection.EventWriter {
         connection.lastOp = op;
         connection.lastXid = xid;
         connection.lastZxid = zxid;
-        connection.lastResponseMillis = context.nowNanos / NANOS_PER_MILLI;
+        connection.lastResponseMillis = TimeUnit.NANOSECONDS.toMillis(context.nowNanos);
     }
 
     private void sent(ClientConnection connection, int length, boolean admittedLarge) {

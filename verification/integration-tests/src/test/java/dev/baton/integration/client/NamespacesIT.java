@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
 import dev.baton.client.CreateOptions;
+import dev.baton.client.DeleteOptions;
 import dev.baton.client.Transaction;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.event.ListenerRegistration;
@@ -98,6 +99,54 @@ class NamespacesIT {
     }
 
     @Test
+    void aNamespaceOrChrootThatTheClientCreatedStaysWhileItIsEmpty() throws InterruptedException {
+        CreateOptions withParents = CreateOptions.DEFAULT.withParents();
+        BatonClient plain = client.namespace(root + "/plain");
+        plain.create("/x", null);
+        plain.delete("/x");
+        BatonClient outer = client.namespace(root + "/outer");
+        outer.namespace("/inner").create("/x", null);
+        outer.delete("/inner", DeleteOptions.DEFAULT.withChildren());
+        Mutex.on(client.namespace(root + "/lock"), "/x").acquire(SECONDS_30).release();
+        BatonClient parents = client.namespace(root + "/parents");
+        parents.create("/container/x", null, withParents);
+        parents.delete("/container/x");
+        try (BatonClient chrooted = BatonClient.connect(server.connectString() + root + "/chroot")) {
+            chrooted.create("/x", null, withParents);
+            chrooted.delete("/x");
+        }
+
+        await().atMost(SECONDS_30).until(() -> calls.exists(root + "/lock/x").isEmpty());
+        awaitRemovalOfContainers();
+
+        assertThat(calls.getChildren(root).names())
+                .containsExactlyInAnyOrder("plain", "outer", "lock", "parents", "chroot");
+        assertThat(parents.getChildren("/").names()).isEmpty();
+    }
+
+    @Test
+    void aNamespaceThatWasAContainerComesBackAndThenStays() {
+        calls.create(root + "/team", null, CreateOptions.of(CreateMode.CONTAINER)); // as Curator creates it
+        BatonClient view = client.namespace(root + "/team");
+        view.create("/x", null);
+        view.delete("/x");
+        await().atMost(SECONDS_30).until(() -> view.exists("/").isEmpty());
+
+        assertThat(view.createAsync("/x", null)).succeedsWithin(SECONDS_30);
+
+        view.delete("/x");
+        awaitRemovalOfContainers();
+        assertThat(view.exists("/")).isPresent();
+    }
+
+    /** Waits until the server has removed the containers that are empty now, and then their parents. */
+    private void awaitRemovalOfContainers() {
+        calls.create(root + "/marker/a/b/c", null, CreateOptions.DEFAULT.withParents());
+        calls.delete(root + "/marker/a/b/c");
+        await().atMost(SECONDS_30).until(() -> calls.exists(root + "/marker").isEmpty());
+    }
+
+    @Test
     void aTransactionDoesNotMakeTheNamespace() throws InterruptedException {
         BatonClient view = client.namespace(root + "/x");
         assertThatThrownBy(() -> view.transaction().create("/a", null).commit()).isInstanceOf(NoNodeException.class);
@@ -143,7 +192,7 @@ class NamespacesIT {
         data.create("/x", new byte[] {1});
         LockHandle lock = Mutex.on(client.namespace(root + "/locks"), "/a").acquire(SECONDS_30);
         Transaction write = data.transaction().setData("/x", new byte[] {2});
-        assertThat(lock.fence(write).commit().results()).hasSize(2);
+        assertThat(lock.fence(write).commit().stat(1).version()).isOne();
         lock.releaseAsync().join();
         assertThatThrownBy(() -> lock.fence(write).commit())
                 .isInstanceOfSatisfying(
