@@ -8,6 +8,7 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
 import dev.baton.client.DataCodec;
 import dev.baton.client.DeleteOptions;
+import dev.baton.client.error.RecipeException;
 import dev.baton.data.CreateMode;
 import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.recipes.lock.DistributedReadWriteLock;
@@ -83,7 +84,7 @@ class SequenceExhaustedIT extends RecipeSuite {
     private static void assertExhausted(CompletableFuture<?> call) {
         assertThatThrownBy(() -> get(call))
                 .cause()
-                .isInstanceOf(SequenceExhaustedException.class)
+                .isInstanceOf(RecipeException.class)
                 .hasMessageContaining("delete it");
     }
 

@@ -13,7 +13,6 @@ import dev.baton.client.error.ServerErrorException;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
-import dev.baton.client.internal.recipe.RecipeContext.Timer;
 import dev.baton.data.Stat;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.internal.node.Failures;

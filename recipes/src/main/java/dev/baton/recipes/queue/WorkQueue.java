@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A work queue with at-least-once delivery, retries and dead letters: each item is kept until a consumer has processed
@@ -214,7 +215,7 @@ public final class WorkQueue<T> implements AutoCloseable {
      * that the item is never early.
      */
     long dueMillisAfter(Duration delay) {
-        return dueTimeCheck.nowMillis() + (RecipeContext.nanos(delay) + 999_999) / 1_000_000 + 1;
+        return dueTimeCheck.nowMillis() + TimeUnit.NANOSECONDS.toMillis(RecipeContext.nanos(delay) + 999_999) + 1;
     }
 
     /**

@@ -56,7 +56,7 @@ final class LocalParticipants {
     private String key = "";
 
     /** The participants, in the order in which they joined. */
-    private final Set<ContentionDriver> members = new LinkedHashSet<>();
+    private final Set<ContentionDriver> drivers = new LinkedHashSet<>();
 
     /** The znodes of local participants, each with the participants that are waiting for it. */
     private final Map<String, List<Following>> followersByNode = new HashMap<>();
@@ -79,14 +79,14 @@ final class LocalParticipants {
      * {@link #leave}. The returned instance is shared by all recipe objects for that parent, even across views of the
      * client.
      */
-    static LocalParticipants join(RecipeContext context, String parent, ContentionDriver member) {
+    static LocalParticipants join(RecipeContext context, String parent, ContentionDriver driver) {
         OfClient all = context.shared(OfClient.class, OfClient::new);
         String key = context.serverPath(parent);
         LocalParticipants participants =
                 all.byParent.computeIfAbsent(key, absent -> new LocalParticipants(context::execute));
         participants.all = all;
         participants.key = key;
-        participants.members.add(member);
+        participants.drivers.add(driver);
         return participants;
     }
 
@@ -94,16 +94,16 @@ final class LocalParticipants {
     static List<ContentionDriver> under(RecipeContext context, String parent) {
         LocalParticipants participants =
                 context.shared(OfClient.class, OfClient::new).byParent.get(context.serverPath(parent));
-        return participants == null ? List.of() : List.copyOf(participants.members);
+        return participants == null ? List.of() : List.copyOf(participants.drivers);
     }
 
     /**
      * Removes a participant. When the last participant under a parent znode leaves, the client discards its entry for
      * that parent.
      */
-    void leave(ContentionDriver member) {
-        members.remove(member);
-        if (members.isEmpty()) {
+    void leave(ContentionDriver driver) {
+        drivers.remove(driver);
+        if (drivers.isEmpty()) {
             all.byParent.remove(key);
         }
     }

@@ -7,7 +7,6 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import dev.baton.client.Incubating;
 import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.event.ListenerRegistration;
-import dev.baton.client.internal.recipe.RecipeContext;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;

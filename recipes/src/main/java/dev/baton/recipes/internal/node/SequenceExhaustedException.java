@@ -1,4 +1,4 @@
-package dev.baton.recipes;
+package dev.baton.recipes.internal.node;
 
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.ErrorContext;
