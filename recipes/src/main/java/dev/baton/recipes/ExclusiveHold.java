@@ -4,7 +4,7 @@ package dev.baton.recipes;
  * One holder's exclusive ownership of a lock, a leadership or a queue item. A fence in another system, such as a
  * database, stores the {@linkplain #fencingToken() token} under the {@linkplain #serverPath() path}. Thread-safe.
  *
- * @see Lease#exclusiveHolds()
+ * @see DistributedLease#exclusiveHolds()
  */
 public interface ExclusiveHold {
     /**
@@ -18,7 +18,7 @@ public interface ExclusiveHold {
 
     /**
      * Asks the ensemble whether the holder's znode still exists. A result of true proves that no later holder had been
-     * admitted when the call began. Unlike {@link Lease#isHeld()}, this does not depend on clocks or watch
+     * admitted when the call began. Unlike {@link DistributedLease#isHeld()}, this does not depend on clocks or watch
      * events. It costs as much as one write.
      *
      * @throws dev.baton.client.error.BatonException if the ensemble does not reply within the client's operation

@@ -1,7 +1,7 @@
 package dev.baton.recipes;
 
-/** A lease with a fencing token. {@link Lease} describes how to protect shared data with it. */
-public interface FencedLease extends Lease {
+/** A lease with a fencing token. {@link DistributedLease} describes how to protect shared data with it. */
+public interface FencedLease extends DistributedLease {
     /**
      * Returns the fencing token, which is the zxid of the transaction that created the holder's znode. Each new holder
      * has a larger token than all previous holders, even if the path was deleted and recreated in between.

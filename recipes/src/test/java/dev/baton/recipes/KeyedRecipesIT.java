@@ -85,7 +85,7 @@ class KeyedRecipesIT extends RecipeSuite {
                         .acquire(LIMIT));
 
         private interface Acquire {
-            Lease at(BatonClient client, String path) throws Exception;
+            DistributedLease at(BatonClient client, String path) throws Exception;
         }
 
         private final int roundTrips;
@@ -190,7 +190,7 @@ class KeyedRecipesIT extends RecipeSuite {
         BatonClient client = client(link, LONG_SESSION, requests);
 
         for (Kind kind : Kind.values()) {
-            Lease held = kind.acquire.at(client, path + "/" + kind);
+            DistributedLease held = kind.acquire.at(client, path + "/" + kind);
             assertThat(requests.take()).as("%s", kind).hasSize(kind.roundTrips);
 
             link.hold(Direction.TO_CLIENT);
@@ -201,7 +201,7 @@ class KeyedRecipesIT extends RecipeSuite {
         }
     }
 
-    private static CompletableFuture<Void> release(Lease held) {
+    private static CompletableFuture<Void> release(DistributedLease held) {
         return held instanceof MultiLockHandle several ? several.releaseAsync() : ((LockHandle) held).releaseAsync();
     }
 

@@ -3,9 +3,6 @@ package dev.baton.recipes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.mockito.ArgumentMatchers.any;
-import static org.mockito.Mockito.mock;
-import static org.mockito.Mockito.when;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
@@ -41,6 +38,7 @@ import dev.baton.recipes.scheduler.ScheduledJob;
 import dev.baton.testing.harness.BackEnd;
 import dev.baton.testing.harness.OnBackEnds;
 import java.lang.management.ManagementFactory;
+import java.lang.reflect.Proxy;
 import java.nio.channels.AsynchronousCloseException;
 import java.nio.channels.spi.AbstractInterruptibleChannel;
 import java.time.Duration;
@@ -257,11 +255,13 @@ class ThreadingIT extends RecipeSuite {
         BatonClient client = client(on);
         Mutex mutex = Mutex.on(client, path);
         List<String> threads = new CopyOnWriteArrayList<>();
-        FencedLock delegating = mock(FencedLock.class);
-        when(delegating.acquireAsync(any())).then(call -> {
-            threads.add(Thread.currentThread().getName());
-            return mutex.acquireAsync(call.getArgument(0));
-        });
+        FencedLock delegating = (FencedLock) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {FencedLock.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("acquireAsync")) {
+                        threads.add(Thread.currentThread().getName());
+                    }
+                    return method.invoke(mutex, arguments);
+                });
         CohortLock cohort = CohortLock.of(delegating, 8);
         LockHandle first = cohort.acquire(LIMIT);
         var second = cohort.acquireAsync(LIMIT);

@@ -2,8 +2,8 @@ package dev.baton.bindings.jdbc;
 
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.internal.Arguments;
+import dev.baton.recipes.DistributedLease;
 import dev.baton.recipes.ExclusiveHold;
-import dev.baton.recipes.Lease;
 import dev.baton.recipes.LockLostException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -120,16 +120,16 @@ public final class JdbcFence {
      * Fences the connection's transaction, which must not have read anything yet. Waits for open transactions under the
      * same recipe, and then stores the lease's fencing token. Roll the transaction back if this method throws.
      *
-     * @throws LockLostException if the lease belongs to a former holder, or is not {@linkplain Lease#isHeld()
-     *     held}
+     * @throws LockLostException if the lease belongs to a former holder, or is not
+     *     {@linkplain DistributedLease#isHeld() held}
      * @throws TokensRestartedException if the table contains a token that this ensemble did not issue
      * @throws dev.baton.client.error.BatonException if the lease has to be confirmed and the ensemble does not respond,
      *     or the thread is interrupted while waiting for it
      * @throws IllegalStateException if the connection is in auto-commit mode, or the lease is not
-     *     {@linkplain Lease#exclusiveHolds() exclusive}
+     *     {@linkplain DistributedLease#exclusiveHolds() exclusive}
      * @throws SQLException if the table is missing, or the wait times out
      */
-    public void raise(Connection connection, Lease lease) throws SQLException {
+    public void raise(Connection connection, DistributedLease lease) throws SQLException {
         raise(connection, lease, 0);
     }
 
@@ -140,9 +140,9 @@ public final class JdbcFence {
      * before its first transaction, and {@link #prepareNested} before each nested one.
      *
      * @param nesting the number of suspended transactions under this lease
-     * @see #raise(Connection, Lease)
+     * @see #raise(Connection, DistributedLease)
      */
-    public void raise(Connection connection, Lease lease, int nesting) throws SQLException {
+    public void raise(Connection connection, DistributedLease lease, int nesting) throws SQLException {
         Arguments.atLeast("nesting", nesting, 0);
         List<ExclusiveHold> holds = lease.exclusiveHolds();
         if (connection.getAutoCommit()) {
@@ -167,9 +167,9 @@ public final class JdbcFence {
     /**
      * Raises the fence in a separate transaction. When this method returns, all fenced transactions of former holders
      * have finished, and no new one can start. Call it first if you read outside the fenced transaction that writes. It
-     * throws the same exceptions as {@link #raise(Connection, Lease)}.
+     * throws the same exceptions as {@link #raise(Connection, DistributedLease)}.
      */
-    public void takeOver(DataSource database, Lease lease) throws SQLException {
+    public void takeOver(DataSource database, DistributedLease lease) throws SQLException {
         for (ExclusiveHold hold : lease.exclusiveHolds()) {
             inTransaction(database, connection -> {
                 store(connection, lease, hold, 0, lockOrInsert(connection, hold, 0));
@@ -186,8 +186,8 @@ public final class JdbcFence {
         lease.requireHeld();
     }
 
-    /** Commits the rows that {@link #raise(Connection, Lease, int)} needs for a nested transaction. */
-    public void prepareNested(DataSource database, Lease lease, int nesting) throws SQLException {
+    /** Commits the rows that {@link #raise(Connection, DistributedLease, int)} needs for a nested transaction. */
+    public void prepareNested(DataSource database, DistributedLease lease, int nesting) throws SQLException {
         Arguments.atLeast("nesting", nesting, 0);
         for (ExclusiveHold hold : lease.exclusiveHolds()) {
             inTransaction(database, connection -> lockOrInsert(connection, hold, nesting));
@@ -284,7 +284,7 @@ public final class JdbcFence {
      * Stores the hold's token in a row that this transaction has locked, given the token that is currently
      * {@code stored} there.
      */
-    private void store(Connection connection, Lease lease, ExclusiveHold hold, int nesting, long stored)
+    private void store(Connection connection, DistributedLease lease, ExclusiveHold hold, int nesting, long stored)
             throws SQLException {
         long token = hold.fencingToken();
         if (stored > token) {

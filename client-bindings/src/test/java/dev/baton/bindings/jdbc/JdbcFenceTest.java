@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
-import dev.baton.recipes.Lease;
+import dev.baton.recipes.DistributedLease;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.group.Partition;
 import dev.baton.recipes.group.PartitionAssigner;
@@ -106,8 +106,8 @@ class JdbcFenceTest {
         QUEUE_ITEM
     }
 
-    private Lease acquire(Kind kind, BatonClient client) throws Exception {
-        CompletableFuture<Lease> lease = new CompletableFuture<>();
+    private DistributedLease acquire(Kind kind, BatonClient client) throws Exception {
+        CompletableFuture<DistributedLease> lease = new CompletableFuture<>();
         switch (kind) {
             case MUTEX -> lease.complete(Mutex.on(client, root).acquire(PATIENCE));
             case WRITE_LOCK ->
@@ -142,7 +142,7 @@ class JdbcFenceTest {
         return lease.get();
     }
 
-    private static PartitionListener completing(CompletableFuture<Lease> lease) {
+    private static PartitionListener completing(CompletableFuture<DistributedLease> lease) {
         return new PartitionListener() {
             @Override
             public void onAssigned(Partition partition) {
@@ -160,13 +160,13 @@ class JdbcFenceTest {
     @EnumSource
     void rejectsAFormerHolder(Kind kind) throws Exception {
         BatonClient first = connect("");
-        Lease former = acquire(kind, first);
+        DistributedLease former = acquire(kind, first);
         raise(former);
         raise(former);
         server.expireSession(first.sessionId());
         first.close(); // otherwise its recipes would compete again in a new session
 
-        Lease current = acquire(kind, connect(""));
+        DistributedLease current = acquire(kind, connect(""));
         raise(current);
 
         assertThat(tokens()).hasSize(kind == Kind.MULTI_LOCK ? 2 : 1);
@@ -209,7 +209,7 @@ class JdbcFenceTest {
         DistributedReadWriteLock downgraded = DistributedReadWriteLock.on(client, root + "/downgraded");
         DistributedSemaphore semaphore = DistributedSemaphore.on(client, root + "/permits", 3);
         DistributedReadWriteLock shared = DistributedReadWriteLock.on(client, root + "/shared");
-        for (Lease lease : List.of(
+        for (DistributedLease lease : List.of(
                 shared.readLock().acquire(PATIENCE),
                 downgraded.downgrade(downgraded.writeLock().acquire(PATIENCE)),
                 semaphore.acquire(PATIENCE),
@@ -243,7 +243,7 @@ class JdbcFenceTest {
 
     @Test
     void rejectsAConnectionInAutoCommitMode() throws Exception {
-        Lease lock = acquire(Kind.MUTEX, connect(""));
+        DistributedLease lock = acquire(Kind.MUTEX, connect(""));
         try (Connection connection = database.getConnection()) {
             assertThatIllegalStateException()
                     .isThrownBy(() -> FENCE.raise(connection, lock))
@@ -294,7 +294,7 @@ class JdbcFenceTest {
 
     @Test
     void negativeAgesAndNestingLevelsAreRejected() throws Exception {
-        Lease lease = acquire(Kind.MUTEX, connect(""));
+        DistributedLease lease = acquire(Kind.MUTEX, connect(""));
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> FENCE.removeUnused(database, Duration.ofSeconds(-1)))
@@ -308,7 +308,7 @@ class JdbcFenceTest {
 
     @Test
     void recognizesARebuiltEnsembleAndNamesARemedyThatWorks() throws Exception {
-        Lease lock = acquire(Kind.MUTEX, connect(""));
+        DistributedLease lock = acquire(Kind.MUTEX, connect(""));
         raise(lock);
         execute("UPDATE baton_fence SET token = 4000000000000"); // a token from a previous ensemble
 
@@ -373,7 +373,7 @@ class JdbcFenceTest {
         return client;
     }
 
-    private void raise(Lease lease) throws SQLException {
+    private void raise(DistributedLease lease) throws SQLException {
         try (Connection connection = database.getConnection()) {
             connection.setAutoCommit(false);
             FENCE.raise(connection, lease);

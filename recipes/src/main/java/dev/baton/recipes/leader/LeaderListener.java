@@ -20,8 +20,8 @@ public interface LeaderListener {
     /**
      * Called when the client can no longer prove its leadership, because the connection was lost or the session lease
      * is about to expire. This happens before the ensemble can expire the session and elect another leader,
-     * {@linkplain dev.baton.recipes.Lease except behind an observer master}. Stop any work that is not protected
-     * by the fencing token.
+     * {@linkplain dev.baton.recipes.DistributedLease except behind an observer master}. Stop any work that is not
+     * protected by the fencing token.
      */
     default void onSuspended(Leadership leadership) {}
 

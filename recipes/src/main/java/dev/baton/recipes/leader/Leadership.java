@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A term of leadership: one continuous period during which this process is the leader. See
- * {@link dev.baton.recipes.Lease} for how to use it to protect shared data. Thread-safe.
+ * {@link dev.baton.recipes.DistributedLease} for how to use it to protect shared data. Thread-safe.
  */
 public final class Leadership implements FencedLease {
     private static final Duration PUBLISH_LIMIT = Duration.ofMinutes(1);

@@ -3,7 +3,7 @@ package dev.baton.recipes.lock;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
-import dev.baton.recipes.Lease;
+import dev.baton.recipes.DistributedLease;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.LostReason;
 import java.util.concurrent.CompletableFuture;
@@ -11,7 +11,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /** What the implementations of {@link LockHandle} and {@link MultiLockHandle} have in common. */
-abstract class AbstractHandle implements Lease {
+abstract class AbstractHandle implements DistributedLease {
     /** The path of the lock, for error messages. */
     final String lockPath;
 

@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A lock, or semaphore permits, that this client has acquired; see {@link dev.baton.recipes.Lease}. The lock belongs to
- * this object rather than to a thread, so any thread can use and release it. Thread-safe.
+ * A lock, or semaphore permits, that this client has acquired; see {@link dev.baton.recipes.DistributedLease}. The lock
+ * belongs to this object rather than to a thread, so any thread can use and release it. Thread-safe.
  *
  * <ul>
  *   <li><b>Suspension.</b> When the connection is lost, or the session lease is about to expire, the state becomes
@@ -76,7 +76,7 @@ public interface LockHandle extends FencedLease, AutoCloseable {
     /**
      * Runs a task on the calling thread, and cancels it if the lock is lost. If the session is in danger of expiring,
      * the task is cancelled before the ensemble can admit another participant,
-     * {@linkplain dev.baton.recipes.Lease except behind an observer master}.
+     * {@linkplain dev.baton.recipes.DistributedLease except behind an observer master}.
      *
      * <p>On cancellation, {@link LockContext#isCancelled()} returns true and the client interrupts the thread. A task
      * that ignores both keeps running, and only the fencing token protects shared data from it. This method does not

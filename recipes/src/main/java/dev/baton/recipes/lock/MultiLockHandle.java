@@ -2,7 +2,7 @@ package dev.baton.recipes.lock;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.event.ListenerRegistration;
-import dev.baton.recipes.Lease;
+import dev.baton.recipes.DistributedLease;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.LostReason;
 import java.util.concurrent.CompletableFuture;
@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  * has a fencing token for each part. It is held as long as all parts are. If one is lost, the client releases the
  * others. Thread-safe.
  */
-public interface MultiLockHandle extends Lease, AutoCloseable {
+public interface MultiLockHandle extends DistributedLease, AutoCloseable {
     /**
      * Returns the fencing token of one part, for the resource that this part protects. No single number could be
      * ordered correctly against the earlier and later holders of every part.

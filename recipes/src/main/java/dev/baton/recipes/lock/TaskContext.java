@@ -5,8 +5,8 @@ import dev.baton.client.error.ErrorContext;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.TaskThread;
+import dev.baton.recipes.DistributedLease;
 import dev.baton.recipes.ExclusiveHold;
-import dev.baton.recipes.Lease;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.internal.contention.LeaseWatchdog;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** Runs a task under a handle, and cancels it before another participant can be admitted. Thread-safe. */
-abstract class TaskContext implements Lease {
+abstract class TaskContext implements DistributedLease {
     /** A task that is already bound to its context. */
     interface Body<T, E extends Exception> {
         T run() throws E, InterruptedException;

@@ -1,7 +1,7 @@
 package dev.baton.recipes.lock;
 
 import dev.baton.client.error.ErrorContext;
-import dev.baton.recipes.Lease;
+import dev.baton.recipes.DistributedLease;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.internal.node.Failures;
 import java.time.Duration;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <H> the type of the distributed lock's handles
  */
-abstract class ThreadOwnedLock<H extends Lease> implements Lock {
+abstract class ThreadOwnedLock<H extends DistributedLease> implements Lock {
     /** The timeout of one attempt; {@code lock()} retries indefinitely. */
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofDays(1);
 
@@ -29,7 +29,7 @@ abstract class ThreadOwnedLock<H extends Lease> implements Lock {
     private final Object identity;
 
     /** A thread's reentrant hold on a lock. */
-    private static final class Hold<H extends Lease> {
+    private static final class Hold<H extends DistributedLease> {
         H handle;
         int count = 1;
         boolean wasLost;

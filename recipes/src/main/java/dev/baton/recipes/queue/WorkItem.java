@@ -148,8 +148,8 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
 
     /**
      * Returns whether this client can currently prove that it holds the item. The result becomes false before the
-     * session can expire and another consumer can get the item, {@linkplain dev.baton.recipes.Lease except behind
-     * an observer master}. The client does not notice if someone deletes the claim manually.
+     * session can expire and another consumer can get the item, {@linkplain dev.baton.recipes.DistributedLease except
+     * behind an observer master}. The client does not notice if someone deletes the claim manually.
      *
      * <p>The queue starts renewing the session lease on the first call to {@code take}.
      */

@@ -27,8 +27,8 @@ import java.util.Objects;
  *       once a minute, leaves the job to others, and retries every second.
  *   <li><b>If the session expires, or another client deletes the lock's znode during a run</b>, the scheduler
  *       interrupts the task. On session expiry, it does so before another instance can run the job,
- *       {@linkplain dev.baton.recipes.Lease except behind an observer master}. That instance records the run as
- *       {@link JobOutcome#ABANDONED} and does not retry it.
+ *       {@linkplain dev.baton.recipes.DistributedLease except behind an observer master}. That instance records the run
+ *       as {@link JobOutcome#ABANDONED} and does not retry it.
  *   <li><b>If the connection is lost</b>, a run continues as long as this instance can prove that it holds the lock. No
  *       new run starts.
  *   <li><b>If the outcome of a request is unknown</b>, the scheduler reads the job's state to find out.

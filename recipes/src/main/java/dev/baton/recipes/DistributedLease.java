@@ -33,7 +33,7 @@ import java.util.List;
  *
  * <p>All methods are thread-safe, send no request and never block.
  */
-public interface Lease {
+public interface DistributedLease {
     /**
      * Returns what this lease holds exclusively, for use by a fence in another system. A multi-lock has one element per
      * part, in acquisition order. Every other lease has exactly one.
