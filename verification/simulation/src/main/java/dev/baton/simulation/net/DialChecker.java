@@ -7,7 +7,7 @@ import java.util.Map;
 
 /**
  * Checks that a member backs off between failed attempts to reach another member (rule I18). An attempt has failed if
- * the other member refuses the connection, or closes it without a message.
+ * the other member refuses the connection, or closes it without a message and does not connect back.
  */
 final class DialChecker {
     /** The maximum number of failed connection attempts per second. */
@@ -45,8 +45,17 @@ final class DialChecker {
                 made.count);
     }
 
+    /**
+     * Records that two members have talked over a new connection. This answers the attempts of both: on the election
+     * port, the member with the lower ID only asks the other one to connect back, and gets its answer that way.
+     */
     void answered(Host dialler, Host listener) {
-        Attempts made = attempts.get(Network.pair(dialler, listener));
+        forgetAttempts(dialler, listener);
+        forgetAttempts(listener, dialler);
+    }
+
+    private void forgetAttempts(Host from, Host to) {
+        Attempts made = attempts.get(Network.pair(from, to));
         if (made != null) {
             made.count = 0;
         }
