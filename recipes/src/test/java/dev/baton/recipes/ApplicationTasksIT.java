@@ -15,6 +15,7 @@ import dev.baton.recipes.scheduler.DistributedScheduler;
 import dev.baton.recipes.scheduler.JobOutcome;
 import dev.baton.recipes.scheduler.ScheduledJob;
 import dev.baton.testing.harness.BackEnd;
+import dev.baton.testing.harness.CapturedLog;
 import dev.baton.testing.harness.OnBackEnds;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -95,6 +96,20 @@ class ApplicationTasksIT extends RecipeSuite {
                     assertThat(run.outcome()).isEqualTo(JobOutcome.FAILED);
                     assertThat(run.message()).isEqualTo(FAILURE.toString());
                 }));
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void anInterruptThatTheSchedulerDidNotCauseIsLogged(BackEnd on) {
+        CapturedLog log = closing(new CapturedLog(ScheduledJob.class));
+        ScheduledJob job =
+                closing(DistributedScheduler.on(client(on), path, "one").schedule("job", Duration.ofDays(1000), run -> {
+                    throw new InterruptedException("not by the scheduler");
+                }));
+        job.runNow();
+
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(log.warningsWith(path)).anyMatch(line -> line.contains("interrupted")));
     }
 
     @ParameterizedTest

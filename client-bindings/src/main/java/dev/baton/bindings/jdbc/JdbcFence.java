@@ -50,6 +50,7 @@ import javax.sql.DataSource;
  * <p>The supported databases are PostgreSQL, MySQL 8, MariaDB 10.6 and H2 2.2, and later versions. Instances are
  * immutable and thread-safe.
  */
+@SuppressWarnings("exports") // applications that use this class depend on the recipes themselves
 public final class JdbcFence {
     private static final String DEFAULT_TABLE = "baton_fence";
     private static final Pattern TABLE_NAME = Pattern.compile("([A-Za-z_]\\w*\\.)?[A-Za-z_]\\w*");

@@ -100,6 +100,9 @@ public abstract sealed class BatonException extends RuntimeException
     /** Returns what happened, followed by the error id and the diagnostics. */
     @Override
     public final String getMessage() {
+        if (!constructed) {
+            return getClass().getSimpleName(); // Mockito's thenThrow(Class) runs no constructor
+        }
         RequestDiagnostics diagnostics = context.diagnostics();
         return super.getMessage() + " [" + errorId() + (diagnostics == null ? "" : " " + diagnostics) + "]";
     }

@@ -72,6 +72,9 @@ final class LeaderTaskRunner implements LeaderListener {
         /** The reason for ending the leadership, if it has not already ended when the task returns. */
         private volatile EndReason reason = EndReason.RESIGNED;
 
+        /** Whether the latch has told the task to stop. An interrupt from anywhere else is a failure of the task. */
+        private volatile boolean stopped;
+
         // guarded by this
         private Phase phase = Phase.WAITING;
         private Timer timer = Timer.NONE;
@@ -106,11 +109,13 @@ final class LeaderTaskRunner implements LeaderListener {
                 if (!leadership.hasEnded()) {
                     task.lead(leadership);
                 }
-            } catch (InterruptedException | RequestInterruptedException e) {
-                LOG.debug("leader's task interrupted {}", leadership);
             } catch (Throwable e) {
-                LOG.warn("leader's task failed, resigning {}", leadership, e);
-                pause = PAUSE_AFTER_FAILURE;
+                if (stopped && (e instanceof InterruptedException || e instanceof RequestInterruptedException)) {
+                    LOG.debug("leader's task interrupted {}", leadership);
+                } else {
+                    LOG.warn("leader's task failed, resigning {}", leadership, e);
+                    pause = PAUSE_AFTER_FAILURE;
+                }
             } finally {
                 thread.leave();
                 Thread.interrupted(); // clear the interrupt flag, so that it does not affect the executor's next task
@@ -139,6 +144,7 @@ final class LeaderTaskRunner implements LeaderListener {
 
         /** Interrupts the task, or prevents it from starting. */
         void stop() {
+            stopped = true;
             if (replace(Phase.WAITING, Phase.OVER)) {
                 end(Duration.ZERO);
             }

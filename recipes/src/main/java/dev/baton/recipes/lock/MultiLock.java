@@ -57,7 +57,8 @@ public final class MultiLock {
      * Returns a lock that combines several locks. Sends no request.
      *
      * @param locks at least one lock. Their paths must differ as the server sees them, including the chroot and the
-     *     namespace
+     *     namespace. A lock that the application implements is ordered by its {@code path()} alone, so in a namespace
+     *     do not mix it with Baton's own locks
      */
     public static MultiLock of(Collection<? extends FencedLock> locks) {
         List<AbstractLock> ordered = locks.stream()

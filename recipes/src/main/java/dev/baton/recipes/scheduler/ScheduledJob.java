@@ -650,6 +650,9 @@ public final class ScheduledJob implements AutoCloseable {
             LOG.warn("a job stopped because it lost its lock path={}", path, e);
         } catch (InterruptedException | RequestInterruptedException e) {
             message = "the task was interrupted";
+            if (!cancelled) {
+                LOG.warn("a job failed because its thread was interrupted path={}", path, e);
+            }
         } catch (Throwable e) {
             message = e.toString();
             LOG.warn("a job failed path={}", path, e);

@@ -248,13 +248,23 @@ class LeaderTaskIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void aTaskThatThrowsEndsTheLeadershipAndRunsAgainAfterAPause(BackEnd kind) throws Exception {
+        BatonClient client = client(kind);
+        List<List<Long>> tasks = List.of(
+                startsOfFailingTask(client, path + "/failed", new IllegalStateException("thrown by the test")),
+                startsOfFailingTask(client, path + "/interrupted", new InterruptedException("not by the latch")));
+        for (List<Long> startNanos : tasks) {
+            await().atMost(LIMIT).until(() -> startNanos.size() >= 2);
+            assertThat(Duration.ofNanos(startNanos.get(1) - startNanos.get(0))).isGreaterThan(Duration.ofMillis(900));
+        }
+    }
+
+    private List<Long> startsOfFailingTask(BatonClient client, String election, Exception failure) {
         List<Long> startNanos = new CopyOnWriteArrayList<>();
-        closing(LeaderLatch.on(client(kind), path)).runWhileLeader(leadership -> {
+        closing(LeaderLatch.on(client, election)).runWhileLeader(leadership -> {
             startNanos.add(System.nanoTime());
-            throw new IllegalStateException("thrown by the test");
+            throw failure;
         });
-        await().atMost(LIMIT).until(() -> startNanos.size() >= 2);
-        assertThat(Duration.ofNanos(startNanos.get(1) - startNanos.get(0))).isGreaterThan(Duration.ofMillis(900));
+        return startNanos;
     }
 
     @ParameterizedTest

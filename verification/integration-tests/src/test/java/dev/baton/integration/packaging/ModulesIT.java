@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.github.benmanes.caffeine.cache.Cache;
+import dev.baton.bindings.jdbc.JdbcFence;
 import dev.baton.client.BatonClient;
 import dev.baton.data.Stat;
 import dev.baton.recipes.lock.Mutex;
@@ -20,17 +21,22 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.resolver.NameResolver;
 import io.netty.util.concurrent.EventExecutor;
 import java.io.File;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.lang.module.ModuleDescriptor;
 import java.lang.module.ModuleFinder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -99,6 +105,15 @@ class ModulesIT {
         return jar;
     }
 
+    /** Returns the jars of the given classes, followed by those of the libraries. */
+    private static String modulePath(Collection<Class<?>> types) throws Exception {
+        Set<String> jars = new LinkedHashSet<>();
+        for (Class<?> type : Stream.concat(types.stream(), LIBRARIES.stream()).toList()) {
+            jars.add(jarOf(type).toString());
+        }
+        return String.join(File.pathSeparator, jars);
+    }
+
     @Test
     void theyHaveDescriptorsThatExportTheApiOnly() throws Exception {
         Map<String, Class<?>> all = new HashMap<>(MODULES);
@@ -120,16 +135,6 @@ class ModulesIT {
 
     @Test
     void aProgramRunsWithAllOfThemOnTheModulePath() throws Exception {
-        List<String> jars = Stream.concat(MODULES.values().stream(), LIBRARIES.stream())
-                .map(type -> {
-                    try {
-                        return jarOf(type).toString();
-                    } catch (Exception e) {
-                        throw new AssertionError(e);
-                    }
-                })
-                .distinct()
-                .toList();
         Path classes = Files.createDirectories(directory.resolve("classes"));
         copyProbe(classes);
         Path output = directory.resolve("output");
@@ -137,7 +142,7 @@ class ModulesIT {
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
                         "-p",
-                        String.join(File.pathSeparator, jars),
+                        modulePath(MODULES.values()),
                         "--add-modules",
                         "ALL-MODULE-PATH",
                         "-cp",
@@ -157,6 +162,19 @@ class ModulesIT {
         assertThat(text.lines().filter(line -> line.endsWith(" is hidden")))
                 .as("%s", text)
                 .hasSize(3);
+    }
+
+    @Test
+    void aModuleThatUsesTheBindingsCompilesWithoutTheirOptionalLibraries() throws Exception {
+        Path descriptor = Files.writeString(
+                directory.resolve("module-info.java"), "module shop { requires dev.baton.bindings; }");
+        String path = modulePath(List.of(Stat.class, BatonClient.class, JdbcFence.class));
+        StringWriter text = new StringWriter();
+        PrintWriter out = new PrintWriter(text);
+
+        int exitCode = ToolProvider.findFirst("javac").orElseThrow().run(out, out, "-p", path, descriptor.toString());
+
+        assertThat(exitCode).as("%s", text).isZero();
     }
 
     /** Copies only the probe, since the program needs no other test class. */

@@ -9,6 +9,7 @@ import static org.mockito.Mockito.when;
 import dev.baton.recipes.lock.FencedLock;
 import dev.baton.recipes.lock.LockContext;
 import dev.baton.recipes.lock.LockHandle;
+import dev.baton.recipes.lock.LockTimeoutException;
 import dev.baton.recipes.lock.LockedTask;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -18,6 +19,8 @@ class MockedLockTest {
         String post() throws InterruptedException {
             try (LockHandle held = lock.acquire(Duration.ofSeconds(10))) {
                 return "posted with token " + held.fencingToken();
+            } catch (LockTimeoutException e) {
+                return "not posted: " + e.getMessage();
             }
         }
 
@@ -36,6 +39,13 @@ class MockedLockTest {
 
         assertThat(new Ledger(lock).post()).isEqualTo("posted with token 42");
         verify(handle).close();
+    }
+
+    @Test
+    void postsNothingWithoutTheLock() throws InterruptedException {
+        when(lock.acquire(any())).thenThrow(LockTimeoutException.class);
+
+        assertThat(new Ledger(lock).post()).startsWith("not posted");
     }
 
     @Test
