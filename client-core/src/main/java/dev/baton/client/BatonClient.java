@@ -180,8 +180,8 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
                 Arguments.between("timeout", timeout, Duration.ofNanos(1), Duration.ofDays(365))));
     }
 
-    BatonClient until(BooleanSupplier abandoned) {
-        return viewWith(new RequestSender(requests, Caller.USER, requests.timeout(), abandoned));
+    BatonClient until(BooleanSupplier abandoned, boolean receipts) {
+        return viewWith(requests.until(abandoned, receipts));
     }
 
     private BatonClient viewWith(RequestSender sender) {

@@ -7,6 +7,7 @@ import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.session.Chroot;
 import dev.baton.client.session.Operation;
+import dev.baton.client.session.Receipts;
 import dev.baton.client.session.ScopedWatcher;
 import dev.baton.client.session.WatchUpdate;
 import dev.baton.client.transport.SessionDriver;
@@ -50,6 +51,9 @@ final class RequestSender implements ParentCreator.Requests {
     private final Caller caller;
     private final BooleanSupplier abandoned;
 
+    /** Whether writes are sent with {@link Receipts}. */
+    private final boolean receipts;
+
     /** Whether the namespace root existed when a create last needed it. Shared by all senders for the namespace. */
     private final AtomicBoolean namespaceMade;
 
@@ -58,6 +62,7 @@ final class RequestSender implements ParentCreator.Requests {
         this.driver = driver;
         this.caller = Caller.USER;
         this.abandoned = () -> false;
+        this.receipts = false;
         this.namespace = new Chroot(namespace);
         chroot = new Chroot(options.chroot() + namespace);
         acls = options.aclProvider();
@@ -68,11 +73,12 @@ final class RequestSender implements ParentCreator.Requests {
 
     /** Creates a sender for a different kind of caller or with a different timeout. */
     RequestSender(RequestSender other, Caller caller, Duration timeout) {
-        this(other, caller, timeout, other.abandoned);
+        this(other, caller, timeout, other.abandoned, other.receipts);
     }
 
-    /** Creates a sender whose unsent requests are dropped once {@code abandoned} returns true. */
-    RequestSender(RequestSender other, Caller caller, Duration timeout, BooleanSupplier abandoned) {
+    private RequestSender(
+            RequestSender other, Caller caller, Duration timeout, BooleanSupplier abandoned, boolean receipts) {
+        this.receipts = receipts;
         this.abandoned = abandoned;
         this.driver = other.driver;
         this.caller = caller;
@@ -82,6 +88,20 @@ final class RequestSender implements ParentCreator.Requests {
         this.listener = other.listener;
         this.timeout = timeout;
         this.namespaceMade = other.namespaceMade;
+    }
+
+    /**
+     * Returns a sender whose unsent requests are also dropped once {@code condition} returns true.
+     *
+     * @param addReceipts whether to send writes with receipts even if this sender does not
+     */
+    RequestSender until(BooleanSupplier condition, boolean addReceipts) {
+        return new RequestSender(
+                this,
+                Caller.USER,
+                timeout,
+                () -> abandoned.getAsBoolean() || condition.getAsBoolean(),
+                receipts || addReceipts);
     }
 
     Chroot chroot() {
@@ -122,14 +142,14 @@ final class RequestSender implements ParentCreator.Requests {
         OpRequest made = request.apply(server);
         RequestFuture<T> future = begin(made, path, answer);
         Operation operation = Operation.of(made, server, path, deadline(), future);
-        driver.submit(watch == null ? operation : operation.withWatch(watch));
+        submit(watch == null ? operation : operation.withWatch(watch));
         return future;
     }
 
     /** Sends a request without a path. */
     <T> CompletableFuture<T> call(OpRequest request, RequestFuture.Answer<T> answer) {
         RequestFuture<T> future = begin(request, null, answer);
-        driver.submit(Operation.of(request, null, null, deadline(), future));
+        submit(Operation.of(request, null, null, deadline(), future));
         return future;
     }
 
@@ -138,7 +158,7 @@ final class RequestSender implements ParentCreator.Requests {
         OpRequest request = new GetData.Request(server, watcher != null);
         RequestFuture<NodeData> future = begin(request, path, (body, zxid) -> ResponseMapper.data(body));
         Operation operation = Operation.of(request, server, path, deadline(), future);
-        driver.submit(watcher == null ? operation : operation.withWatch(watch(WatchUpdate.Kind.DATA, watcher)));
+        submit(watcher == null ? operation : operation.withWatch(watch(WatchUpdate.Kind.DATA, watcher)));
         return future;
     }
 
@@ -255,7 +275,7 @@ final class RequestSender implements ParentCreator.Requests {
         OpRequest request = new Exists.Request(server, false);
         String path = chroot.toClient(server);
         RequestFuture<Optional<Stat>> future = begin(request, path, (body, zxid) -> ResponseMapper.exists(body));
-        driver.submit(Operation.of(request, server, path, deadline(), future));
+        submit(Operation.of(request, server, path, deadline(), future));
         return future;
     }
 
@@ -282,8 +302,25 @@ final class RequestSender implements ParentCreator.Requests {
             return CompletableFuture.failedFuture(e);
         }
         RequestFuture<CreateResult> future = begin(request, path, (body, zxid) -> ResponseMapper.created(body, chroot));
-        driver.submit(Operation.of(request, server, path, deadline(), future).withProtectedPrefix(prefix));
+        submit(Operation.of(request, server, path, deadline(), future).withProtectedPrefix(prefix));
         return future;
+    }
+
+    private void submit(Operation operation) {
+        if (receipts && Receipts.supports(operation.request())) {
+            operation.requireReceipt(new Receipts.Location(chroot.toServer(Receipts.PARENT), aclOfReceipts()));
+        }
+        driver.submit(operation);
+    }
+
+    private List<Acl> aclOfReceipts() {
+        try {
+            return aclOf(Receipts.PARENT, CreateOptions.DEFAULT);
+        } catch (IllegalArgumentException e) {
+            // The provider knows only the application's own paths. The server refuses an empty ACL, upon which the
+            // client warns and writes without receipts.
+            return List.of();
+        }
     }
 
     private <T> RequestFuture<T> begin(OpRequest request, @Nullable String path, RequestFuture.Answer<T> answer) {

@@ -36,8 +36,8 @@ record ViewAccess(BatonClient view) implements ClientAccess<BatonClient, ClientO
     }
 
     @Override
-    public BatonClient until(BooleanSupplier abandoned) {
-        return view.until(abandoned);
+    public BatonClient until(BooleanSupplier abandoned, boolean receipts) {
+        return view.until(abandoned, receipts);
     }
 
     @Override

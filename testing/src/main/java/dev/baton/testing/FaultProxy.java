@@ -150,11 +150,11 @@ public final class FaultProxy implements AutoCloseable {
     }
 
     /**
-     * Drops the reply to one write: the server executes the write, and the connection is then reset, so the client
-     * cannot know the outcome. The fault fires only once. It requires a proxy with a single client and no TLS.
+     * Drops the reply to one write: the server executes the write, and the connection is then reset, so a plain write
+     * has an unknown outcome. The fault fires only once. It requires a proxy with a single client and no TLS.
      *
      * @param write which write to affect, counting from now; 1 is the next one. The transactions that renew the
-     *     client's session lease are not counted
+     *     client's session lease and the creation of receipts are not counted
      * @throws IllegalArgumentException if {@code write} is not positive
      */
     public void loseReply(int write) {

@@ -1,13 +1,15 @@
 package dev.baton.testing;
 
 import dev.baton.testing.FaultProxy.Direction;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
 /**
  * Finds the reply that {@link FaultProxy#loseReply} must drop. It parses the start of each frame: the length, the xid
- * and, for a request, the opcode and the first field of the body. Thread-safe.
+ * and, for a request, the opcode and the beginning of the body. Thread-safe.
  */
 final class LostReply {
     /** The operations that change the data tree: create, delete, setData, setACL, multi, and variants of create. */
@@ -22,8 +24,8 @@ final class LostReply {
      */
     private static final int QUORUM_CHECK_BYTES = 51;
 
-    private static final int REPLY_FIELDS = 2;
-    private static final int REQUEST_FIELDS = 4;
+    private static final int REPLY_BYTES = 2 * Integer.BYTES;
+    private static final int REQUEST_BYTES = 1_024;
 
     private final Map<StreamKey, FrameStart> streams = new HashMap<>();
     private int writesLeft;
@@ -48,59 +50,63 @@ final class LostReply {
     synchronized int passing(int connection, Direction direction, byte[] bytes) {
         FrameStart frame = streams.computeIfAbsent(
                 new StreamKey(connection, direction),
-                key -> new FrameStart(direction == Direction.TO_SERVER ? REQUEST_FIELDS : REPLY_FIELDS));
+                key -> new FrameStart(direction == Direction.TO_SERVER ? REQUEST_BYTES : REPLY_BYTES));
         for (int i = 0; i < bytes.length; i++) {
-            boolean startIsComplete = frame.add(bytes[i]);
-            if (!startIsComplete || !armed || frame.isHandshake()) {
+            if (!frame.add(bytes[i]) || !armed || frame.isHandshake()) {
                 continue;
             }
             if (direction == Direction.TO_SERVER) {
                 request(connection, frame);
             } else if (connection == lostConnection && frame.field(1) == lostXid) {
                 armed = false;
-                return Math.max(0, i + 1 - REPLY_FIELDS * Integer.BYTES);
+                return Math.max(0, i + 1 - REPLY_BYTES);
             }
         }
         return bytes.length;
     }
 
     private void request(int connection, FrameStart frame) {
-        // Do not count lease renewals, which the client sends at times that a test cannot predict.
+        // Do not count lease renewals or the upkeep of receipts, whose timing a test cannot predict.
+        boolean ofReceipt = frame.field(2) != MULTI && frame.contains("/baton-receipts");
         boolean quorumCheck =
                 frame.field(0) == QUORUM_CHECK_BYTES && frame.field(2) == MULTI && frame.field(3) == CHECK;
-        if (lostConnection == 0 && WRITES.contains(frame.field(2)) && !quorumCheck && --writesLeft == 0) {
+        if (lostConnection == 0 && WRITES.contains(frame.field(2)) && !quorumCheck && !ofReceipt && --writesLeft == 0) {
             lostConnection = connection;
             lostXid = frame.field(1);
         }
     }
 
-    /** Reads the first integers of each frame of one stream. */
+    /** Collects the first bytes of each frame of one stream. */
     private static final class FrameStart {
-        private final int[] fields;
+        private final byte[] start;
         private int bytesRead;
         private long frameCount;
+        private boolean ended;
 
-        FrameStart(int fieldCount) {
-            fields = new int[fieldCount];
+        FrameStart(int bytesMax) {
+            start = new byte[bytesMax];
         }
 
-        /** Returns whether this byte completes the first fields of a frame. */
+        /** Returns whether this byte completes the start of a frame, or a frame that is shorter than that. */
         boolean add(byte next) {
-            int field = bytesRead / Integer.BYTES;
-            if (field < fields.length) {
-                fields[field] = fields[field] << Byte.SIZE | next & 0xFF;
-            }
-            bytesRead++;
-            boolean complete = bytesRead == fields.length * Integer.BYTES;
-            if (bytesRead >= Integer.BYTES && bytesRead == Integer.BYTES + fields[0]) {
+            if (ended) {
                 bytesRead = 0;
                 frameCount++;
             }
-            return complete;
+            if (bytesRead < start.length) {
+                start[bytesRead] = next;
+            }
+            bytesRead++;
+            ended = bytesRead >= Integer.BYTES && bytesRead == Integer.BYTES + field(0);
+            return bytesRead == start.length || (ended && bytesRead < start.length);
         }
 
         int field(int index) {
-            return fields[index];
+            return ByteBuffer.wrap(start).getInt(index * Integer.BYTES);
+        }
+
+        boolean contains(String text) {
+            return new String(start, 0, bytesRead, StandardCharsets.ISO_8859_1).contains(text);
         }
 
         /** Returns whether the frame is the first one. It opens the session and has no xid. */

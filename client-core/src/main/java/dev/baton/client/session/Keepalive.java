@@ -54,6 +54,10 @@ final class Keepalive {
         lastHeardNanos = nowNanos;
     }
 
+    long lastHeardNanos() {
+        return lastHeardNanos;
+    }
+
     /** Records a reply to a request that was sent at the given time. */
     void answered(long sentNanos) {
         lease.contact(sentNanos, lastHeardNanos);

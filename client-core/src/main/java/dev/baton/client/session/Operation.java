@@ -107,6 +107,12 @@ public final class Operation {
     @Nullable
     String resolvedPath;
 
+    /** Where to create receipts, or null if this is not a write that needs one. */
+    Receipts.@Nullable Location receiptLocation;
+
+    /** The receipt of a write whose outcome is not known yet, or the receipt that an internal request concerns. */
+    Receipts.@Nullable Receipt receipt;
+
     /** Session details for error messages; null until the state machine receives the operation. */
     @Nullable
     SessionDiagnostics diagnostics;
@@ -164,6 +170,11 @@ public final class Operation {
     /** Attaches the name prefix of a protected create, which identifies its znode if the reply is lost. */
     public Operation withProtectedPrefix(@Nullable String namePrefix) {
         return new Operation(request, serverPath, clientPath, deadlineNanos, watch, namePrefix, completion);
+    }
+
+    /** Makes this write take effect exactly once while the session lasts; see {@link Receipts}. */
+    public void requireReceipt(Receipts.Location location) {
+        receiptLocation = location;
     }
 
     public OpRequest request() {

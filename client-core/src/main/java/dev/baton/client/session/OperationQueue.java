@@ -9,6 +9,7 @@ import dev.baton.data.ErrorCode;
 import dev.baton.wire.io.WireWriter;
 import dev.baton.wire.op.OpCode;
 import dev.baton.wire.op.OpRequest;
+import dev.baton.wire.op.OpResponse;
 import dev.baton.wire.session.ReservedXids;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds a client's operations in order: those waiting to be sent and those in flight. Reconnections preserve the
- * submission order. If the reply to a protected create is lost, all later operations wait until its outcome is known.
+ * submission order. If the reply to a protected create or to a write with a receipt is lost, all later operations wait
+ * until its outcome is known.
  */
 final class OperationQueue {
     /**
@@ -41,6 +43,11 @@ final class OperationQueue {
     private final Deque<Operation> waiting = new ArrayDeque<>();
     private final Deque<Operation> inFlight = new ArrayDeque<>();
     private final Deque<Operation> authSent = new ArrayDeque<>();
+    private final Receipts receipts;
+
+    /** The writes that failed only because of their receipts. They are sent again, in order, once none is in flight. */
+    private final Deque<Operation> bounced = new ArrayDeque<>();
+
     private @Nullable Operation resolving;
 
     /**
@@ -78,11 +85,21 @@ final class OperationQueue {
         OpRequest request(Operation operation, Collection<Operation> inFlight);
     }
 
-    OperationQueue(int maxFrameBytes, WatchIndex watches, ReadBatcher batcher, ServerFeatures features) {
+    OperationQueue(
+            int maxFrameBytes,
+            WatchIndex watches,
+            ReadBatcher batcher,
+            ServerFeatures features,
+            SessionCredentials session) {
+        this.receipts = new Receipts(session, features, priority::addLast);
         this.features = features;
         this.maxFrameBytes = maxFrameBytes;
         this.watches = watches;
         this.batcher = batcher;
+    }
+
+    Receipts receipts() {
+        return receipts;
     }
 
     /** Queues a user request behind all others. */
@@ -135,6 +152,9 @@ final class OperationQueue {
         if (resolving != null || userOperationsPaused || features.isCloseExpected()) {
             return false;
         }
+        if (receipts.isBlocking() || !bounced.isEmpty()) {
+            return false;
+        }
         Operation oldest = inFlight.peek();
         // A request that must be sent alone waits for all earlier replies, and nothing else is sent until it has been
         // answered.
@@ -143,13 +163,16 @@ final class OperationQueue {
 
     /** Encodes the operations that may be sent. Returns whether there were any. */
     boolean encodePending(long nowNanos, long zxid, SessionOutbox out) {
+        if (inFlight.isEmpty()) {
+            requeueBounced();
+        }
         int before = out.frames().size();
         while (writable && out.frames().size() < BURST_BYTES) {
             Operation operation = next();
             if (operation == null) {
                 break;
             }
-            if (!admit(operation, zxid, out)) {
+            if (!admit(operation, zxid, out) || !admitWithReceipt(operation, nowNanos, zxid, out)) {
                 continue;
             }
             List<Operation> batch = mayBatch(operation) ? batchOf(operation) : List.of();
@@ -222,6 +245,34 @@ final class OperationQueue {
             operation.resolution = Operation.Resolution.NONE;
         }
         return true;
+    }
+
+    /** Like {@link #admit}, for a write that needs a receipt. */
+    private boolean admitWithReceipt(Operation operation, long nowNanos, long zxid, SessionOutbox out) {
+        Receipts.Location location = operation.receiptLocation;
+        if (readOnly && location != null && operation.receipt != null) {
+            // The lookup needs a quorum, and waiting for one would hold up the reads that this server can answer.
+            String why = "the reply was lost, and the client has only reached a read-only server";
+            fail(operation, new OutcomeUnknownException(operation.context(zxid), why), out);
+            return false;
+        }
+        if (readOnly || location == null || receipts.assign(operation, location, nowNanos)) {
+            return true;
+        }
+        waiting.addFirst(operation);
+        return false;
+    }
+
+    /** Takes back a write that failed only because of its receipt. */
+    void bounce(Operation write) {
+        write.stage = Operation.Stage.WAITING;
+        bounced.addLast(write);
+    }
+
+    private void requeueBounced() {
+        while (!bounced.isEmpty()) {
+            waiting.addFirst(bounced.removeLast());
+        }
     }
 
     private boolean mayBatch(Operation operation) {
@@ -309,6 +360,7 @@ final class OperationQueue {
         // session would continue without its watches or credentials.
         if (!operation.isInternal() && (size > maxFrameBytes || features.isTooLarge(size))) {
             frames.truncate(mark);
+            receipts.release(operation, /* written= */ false);
             fail(
                     operation,
                     size > maxFrameBytes
@@ -359,6 +411,9 @@ final class OperationQueue {
     private @Nullable OpRequest wireRequest(Operation operation) {
         switch (operation.resolution) {
             case NONE -> {
+                if (operation.receipt != null && !operation.isInternal()) {
+                    return Receipts.transaction(operation.request(), operation.receipt);
+                }
                 return operation.watch() == null ? operation.request() : watches.request(operation, inFlight);
             }
             case PROBING_CREATE -> {
@@ -482,6 +537,8 @@ final class OperationQueue {
         for (int i = retries.size() - 1; i >= 0; i--) {
             waiting.addFirst(retries.get(i));
         }
+        requeueBounced();
+        receipts.connectionLost();
     }
 
     private void drainForRetry(
@@ -493,10 +550,10 @@ final class OperationQueue {
             if (operation.isDone() || operation.isInternal()) {
                 continue;
             }
-            // A read is always safe to retry, and so is a write that the server rejected without executing it. Any
-            // other write may have been applied. Even an expected version does not help: the retry could fail with a
-            // version conflict caused by its own first attempt.
-            if (operation.isRetryable() || operation.refused) {
+            // A read is always safe to retry, and so is a write that the server rejected without executing it or whose
+            // receipt will show whether it did. Any other write may have been applied. Even an expected version does
+            // not help: the retry could fail with a version conflict caused by its own first attempt.
+            if (operation.isRetryable() || operation.refused || operation.receipt != null) {
                 operation.refused = false;
                 retries.add(operation);
             } else if (operation.isResolvable()) {
@@ -522,6 +579,7 @@ final class OperationQueue {
         failQueue(inFlight, error, out);
         failQueue(priority, error, out);
         failWaiting(error, out);
+        receipts.sessionEnded();
         resolving = null;
         userOperationsPaused = false;
         nextScanNanos = Long.MAX_VALUE;
@@ -529,6 +587,7 @@ final class OperationQueue {
 
     /** Fails the operations that are waiting to be sent or retried. */
     void failWaiting(Function<Operation, BatonException> error, SessionOutbox out) {
+        requeueBounced();
         failQueue(waiting, error, out);
     }
 
@@ -540,6 +599,11 @@ final class OperationQueue {
                 fail(operation, error.apply(operation), out);
             }
         }
+    }
+
+    static void complete(Operation operation, OpResponse response, long zxid, SessionOutbox out) {
+        operation.stage = Operation.Stage.DONE;
+        out.add(new SessionOutput.Complete(operation, response, zxid));
     }
 
     static void fail(Operation operation, BatonException error, SessionOutbox out) {
@@ -559,7 +623,7 @@ final class OperationQueue {
      */
     void scanDeadlines(long nowNanos, long zxid, String clientState, SessionOutbox out) {
         long earliest = Long.MAX_VALUE;
-        for (Deque<Operation> queue : List.of(authSent, inFlight, priority, waiting)) {
+        for (Deque<Operation> queue : List.of(authSent, inFlight, priority, bounced, waiting)) {
             Iterator<Operation> each = queue.iterator();
             while (each.hasNext()) {
                 Operation operation = each.next();

@@ -7,13 +7,11 @@ import dev.baton.client.error.ProtocolViolationException;
 import dev.baton.client.error.ResponseTooLargeException;
 import dev.baton.client.error.ServerErrorException;
 import dev.baton.client.error.SessionExpiredException;
-import dev.baton.data.CreateMode;
 import dev.baton.data.ErrorCode;
 import dev.baton.data.Stat;
 import dev.baton.wire.io.MalformedRecordException;
 import dev.baton.wire.io.WireReader;
 import dev.baton.wire.op.Auth;
-import dev.baton.wire.op.Create;
 import dev.baton.wire.op.Create2;
 import dev.baton.wire.op.CreateRequest;
 import dev.baton.wire.op.EmptyResponse;
@@ -129,15 +127,23 @@ final class ReplyHandler {
         }
         keepalive.updateLease(operation, code, body, out);
         // No caller is waiting for a lease renewal or for an operation that has already timed out. For these, only the
-        // client's record of its watches still needs updating.
-        if (operation.isDone() || keepalive.renewal().owns(operation)) {
+        // client's record of its watches and receipts still needs updating.
+        if ((operation.isDone() && operation.receipt == null)
+                || keepalive.renewal().owns(operation)) {
             watches.onLateReply(operation, code, out);
+            return ReplyEffect.NONE;
+        }
+        if (operation.isInternal() && operation.receipt != null) {
+            operations.receipts().onReply(operation, code, body, keepalive.lastHeardNanos(), zxid, out);
             return ReplyEffect.NONE;
         }
         if (operation.isInternal()) {
             return onInternalReply(operation, code, body);
         }
         try {
+            if (operation.receipt != null) {
+                return onReplyWithReceipt(operation, code, body, zxid, out);
+            }
             switch (operation.resolution) {
                 case NONE -> completeOrFail(operation, code, body, zxid, out);
                 case NEEDED, CHECKING_QUORUM -> onQuorumCheckReply(operation, code, zxid, out);
@@ -159,21 +165,23 @@ final class ReplyHandler {
         } catch (MalformedRecordException e) {
             violation = "a malformed reply to " + operation + ": " + e.getMessage();
             operations.finishResolving(operation);
-            OperationQueue.fail(
-                    operation,
-                    new ProtocolViolationException(operation.context(zxid), operation.applied(), violation),
-                    out);
+            if (!operation.isDone()) {
+                OperationQueue.fail(
+                        operation,
+                        new ProtocolViolationException(operation.context(zxid), operation.applied(), violation),
+                        out);
+            }
             return ReplyEffect.VIOLATION;
         }
     }
 
     /** Fails an operation that the server does not support. Batched reads are retried one by one instead. */
     private void failUnsupported(@Nullable Operation operation, long zxid, SessionOutbox out) {
-        if (operation == null || operation.isInternal()) {
+        if (operation == null || (operation.isInternal() && operation.receipt == null)) {
             return;
         }
         features.refused(operation.requiredOp, out);
-        if (operation.batchSize == 1 && !operation.isDone()) {
+        if (operation.batchSize == 1 && !operation.isDone() && !operation.isInternal()) {
             operations.finishResolving(operation);
             OperationQueue.fail(operation, ServerFeatures.unsupported(operation, operation.requiredOp, zxid), out);
         }
@@ -254,6 +262,9 @@ final class ReplyHandler {
                             operation.context(zxid), operation.applied(), sizeBytes, maxFrameBytes),
                     out);
         }
+        if (operation.receipt != null) {
+            operations.receipts().discard(operation.receipt, zxid, out);
+        }
         return ReplyEffect.NONE;
     }
 
@@ -275,7 +286,7 @@ final class ReplyHandler {
                 credentials.add(auth);
             }
             if (!operation.isDone() && !operation.isInternal()) {
-                complete(operation, EmptyResponse.INSTANCE, zxid, out);
+                OperationQueue.complete(operation, EmptyResponse.INSTANCE, zxid, out);
             }
             return ReplyEffect.NONE;
         }
@@ -336,10 +347,10 @@ final class ReplyHandler {
                 batcher.sawData(data == null ? 0 : data.length);
             } else if (response instanceof Multi.Response results
                     && operation.request() instanceof Multi.Request multi) {
-                response = withStats(multi, results, zxid);
+                response = new Multi.Response(WriteResults.withStats(multi, results.results(), zxid, session.id()));
             }
             watches.onSuccess(operation, out);
-            complete(operation, response, zxid, out);
+            OperationQueue.complete(operation, response, zxid, out);
         } else if (code == ErrorCode.NO_NODE && operation.request() instanceof Exists.Request) {
             // A missing znode is a normal result for exists, and the server still sets the watch.
             watches.onAbsent(operation);
@@ -348,7 +359,7 @@ final class ReplyHandler {
         } else if (code == ErrorCode.NO_WATCHER && watches.onNoWatcher(operation, out)) {
             // The server no longer has the watch, but the client has removed its own watcher, so report the removal as
             // successful.
-            complete(operation, EmptyResponse.INSTANCE, zxid, out);
+            OperationQueue.complete(operation, EmptyResponse.INSTANCE, zxid, out);
         } else if (code == ErrorCode.MARSHALLING_ERROR && operation.wireOp() == OpCode.ADD_WATCH) {
             // Apache ZooKeeper reports any exception as MARSHALLING_ERROR. For addWatch, it means that the server's
             // watch manager does not support the watch mode.
@@ -358,32 +369,41 @@ final class ReplyHandler {
         }
     }
 
-    /**
-     * Adds the stats that older ZooKeeper releases omit for creates in a transaction. Everything except the timestamps
-     * follows from the request and the zxid. Reading the znode instead could find it already changed or deleted.
-     */
-    private Multi.Response withStats(Multi.Request request, Multi.Response response, long zxid) {
-        List<MultiResult> results = new ArrayList<>(response.results());
-        for (int i = 0; i < Math.min(results.size(), request.ops().size()); i++) {
-            if (results.get(i).response() instanceof Create.Response created
-                    && request.ops().get(i) instanceof CreateRequest create) {
-                byte[] data = create.data();
-                Stat stat = new Stat(
-                        zxid,
-                        zxid,
-                        0,
-                        0,
-                        0,
-                        0,
-                        0,
-                        isEphemeral(create) ? session.id() : 0,
-                        data == null ? 0 : data.length,
-                        0,
-                        zxid);
-                results.set(i, MultiResult.success(OpCode.CREATE2, new Create2.Response(created.path(), stat)));
-            }
+    /** Handles the reply to a write that was sent in a transaction with its receipt. */
+    private ReplyEffect onReplyWithReceipt(
+            Operation write, ErrorCode headerCode, WireReader body, long zxid, SessionOutbox out) {
+        int steps = WriteResults.stepsOf(write.request()).size();
+        List<MultiResult> results =
+                headerCode == ErrorCode.OK ? Multi.Response.read(body).results() : List.of();
+        if (headerCode == ErrorCode.OK && results.size() != steps + 1) {
+            throw new MalformedRecordException(results.size() + " results for " + (steps + 1) + " operations");
         }
-        return new Multi.Response(results);
+        int failed = WriteResults.failedStep(results);
+        ErrorCode code =
+                failed < 0 ? headerCode : ErrorCode.of(results.get(failed).err());
+        if (meansSessionExpired(code)) {
+            failAsExpired(write, code, zxid, out);
+            return ReplyEffect.SESSION_GONE;
+        }
+        if (failed == steps) {
+            operations.receipts().rejected(write, code, keepalive.lastHeardNanos(), out);
+            if (!write.isDone()) {
+                operations.bounce(write);
+            }
+            return ReplyEffect.NONE;
+        }
+        operations.receipts().release(write, /* written= */ code == ErrorCode.OK);
+        if (write.isDone()) {
+            return ReplyEffect.NONE;
+        }
+        // The caller of a transaction finds the failed operation among the results.
+        if (code == ErrorCode.OK || (failed >= 0 && write.request() instanceof Multi.Request)) {
+            results = WriteResults.withStats(write.request(), results.subList(0, steps), zxid, session.id());
+            OperationQueue.complete(write, WriteResults.responseTo(write.request(), results), zxid, out);
+        } else {
+            OperationQueue.fail(write, ServerErrorException.of(code, write.context(zxid)), out);
+        }
+        return ReplyEffect.NONE;
     }
 
     /**
@@ -417,7 +437,7 @@ final class ReplyHandler {
     }
 
     private void onStatReply(Operation operation, ErrorCode code, WireReader body, long zxid, SessionOutbox out) {
-        if (code == ErrorCode.NO_NODE && isEphemeral((CreateRequest) operation.request())) {
+        if (code == ErrorCode.NO_NODE && WriteResults.isEphemeral((CreateRequest) operation.request())) {
             // The created znode was deleted after the client found it in the listing. Create it again only if it is
             // ephemeral: a persistent znode may be a message that another client has consumed, and must not be created
             // twice.
@@ -426,15 +446,10 @@ final class ReplyHandler {
             Stat stat = Exists.Response.read(body).stat();
             operations.finishResolving(operation);
             String path = Objects.requireNonNull(operation.resolvedPath);
-            complete(operation, new Create2.Response(path, stat), zxid, out);
+            OperationQueue.complete(operation, new Create2.Response(path, stat), zxid, out);
         } else {
             failWithUnknownOutcome(operation, code, zxid, out);
         }
-    }
-
-    private static boolean isEphemeral(CreateRequest create) {
-        return create.flags() == CreateMode.EPHEMERAL.flag()
-                || create.flags() == CreateMode.EPHEMERAL_SEQUENTIAL.flag();
     }
 
     private void failWithUnknownOutcome(Operation operation, ErrorCode code, long zxid, SessionOutbox out) {
@@ -451,10 +466,5 @@ final class ReplyHandler {
             }
         }
         return null;
-    }
-
-    private static void complete(Operation operation, OpResponse response, long zxid, SessionOutbox out) {
-        operation.stage = Operation.Stage.DONE;
-        out.add(new SessionOutput.Complete(operation, response, zxid));
     }
 }

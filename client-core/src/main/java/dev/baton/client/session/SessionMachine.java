@@ -32,6 +32,7 @@ import java.util.function.Function;
  * {@link SessionCredentials}   the session id and password
  * {@link FrameDispatcher}      decodes incoming frames; {@link ReplyHandler} turns replies into results
  * {@link OperationQueue}       the operations in order: waiting, in flight, or to be retried
+ * {@link Receipts}             what became of a recipe's write whose reply was lost
  * {@link WatchManager}         the watches and their watchers
  * {@link Keepalive}            the deadlines for pings, for a silent server, and for session expiry
  * {@link LeaderLease}          the session lease; {@link LeaseRenewal} decides when to renew it
@@ -80,7 +81,7 @@ public final class SessionMachine {
         connection = new ConnectionLifecycle(hosts, config.connectTimeoutNanos());
         watches = new WatchManager(config.chroot(), config.maxFrameBytes());
         ReadBatcher batcher = new ReadBatcher(config.maxFrameBytes());
-        operations = new OperationQueue(config.maxFrameBytes(), watches, batcher, features);
+        operations = new OperationQueue(config.maxFrameBytes(), watches, batcher, features, credentials);
         replies = new ReplyHandler(operations, batcher, watches, keepalive, features, credentials, config);
         frames = new FrameDispatcher(hosts, keepalive, replies, watches);
         rebalancer = new Rebalancer(hosts, config.rebalanceNanos());

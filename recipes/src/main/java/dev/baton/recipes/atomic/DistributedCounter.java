@@ -29,9 +29,8 @@ import java.util.function.LongUnaryOperator;
  * <ul>
  *   <li><b>Guarantee:</b> an update that is reported as successful was applied exactly once. The results of
  *       {@code addAndGet} are unique across clients, as long as they only add positive numbers.
- *   <li><b>If the connection is lost</b> before the reply arrives, the client checks whether the update was applied,
- *       and retries if it was not. If another client has changed the value in the meantime, the call fails with
- *       {@link dev.baton.client.error.OutcomeUnknownException}.
+ *   <li><b>If a reply is lost</b>, the update still takes effect exactly once. If the session is lost too, or the call
+ *       times out during its write, it fails with {@link dev.baton.client.error.OutcomeUnknownException}.
  *   <li><b>If other clients update the value concurrently</b>, the client retries with a short random backoff until the
  *       timeout. The call then fails with {@link dev.baton.client.error.DeadlineExceededException}, having changed
  *       nothing.
@@ -163,12 +162,7 @@ public final class DistributedCounter {
         byte[] data = format.encode(value);
         return updater.context()
                 .call(() -> Futures.mapped(
-                        updater.change(
-                                "set",
-                                snapshot -> data,
-                                NodeUpdate.WriteIdentity.DISTINCT,
-                                client().operationTimeout()),
-                        outcome -> null));
+                        updater.change("set", snapshot -> data, client().operationTimeout()), outcome -> null));
     }
 
     /**
@@ -209,7 +203,6 @@ public final class DistributedCounter {
                         updater.change(
                                 "compareAndSet",
                                 snapshot -> decode(snapshot) == expected ? data : null,
-                                NodeUpdate.WriteIdentity.AMBIGUOUS,
                                 client().operationTimeout()),
                         BatchedNodeUpdater.Outcome::written));
     }
@@ -218,9 +211,7 @@ public final class DistributedCounter {
     CompletableFuture<Long> change(String verb, LongUnaryOperator function) {
         return updater.context()
                 .call(() -> Futures.mapped(
-                        updater.change(
-                                verb, edit(function), NodeUpdate.WriteIdentity.AMBIGUOUS, client().operationTimeout()),
-                        this::valueAfter));
+                        updater.change(verb, edit(function), client().operationTimeout()), this::valueAfter));
     }
 
     private NodeUpdate.Change edit(LongUnaryOperator function) {

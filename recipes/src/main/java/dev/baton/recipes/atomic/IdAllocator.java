@@ -26,7 +26,7 @@ import org.slf4j.Logger;
  *
  * <p><b>Guarantee:</b> no two calls get the same id, on any client. The ids from one instance are increasing, but
  * across clients they are only roughly ordered. There can be gaps: the rest of a block is lost when its process exits,
- * and a whole block when the reply to its reservation is lost. The allocator reserves the next block in the background
+ * and a whole block when the session is lost during its reservation. The allocator reserves the next block in the background
  * when a quarter of the current one is left.
  *
  * <p>The znode is a {@link DistributedCounter} that holds the number of ids reserved so far. If it is deleted or

@@ -7,9 +7,8 @@
  * }</pre>
  *
  * <p>Updates use optimistic locking: the znode is written only if its version is still the one that the client read,
- * and on a conflict the client backs off and retries. If the connection is lost before the reply arrives, the version
- * and data usually reveal whether the update was applied. If they do not, the call fails with
- * {@link dev.baton.client.error.OutcomeUnknownException}. The client never risks counting twice.
+ * and on a conflict the client backs off and retries. An update takes effect exactly once, even if its reply
+ * is lost.
  */
 @NullMarked
 package dev.baton.recipes.atomic;

@@ -7,13 +7,11 @@ import dev.baton.client.error.NoNodeException;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.data.CreateMode;
-import dev.baton.data.Stat;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.recipes.internal.node.Requests;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A barrier that blocks all waiting clients until one client removes it. It is thread-safe and does not need to be
@@ -31,9 +29,7 @@ import org.jspecify.annotations.Nullable;
  *       does not exist.
  *   <li><b>If the connection is lost or the session expires</b>, {@code await} continues after reconnecting. The znode
  *       is persistent.
- *   <li><b>If a reply is lost</b>, the client retries {@code setBarrier} until the outcome is certain, and retries
- *       {@code removeBarrier} as long as it finds the same znode. If another client has removed the barrier and set it
- *       again in the meantime, the new barrier stays.
+ *   <li><b>If a reply is lost</b>, {@code setBarrier} and {@code removeBarrier} still take effect exactly once.
  *   <li><b>If the client is closed</b>, calls fail with {@link dev.baton.client.error.ClientClosedException}.
  * </ul>
  *
@@ -56,10 +52,7 @@ public final class DistributedBarrier {
         return new DistributedBarrier(client, Arguments.path(path));
     }
 
-    /**
-     * Sets the barrier, unless it is already set. After a lost reply the client retries, which sets the barrier again if
-     * another client has removed it in the meantime.
-     */
+    /** Sets the barrier, unless it is already set. */
     public void setBarrier() {
         context.awaitWrite("setBarrier", path, () -> setBarrierAsync());
     }
@@ -68,16 +61,10 @@ public final class DistributedBarrier {
     @CheckReturnValue
     public CompletableFuture<Void> setBarrierAsync() {
         CreateOptions options = CreateOptions.of(CreateMode.PERSISTENT).withParents();
-        return context.call(view -> Requests.retry(
-                client,
-                client.operationTimeout(),
-                left -> Requests.ensureExists(view.withTimeout(left), path, new byte[0], options)));
+        return context.call(view -> Requests.ensureExists(view, path, new byte[0], options));
     }
 
-    /**
-     * Removes the barrier, if it is set, releasing all waiting clients. Because a delete request identifies a znode
-     * only by its path, this call can remove a new barrier if another client removes and sets it at the same moment.
-     */
+    /** Removes the barrier, if it is set, releasing all waiting clients. */
     public void removeBarrier() {
         context.awaitWrite("removeBarrier", path, () -> removeBarrierAsync());
     }
@@ -85,32 +72,8 @@ public final class DistributedBarrier {
     /** Asynchronous version of {@link #removeBarrier()}. */
     @CheckReturnValue
     public CompletableFuture<Void> removeBarrierAsync() {
-        Removal removal = new Removal();
-        return context.call(view -> Requests.retry(
-                client,
-                client.operationTimeout(),
-                left -> RecipeContext.of(view.withTimeout(left))
-                        .quorumSync(path)
-                        .thenCompose(synced -> view.withTimeout(left).existsAsync(path))
-                        .thenCompose(found -> removal.removeIfSame(view, found.orElse(null), left))));
-    }
-
-    /**
-     * One call to remove the barrier. Its retries delete only the znode that the first attempt found, never a later one
-     * at the same path.
-     */
-    private final class Removal {
-        private @Nullable Stat target;
-
-        CompletableFuture<Void> removeIfSame(BatonClient view, @Nullable Stat found, Duration timeout) {
-            if (found == null || (target != null && target.czxid() != found.czxid())) {
-                return CompletableFuture.completedFuture(null);
-            }
-            target = found;
-            return view.withTimeout(timeout)
-                    .deleteAsync(path)
-                    .exceptionally(error -> Failures.ignoring(NoNodeException.class, error));
-        }
+        return context.call(
+                view -> view.deleteAsync(path).exceptionally(error -> Failures.ignoring(NoNodeException.class, error)));
     }
 
     /**

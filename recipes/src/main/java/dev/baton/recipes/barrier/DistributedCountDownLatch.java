@@ -6,7 +6,6 @@ import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.Futures;
 import dev.baton.recipes.internal.node.BatchedNodeUpdater;
 import dev.baton.recipes.internal.node.Failures;
-import dev.baton.recipes.internal.node.NodeUpdate;
 import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import dev.baton.recipes.node.MalformedValueException;
@@ -78,12 +77,7 @@ public final class DistributedCountDownLatch {
         byte[] data = encode(Arguments.atLeast("count", count, 0));
         return updater.context()
                 .call(() -> Futures.mapped(
-                        updater.change(
-                                "set count",
-                                snapshot -> data,
-                                NodeUpdate.WriteIdentity.DISTINCT,
-                                client().operationTimeout()),
-                        outcome -> null));
+                        updater.change("set count", snapshot -> data, client().operationTimeout()), outcome -> null));
     }
 
     /**
@@ -114,10 +108,7 @@ public final class DistributedCountDownLatch {
         return updater.context()
                 .call(() -> Futures.mapped(
                         updater.change(
-                                "count down",
-                                snapshot -> countedDown(snapshot, number),
-                                NodeUpdate.WriteIdentity.AMBIGUOUS,
-                                client().operationTimeout()),
+                                "count down", snapshot -> countedDown(snapshot, number), client().operationTimeout()),
                         outcome -> ByteBuffer.wrap(outcome.after()).getLong()));
     }
 

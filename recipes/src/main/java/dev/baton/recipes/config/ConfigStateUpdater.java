@@ -125,7 +125,7 @@ final class ConfigStateUpdater {
         attempt.result.whenComplete((version, error) -> {
             // It is safe to start undoing the change while its write is still in flight, because the server executes a
             // session's requests in order.
-            if (error != null && (attempt.writing || attempt.unresolved != null)) {
+            if (error != null && attempt.mayBeApplied) {
                 undo.run();
             }
         });
@@ -149,12 +149,8 @@ final class ConfigStateUpdater {
         final long deadline;
         final CompletableFuture<ConfigVersion> result = new CompletableFuture<>();
 
-        /** Whether a write is in flight. */
-        boolean writing;
-
-        /** The most recent write whose outcome is unknown. */
-        @Nullable
-        Next unresolved;
+        /** Whether a write is in flight, or has ended with an unknown outcome. */
+        boolean mayBeApplied;
 
         /** The last version number that turned out to be in use already. The next attempt picks a higher one. */
         long taken;
@@ -174,7 +170,8 @@ final class ConfigStateUpdater {
      * Returns the client to use for a call's writes. It sends nothing once the call has timed out or been cancelled.
      */
     private BatonClient clientFor(Attempt attempt) {
-        return context.clientUntil(attempt.result::isDone).withTimeout(attempt.requestTimeout());
+        return context.clientForCall(attempt.result::isDone)
+                .withTimeout(Duration.ofNanos(Math.max(1, attempt.deadline - System.nanoTime())));
     }
 
     private void attempt(Attempt attempt, int number) {
@@ -192,21 +189,6 @@ final class ConfigStateUpdater {
 
     private void propose(Attempt attempt, int number, NodeSnapshot snapshot, ConfigState now) {
         if (attempt.result.isDone()) {
-            return;
-        }
-        // An earlier attempt to write this configuration version has an unknown outcome. Retrying is safe as long as
-        // its version number is still free, because both writes claim that number and only one can succeed. If the
-        // number is taken, find out whether the earlier attempt took it.
-        Next lost = attempt.unresolved;
-        if (lost != null && lost.isNew() && now.last() >= lost.version().number()) {
-            findOut(
-                    attempt,
-                    number,
-                    lost.version(),
-                    () -> failAsUnknown(
-                            attempt,
-                            "the reply was lost, and version " + lost.version().number()
-                                    + " is no longer in the history"));
             return;
         }
         ConfigState state = now.after(attempt.taken);
@@ -255,18 +237,13 @@ final class ConfigStateUpdater {
         if (next.isNew()) {
             change = change.create(history.path(version.number()), VersionJson.write(version));
         }
-        attempt.writing = true;
+        attempt.mayBeApplied = true;
         change.commitAsync().whenComplete((done, error) -> {
-            attempt.writing = false;
+            attempt.mayBeApplied = Failures.isOutcomeUnknown(error);
             if (error == null) {
                 attempt.result.complete(version);
-            } else if (Failures.isOutcomeUnknown(error)) {
-                attempt.unresolved = next;
-                if (next.isNew()) {
-                    findOut(attempt, number, version, () -> retry(attempt, number, error));
-                } else {
-                    retry(attempt, number, error);
-                }
+            } else if (attempt.mayBeApplied) {
+                fail(attempt, error);
             } else if (error instanceof NoNodeException) {
                 createParents(attempt).whenComplete((made, failure) -> retry(attempt, number, failure));
             } else if (error instanceof NodeExistsException taken && taken.opIndex() == VERSION_INDEX) {
@@ -280,57 +257,13 @@ final class ConfigStateUpdater {
         });
     }
 
-    /**
-     * Looks in the history for a version whose write has an unknown outcome, and compares ids to tell whether the entry
-     * with that number is ours.
-     *
-     * @param ifAbsent runs if the history has no version with this number. The outcome is then still unknown: the
-     *     version may have been pruned, or the write may still arrive from an abandoned session that has not expired
-     *     yet
-     */
-    private void findOut(Attempt attempt, int number, ConfigVersion own, Runnable ifAbsent) {
-        Requests.retry(
-                        client,
-                        attempt.requestTimeout(),
-                        left -> NodeWatch.readConfirmedAsync(
-                                client.withTimeout(left), history.path(own.number()), true))
-                .whenComplete((snapshot, error) -> {
-                    if (error != null) {
-                        failAsUnknown(attempt, "could not check whether the change was applied");
-                    } else if (!snapshot.exists()) {
-                        ifAbsent.run();
-                    } else {
-                        ConfigVersion found = versionIn(snapshot);
-                        if (found != null && found.id().equals(own.id())) {
-                            attempt.result.complete(found);
-                        } else {
-                            attempt.unresolved = null;
-                            retry(attempt, number, null);
-                        }
-                    }
-                });
-    }
-
-    private static @Nullable ConfigVersion versionIn(NodeSnapshot snapshot) {
-        try {
-            return VersionJson.read(snapshot.bytes());
-        } catch (IOException e) {
-            return null;
-        }
-    }
-
-    /** Fails a change with this error, or with an unknown outcome if one of its writes may have been applied. */
+    /** Fails a change with this error, or with an unknown outcome if its write may have been applied. */
     private void fail(Attempt attempt, Throwable error) {
-        if (attempt.writing) {
-            failAsUnknown(attempt, "the timeout expired after a write was submitted");
-        } else {
-            attempt.result.completeExceptionally(
-                    attempt.unresolved == null ? error : Failures.afterUnknownWrite(error));
-        }
-    }
-
-    private void failAsUnknown(Attempt attempt, String why) {
-        attempt.result.completeExceptionally(new OutcomeUnknownException(errorContext(), why));
+        attempt.result.completeExceptionally(
+                attempt.mayBeApplied
+                        ? new OutcomeUnknownException(
+                                errorContext(), "the write got no reply; " + Failures.describeState(client))
+                        : error);
     }
 
     private void retry(Attempt attempt, int number, @Nullable Throwable error) {

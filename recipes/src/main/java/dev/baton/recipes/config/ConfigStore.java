@@ -30,10 +30,10 @@ import org.slf4j.Logger;
  *       no gaps. The store never publishes anything that the validator rejects.
  *   <li><b>If other clients publish concurrently</b>, the store applies the update to the latest version and validates
  *       the result.
- *   <li><b>If the connection is lost</b> before the reply arrives, the store looks for the version in the history.
- *   <li><b>If the timeout expires</b>, the call fails with {@link dev.baton.client.error.DeadlineExceededException} if
- *       nothing was published, or with {@link dev.baton.client.error.OutcomeUnknownException} if the store could not
- *       tell.
+ *   <li><b>If a reply is lost</b>, the change still takes effect exactly once.
+ *   <li><b>If the timeout expires</b>, the call fails with {@link dev.baton.client.error.DeadlineExceededException}. If
+ *       it expires or the session is lost during the write, the call fails with
+ *       {@link dev.baton.client.error.OutcomeUnknownException}.
  *   <li><b>If another client deletes the active version's znode</b>, that version stays active and is the basis for the
  *       next one. A version that was being rolled out is forgotten; its instances keep it until the next change or
  *       {@link #unstage}.

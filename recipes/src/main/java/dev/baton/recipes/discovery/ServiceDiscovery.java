@@ -135,9 +135,6 @@ public final class ServiceDiscovery {
     /**
      * Writes a {@link ServiceType#PERMANENT} or {@link ServiceType#STATIC} instance, which stays until a client removes
      * it. Replaces an instance with the same id.
-     *
-     * @throws dev.baton.client.error.OutcomeUnknownException if the reply was lost and the client could not determine
-     *     the outcome, either because it timed out or because another client has changed the instance since
      */
     public void put(ServiceInstance instance) {
         context.awaitWrite("put", base, () -> putAsync(instance));
@@ -163,8 +160,7 @@ public final class ServiceDiscovery {
                 return false; // a child znode would prevent the instance from being removed
             }
         };
-        return context.call(view -> NodeUpdate.runAsync(
-                        view, "put", path, replacement, NodeUpdate.WriteIdentity.DISTINCT, client.operationTimeout())
+        return context.call(view -> NodeUpdate.runAsync(view, "put", path, replacement, client.operationTimeout())
                 .thenApply(settled -> null));
     }
 
@@ -173,7 +169,6 @@ public final class ServiceDiscovery {
      *
      * @param id the id of the instance; for {@link ServiceType#DYNAMIC_SEQUENTIAL} the name of its znode
      * @return whether there was such an instance
-     * @throws dev.baton.client.error.OutcomeUnknownException if the connection was lost before the reply arrived
      */
     public boolean remove(String service, String id) {
         return context.awaitWrite("remove", base, () -> removeAsync(service, id));
@@ -183,7 +178,6 @@ public final class ServiceDiscovery {
     @CheckReturnValue
     public CompletableFuture<Boolean> removeAsync(String service, String id) {
         String path = path(service, id);
-        // Do not retry after a lost reply: that could delete an instance that another client has put since.
         return context.call(view -> view.deleteAsync(path).handle((done, error) -> {
             if (error != null) {
                 Failures.ignoring(NoNodeException.class, error);

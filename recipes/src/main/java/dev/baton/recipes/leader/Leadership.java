@@ -1,6 +1,7 @@
 package dev.baton.recipes.leader;
 
 import com.google.errorprone.annotations.CheckReturnValue;
+import dev.baton.client.BatonClient;
 import dev.baton.client.Transaction;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.ErrorContext;
@@ -136,6 +137,8 @@ public final class Leadership implements FencedLease {
         /** Whether any write of this call may have been applied. */
         private Applied applied = Applied.NO;
 
+        private final BatonClient view = held.context().clientForCall(() -> false);
+
         CompletableFuture<Void> write() {
             return Requests.retry(held.client(), PUBLISH_LIMIT, this::attempt).thenCompose(written -> {
                 // Write again if a later call has changed the value in the meantime.
@@ -149,7 +152,7 @@ public final class Leadership implements FencedLease {
                 return CompletableFuture.failedFuture(notLeading(applied));
             }
             String election = ZnodePath.parent(held.path());
-            return fence(held.client().transaction().setData(election, newest.encode()))
+            return fence(view.transaction().setData(election, newest.encode()))
                     .commitAsync()
                     .handle((done, wrapped) -> {
                         Throwable error = wrapped == null ? null : CallbackFuture.unwrapped(wrapped);

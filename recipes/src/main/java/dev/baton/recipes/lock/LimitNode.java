@@ -5,7 +5,6 @@ import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.recipes.internal.node.BatchedNodeUpdater;
-import dev.baton.recipes.internal.node.NodeUpdate;
 import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import java.nio.ByteBuffer;
@@ -108,9 +107,7 @@ final class LimitNode {
     CompletableFuture<Void> set(int newValue) {
         byte[] data = ByteBuffer.allocate(Integer.BYTES).putInt(newValue).array();
         return Futures.mapped(
-                updater.change(
-                        "setMaxPermits", node -> data, NodeUpdate.WriteIdentity.DISTINCT, client.operationTimeout()),
-                written -> null);
+                updater.change("setMaxPermits", node -> data, client.operationTimeout()), written -> null);
     }
 
     @Override

@@ -39,9 +39,8 @@ import org.slf4j.Logger;
  * <ul>
  *   <li><b>Guarantee:</b> an update that is reported as successful was applied exactly once. {@link #updateAndGet} and
  *       {@link #compareAndSet} are atomic: no other update comes between their read and their write.
- *   <li><b>If the connection is lost</b> before the reply arrives, the client checks whether the update was applied,
- *       and retries if it was not. If another client has changed the znode in the meantime, the call fails with
- *       {@link dev.baton.client.error.OutcomeUnknownException}.
+ *   <li><b>If a reply is lost</b>, the update still takes effect exactly once. If the session is lost too, or the call
+ *       times out during its write, it fails with {@link dev.baton.client.error.OutcomeUnknownException}.
  *   <li><b>If other clients update the value concurrently</b>, the client retries until the timeout. The call then
  *       fails with {@link dev.baton.client.error.DeadlineExceededException}, having changed nothing.
  *   <li><b>If another client deletes and recreates the znode</b> between a call's read and its write (normally one
@@ -185,12 +184,7 @@ public final class NodeValue<T> implements AutoCloseable {
         byte[] data = codec.encode(value);
         return updater.context()
                 .call(() -> Futures.mapped(
-                        updater.change(
-                                "set",
-                                snapshot -> data,
-                                NodeUpdate.WriteIdentity.DISTINCT,
-                                updater.client().operationTimeout()),
-                        outcome -> null));
+                        updater.change("set", snapshot -> data, updater.client().operationTimeout()), outcome -> null));
     }
 
     /**
@@ -236,7 +230,6 @@ public final class NodeValue<T> implements AutoCloseable {
                                                 && snapshot.mtimeMillis() == expected.modifiedMillis()
                                         ? data
                                         : null,
-                                NodeUpdate.WriteIdentity.AMBIGUOUS,
                                 updater.client().operationTimeout()),
                         BatchedNodeUpdater.Outcome::written));
     }

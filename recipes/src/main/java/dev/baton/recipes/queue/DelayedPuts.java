@@ -1,12 +1,12 @@
 package dev.baton.recipes.queue;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.CreateResult;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.recipes.internal.node.Batches;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -42,23 +42,29 @@ final class DelayedPuts {
     CompletableFuture<String> put(BatonClient view, QueueWriter.Entry entry, long dueMillis) {
         ItemNote marker = ItemNote.marker(dueMillis);
         long beforeMillis = queue.dueTimeCheck.nowMillis();
-        return create(view, entry, marker).thenCompose(created -> {
-            String item = ZnodePath.name(created.path());
-            queue.dueTimeCheck.compareForDelay(created.path(), beforeMillis);
-            if (ThreadLocalRandom.current().nextInt(PUTS_PER_SWEEP) == 0) {
-                var unused = queue.reader.sweep();
-            }
-            return view.existsAsync(layout.path)
-                    .thenCompose(parent -> parent.isPresent()
-                                    && parent.get().czxid() < created.stat().czxid()
-                            ? replace(view, marker, item, parent.get().czxid())
-                            : view.deleteAsync(layout.pathOf(marker)))
-                    // if this fails, the temporary marker znode stays and still delays the item
-                    .handle((done, error) -> item);
-        });
+        return create(view, entry, marker)
+                .thenCompose(chunks -> queue.idsOf(chunks).thenCompose(ids -> {
+                    String item = ids.get(0);
+                    long czxid = chunks.get(0).created().get(0).stat().czxid();
+                    if (!ItemFinder.isName(item)) {
+                        return CompletableFuture.completedFuture(item); // the marker delays the item if it still exists
+                    }
+                    queue.dueTimeCheck.compareForDelay(ZnodePath.child(layout.path, item), beforeMillis);
+                    if (ThreadLocalRandom.current().nextInt(PUTS_PER_SWEEP) == 0) {
+                        var unused = queue.reader.sweep();
+                    }
+                    return view.existsAsync(layout.path)
+                            .thenCompose(parent -> parent.isPresent()
+                                            && parent.get().czxid() < czxid
+                                    ? replace(view, marker, item, parent.get().czxid())
+                                    : view.deleteAsync(layout.pathOf(marker)))
+                            // if this fails, the temporary marker znode stays and still delays the item
+                            .handle((done, error) -> item);
+                }));
     }
 
-    private CompletableFuture<CreateResult> create(BatonClient view, QueueWriter.Entry entry, ItemNote marker) {
+    private CompletableFuture<List<QueueWriter.Chunk>> create(
+            BatonClient view, QueueWriter.Entry entry, ItemNote marker) {
         // Create the delay marker before the item, so that consumers learn of the delay before they see the item.
         return queue.writer
                 .putAfter(view.transaction().create(layout.pathOf(marker), null), view, entry)

@@ -27,11 +27,6 @@ final class DueTimeCheck {
         this.clock = new ClockCheck(SafeLogger.of(WorkQueue.class), path, "items may become due too early or too late");
     }
 
-    /** Returns a no-op check for a queue without due times. */
-    static DueTimeCheck none(BatonClient client, String path) {
-        return new DueTimeCheck(client, path, false, () -> System.currentTimeMillis());
-    }
-
     /** Returns the time by this instance's clock. */
     long nowMillis() {
         return localMillis.getAsLong();

@@ -6,9 +6,9 @@ import dev.baton.client.error.RecipeException;
 import java.io.Serial;
 
 /**
- * Thrown when the connection was lost while a {@link SimpleQueue} was removing an item, and the item no longer exists or
- * could not be checked. Either this call or another client may have taken it. {@link #item()} returns the item, so that the caller can decide
- * whether to process it.
+ * Thrown when a {@link SimpleQueue} cannot tell whether it has removed an item, because the session was lost or the
+ * request timed out. Either this call or another client may have taken it, or it may still be in the queue. {@link #item()} returns the
+ * item, so that the caller can decide whether to process it.
  */
 public final class ItemOutcomeUnknownException extends RecipeException {
     @Serial

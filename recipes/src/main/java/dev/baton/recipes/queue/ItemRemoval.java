@@ -3,38 +3,24 @@ package dev.baton.recipes.queue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.NodeExistsException;
-import dev.baton.client.error.OutcomeUnknownException;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.Futures;
-import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.Requests;
 import dev.baton.wire.path.ZnodePath;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
 /**
  * Removes an item that no consumer has claimed. One transaction claims the item and deletes the claim and the item, so
  * that no consumer can interfere.
  */
 final class ItemRemoval {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final byte[] NO_DATA = {};
-
-    private enum Outcome {
-        REMOVED,
-        CLAIMED,
-        GONE
-    }
 
     private final BatonClient client;
     private final String item;
     private final QueueLayout layout;
     private final String claim;
-
-    /** Whether the reply to an earlier attempt was lost, in which case that attempt may have removed the item. */
-    private boolean outcomeUnknown;
 
     ItemRemoval(BatonClient client, String item, QueueLayout layout) {
         this.client = client;
@@ -58,59 +44,29 @@ final class ItemRemoval {
     }
 
     private CompletableFuture<Boolean> remove() {
-        long session = client.sessionId();
-        return Futures.unwrapFailures(Requests.retry(client, TIMEOUT, this::attempt)
-                .handle((outcome, error) -> {
-                    // After a lost reply, finding the item claimed proves that it was not removed only if the session
-                    // is unchanged. A removal sent in an earlier session may still arrive after the claim has been
-                    // released.
-                    boolean settled =
-                            outcome == Outcome.REMOVED || (outcome == Outcome.CLAIMED && client.sessionId() == session);
-                    if (outcomeUnknown && !settled) {
-                        throw new OutcomeUnknownException(
-                                Failures.context("remove", item, client),
-                                "the reply was lost, and the item is gone or could not be checked");
-                    }
-                    if (error != null) {
-                        throw new CompletionException(CallbackFuture.unwrapped(error));
-                    }
-                    return outcome == Outcome.REMOVED;
-                }));
-    }
-
-    private CompletableFuture<Outcome> attempt() {
         return client.transaction()
                 .create(claim, NO_DATA, WorkQueue.CLAIM)
                 .delete(item)
                 .delete(claim)
                 .commitAsync()
-                .handle((done, wrapped) -> {
-                    Throwable error = wrapped == null ? null : CallbackFuture.unwrapped(wrapped);
-                    if (error == null) {
-                        return CompletableFuture.completedFuture(Outcome.REMOVED);
+                .thenApply(done -> true)
+                .exceptionallyCompose(wrapped -> {
+                    Throwable error = CallbackFuture.unwrapped(wrapped);
+                    if (error instanceof NoNodeException missing && missing.opIndex() == 0) {
+                        return removeUnclaimable();
                     }
-                    if (error instanceof NodeExistsException || error instanceof NoNodeException) {
-                        return lookUp(error instanceof NodeExistsException);
-                    }
-                    outcomeUnknown |= Failures.isOutcomeUnknown(error);
-                    return CompletableFuture.<Outcome>failedFuture(error);
-                })
-                .thenCompose(next -> next);
+                    return error instanceof NodeExistsException || error instanceof NoNodeException
+                            ? CompletableFuture.completedFuture(false)
+                            : CompletableFuture.failedFuture(error);
+                });
     }
 
-    /**
-     * Finds out why a removal failed. If the parent znode for claims is missing because no consumer has ever taken an
-     * item, creates it.
-     */
-    private CompletableFuture<Outcome> lookUp(boolean claimed) {
-        return client.existsAsync(item).thenCompose(stat -> {
-            if (stat.isEmpty()) {
-                return CompletableFuture.completedFuture(Outcome.GONE);
-            }
-            return claimed
-                    ? CompletableFuture.completedFuture(Outcome.CLAIMED)
-                    : Requests.ensureExists(client, layout.claimPath, NO_DATA, QueueLayout.PARENT)
-                            .thenCompose(created -> attempt());
-        });
+    /** Creates the parent znode for claims, which is missing if no consumer has ever taken an item, and tries again. */
+    private CompletableFuture<Boolean> removeUnclaimable() {
+        return client.existsAsync(item)
+                .thenCompose(stat -> stat.isEmpty()
+                        ? CompletableFuture.completedFuture(false)
+                        : Requests.ensureExists(client, layout.claimPath, NO_DATA, QueueLayout.PARENT)
+                                .thenCompose(created -> remove()));
     }
 }

@@ -9,6 +9,7 @@ import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.RequestTooLargeException;
+import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.data.CreateMode;
@@ -16,16 +17,20 @@ import dev.baton.data.Stat;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.Requests;
 import dev.baton.recipes.internal.node.SequenceExhaustedException;
-import dev.baton.wire.path.ZnodePath;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
-/** Adds items to a bounded queue. Confined to the event loop. */
+/**
+ * Adds items to a bounded queue, in the order of the calls. Puts are pipelined, but wait behind a check of the queue's
+ * size and behind a put that needs further transactions. Confined to the event loop.
+ */
 final class QueueWriter {
-    private static final Duration PARENT_TIMEOUT = Duration.ofSeconds(15);
     private static final int CHUNK_ITEMS_MAX = 500;
     private static final int CHUNK_BYTES_MAX = 256 * 1024;
     private static final int PUTS_PER_CHECK_MAX = 50;
@@ -41,22 +46,22 @@ final class QueueWriter {
     /** The bytes in a read reply besides the data: the header, the length field and the stat. */
     private static final int REPLY_OVERHEAD_BYTES = 16 + 4 + 68;
 
+    private final RecipeContext context;
     private final BatonClient client;
     private final String path;
     private final int maxItems;
     private final int reserveBytes;
-    private final DueTimeCheck dueTimeCheck;
 
-    private int putsUntilCheck;
+    /** The puts that have items to send, by their numbers. */
+    private final NavigableMap<Long, Put> waiting = new TreeMap<>();
 
-    /** The number of items that have passed the size check so far. */
-    private long admitted;
+    private long calls;
 
-    /**
-     * The number of items that have passed the size check and have since been sent or abandoned. Items that have passed
-     * the check but are still unsent are missing from the queue size that the server reports.
-     */
-    private long sent;
+    /** Whether the waiting puts must wait for a reply. */
+    private boolean busy;
+
+    /** The number of items that may be added before the next check. If it is negative, the queue's znode is missing. */
+    private int itemsUntilCheck;
 
     /** An item to add: its name prefix and its znode's data. */
     record Entry(String prefix, byte[] data) {}
@@ -67,13 +72,7 @@ final class QueueWriter {
      * @param prefixLength the length of an item's name without its sequence number
      * @param reserveBytes how much of a frame an item must leave free for the requests that handle it later
      */
-    QueueWriter(
-            BatonClient client,
-            String path,
-            int maxItems,
-            int prefixLength,
-            int reserveBytes,
-            DueTimeCheck dueTimeCheck) {
+    QueueWriter(BatonClient client, String path, int maxItems, int prefixLength, int reserveBytes) {
         // Leave a tenth of the frame free, because the size limit is approximate.
         int frameBytes = RecipeContext.of(client).maxFrameBytes();
         long listable = frameBytes * 9L / 10 / (prefixLength + NAME_OVERHEAD_BYTES);
@@ -82,75 +81,220 @@ final class QueueWriter {
                     + ", but a consumer can list only " + listable + " items with maxFrameBytes=" + frameBytes
                     + "; lower the limit, split the queue, or raise maxFrameBytes in all its clients");
         }
+        this.context = RecipeContext.of(client);
         this.client = client;
         this.path = path;
         this.maxItems = maxItems;
         this.reserveBytes = Math.max(REPLY_OVERHEAD_BYTES, Math.min(reserveBytes, frameBytes / 2));
-        this.dueTimeCheck = dueTimeCheck;
     }
 
-    /** Adds an item and returns the name of its znode. */
-    CompletableFuture<String> put(BatonClient view, Entry entry) {
-        String node = path + "/" + entry.prefix();
-        long beforeMillis = dueTimeCheck.nowMillis();
-        if (!isReadable(entry)) {
-            return tooLarge(entry);
+    /** The znodes that one transaction has created for the given entries. */
+    record Chunk(List<Entry> entries, List<CreateResult> created) {}
+
+    /** Adds items, in as many transactions as necessary. */
+    CompletableFuture<List<Chunk>> put(BatonClient view, List<Entry> entries) {
+        for (Entry entry : entries) {
+            if (!isReadable(entry)) {
+                return tooLarge(entry);
+            }
         }
-        return checkRoom(1)
-                .thenCompose(checked -> withParent(
-                        view,
-                        1,
-                        () -> view.createAsync(node, entry.data(), CreateOptions.of(CreateMode.PERSISTENT_SEQUENTIAL))))
-                .thenApply(created -> nameOfNew(created.path(), beforeMillis));
+        return entries.isEmpty()
+                ? CompletableFuture.completedFuture(List.of())
+                : new Put(view, view.transaction(), entries, CreateMode.PERSISTENT_SEQUENTIAL).start();
     }
 
     /**
      * Adds an item in the same transaction as other operations, whose failures are propagated. Does not check the
      * item's size.
      */
-    CompletableFuture<CreateResult> putAfter(Transaction first, BatonClient view, Entry entry) {
-        Transaction both = first.create(
-                path + "/" + entry.prefix(), entry.data(), CreateOptions.of(CreateMode.PERSISTENT_SEQUENTIAL));
-        return checkRoom(1)
-                .thenCompose(checked -> withParent(view, 1, first.size(), both::commitAsync))
-                .thenApply(done -> done.created(first.size()));
-    }
-
-    private String nameOfNew(String item, long beforeMillis) {
-        dueTimeCheck.compareWith(item, beforeMillis);
-        return ZnodePath.name(item);
+    CompletableFuture<List<Chunk>> putAfter(Transaction first, BatonClient view, Entry entry) {
+        return new Put(view, first, List.of(entry), CreateMode.PERSISTENT_SEQUENTIAL).start();
     }
 
     /** Creates an item with a given name, ignoring the size limit because the item was in the queue before. */
-    CompletableFuture<Void> restore(String node, byte[] data) {
-        return withParent(client, 0, () -> client.createAsync(node, data)).thenRun(() -> {});
+    CompletableFuture<List<Chunk>> restore(BatonClient view, String name, byte[] data) {
+        return new Put(view, view.transaction(), List.of(new Entry(name, data)), CreateMode.PERSISTENT).start();
     }
 
-    /** Sends a request that creates items. If the parent does not exist, creates it and sends the request again. */
-    private <T> CompletableFuture<T> withParent(BatonClient view, int items, Supplier<CompletableFuture<T>> request) {
-        return withParent(view, items, NoNodeException.NO_INDEX, request);
-    }
+    /** One call that adds items. */
+    private final class Put {
+        final long number = calls++;
+        final CompletableFuture<List<Chunk>> result = new CompletableFuture<>();
+        private final BatonClient view;
+        private final Transaction first;
+        private final CreateMode mode;
+        private final List<Chunk> chunks = new ArrayList<>();
+        private List<Entry> unsent;
 
-    /** Like the overload above, but for a transaction whose item creations start at index {@code firstItem}. */
-    private <T> CompletableFuture<T> withParent(
-            BatonClient view, int items, int firstItem, Supplier<CompletableFuture<T>> request) {
-        CompletableFuture<T> result = new CompletableFuture<>();
-        countSent(items);
-        request.get().whenComplete((created, error) -> {
-            if (error == null) {
-                result.complete(created);
-            } else if (error instanceof NoNodeException missing && missing.opIndex() >= firstItem) {
-                readmit(items);
-                Futures.forward(
-                        createParent(view)
-                                .whenComplete((done, failure) -> countSent(failure == null ? 0 : items))
-                                .thenCompose(done -> withParent(view, items, firstItem, request)),
-                        result);
-            } else {
-                result.completeExceptionally(error);
+        /** Whether the queue was found to have room for the items. */
+        boolean admitted;
+
+        Put(BatonClient view, Transaction first, List<Entry> entries, CreateMode mode) {
+            this.view = view;
+            this.first = first;
+            this.unsent = entries;
+            this.mode = mode;
+        }
+
+        /** Returns the number of items that count toward the size limit. */
+        int items() {
+            return mode.isSequential() ? unsent.size() : 0;
+        }
+
+        CompletableFuture<List<Chunk>> start() {
+            result.whenComplete((done, error) -> waiting.remove(number));
+            waiting.put(number, this);
+            proceed();
+            if (waiting.containsKey(number)) {
+                context.onTimeout(result, view.operationTimeout(), () -> {
+                    // A request that has been sent times out by itself, and knows whether it may have been applied.
+                    if (waiting.containsKey(number) && chunks.isEmpty()) {
+                        result.completeExceptionally(
+                                Failures.deadlineExceeded(Failures.context("put", path, client), client));
+                    }
+                });
             }
-        });
-        return result;
+            return result;
+        }
+
+        void send() {
+            List<Entry> entries = unsent.subList(0, nextChunkSize());
+            boolean more = entries.size() < unsent.size();
+            busy = more;
+            Futures.futureOf(() -> create(entries)).whenComplete((created, wrapped) -> {
+                Throwable error = wrapped == null ? null : CallbackFuture.unwrapped(wrapped);
+                if (error == null) {
+                    chunks.add(new Chunk(entries, created));
+                    unsent = unsent.subList(entries.size(), unsent.size());
+                } else if (error instanceof NoNodeException missing && isOfItem(missing.opIndex())) {
+                    admitted = false;
+                    itemsUntilCheck = -1;
+                } else {
+                    result.completeExceptionally(error);
+                }
+                if (unsent.isEmpty()) {
+                    result.complete(chunks);
+                } else if (!result.isDone()) {
+                    waiting.put(number, this);
+                }
+                busy &= !more;
+                if (!waiting.isEmpty()) {
+                    context.execute(QueueWriter.this::proceed);
+                }
+            });
+        }
+
+        private boolean isOfItem(int opIndex) {
+            return opIndex == NoNodeException.NO_INDEX || opIndex >= first.size();
+        }
+
+        private int nextChunkSize() {
+            int size = 1;
+            long bytes = unsent.get(0).data().length;
+            while (size < Math.min(unsent.size(), CHUNK_ITEMS_MAX)) {
+                bytes += unsent.get(size).data().length;
+                if (bytes > CHUNK_BYTES_MAX) {
+                    break;
+                }
+                size++;
+            }
+            return size;
+        }
+
+        private CompletableFuture<List<CreateResult>> create(List<Entry> entries) {
+            CreateOptions options = CreateOptions.of(mode);
+            if (first.size() == 0 && entries.size() == 1) {
+                Entry entry = entries.get(0);
+                return view.createAsync(path + "/" + entry.prefix(), entry.data(), options)
+                        .thenApply(List::of);
+            }
+            Transaction all = first;
+            for (Entry entry : entries) {
+                all = all.create(path + "/" + entry.prefix(), entry.data(), options);
+            }
+            return all.commitAsync()
+                    .thenApply(done -> IntStream.range(first.size(), done.size())
+                            .mapToObj(done::created)
+                            .toList());
+        }
+    }
+
+    /** Sends the waiting puts. Reads the queue's size only periodically, and more often when it is nearly full. */
+    private void proceed() {
+        while (!busy && !waiting.isEmpty()) {
+            Put next = waiting.firstEntry().getValue();
+            if (!next.admitted && next.items() > itemsUntilCheck) {
+                check(/* confirmed= */ false);
+                return;
+            }
+            itemsUntilCheck -= next.admitted ? 0 : next.items();
+            next.admitted = true;
+            waiting.remove(next.number);
+            next.send();
+        }
+    }
+
+    /**
+     * Reads the queue's size, creating its znode if necessary, and admits the waiting puts. The server answers after
+     * the puts that were sent before, so the size includes them.
+     */
+    private void check(boolean confirmed) {
+        busy = true;
+        long callsBefore = calls;
+        CompletableFuture<?> synced =
+                confirmed ? Requests.syncUnlessReadOnly(client, path) : CompletableFuture.completedFuture(null);
+        client.existsAsync(path)
+                .thenCombine(synced, (stat, done) -> stat)
+                .thenCompose(stat -> stat.isPresent()
+                        ? CompletableFuture.completedFuture(stat)
+                        : createParent().thenApply(done -> stat))
+                .whenComplete((stat, error) -> context.execute(() -> {
+                    if (error != null) {
+                        List.copyOf(waiting.headMap(callsBefore).values())
+                                .forEach(put -> put.result.completeExceptionally(CallbackFuture.unwrapped(error)));
+                    } else if (!admit(stat, confirmed ? callsBefore : 0)
+                            && !waiting.firstEntry().getValue().admitted) {
+                        // Before reporting a full queue, confirm its size: a lagging server may still count items that
+                        // consumers have removed.
+                        check(/* confirmed= */ true);
+                        return;
+                    }
+                    busy = false;
+                    proceed();
+                }));
+    }
+
+    /**
+     * Admits the waiting puts that fit into the queue.
+     *
+     * @param confirmedCalls the number of calls for which the size is recent enough to reject them
+     * @return false if a later call does not fit
+     */
+    private boolean admit(Optional<Stat> queue, long confirmedCalls) {
+        long size = queue.map(Stat::numChildren).orElse(0);
+        // cversion counts both creations and deletions, so it overflows before the sequence counter does. Read it as
+        // unsigned.
+        long sequence = queue.map(stat -> Integer.toUnsignedLong(stat.cversion() + stat.numChildren()) / 2)
+                .orElse(0L);
+        ErrorContext failed = Failures.context("put", path, client);
+        itemsUntilCheck = 0;
+        for (Put put : List.copyOf(waiting.values())) {
+            int items = put.items();
+            if (items > 0 && sequence + items > Integer.MAX_VALUE - SEQUENCE_RESERVE) {
+                put.result.completeExceptionally(new SequenceExhaustedException(failed)); // names would repeat
+            } else if (items == 0 || size + items <= maxItems) {
+                put.admitted = true;
+                size += items;
+            } else if (put.number < confirmedCalls) {
+                put.result.completeExceptionally(new QueueFullException(failed, (int) size, maxItems));
+            } else {
+                return false;
+            }
+        }
+        if (sequence <= Integer.MAX_VALUE - SEQUENCE_RESERVE - PUTS_PER_CHECK_MAX) {
+            itemsUntilCheck = (int) Math.max(0, Math.min(PUTS_PER_CHECK_MAX, (maxItems - size) / 4) - 1);
+        }
+        return true;
     }
 
     /**
@@ -158,79 +302,22 @@ final class QueueWriter {
      * into a request could be stuck in the queue forever.
      */
     boolean isReadable(Entry entry) {
-        return entry.data().length <= RecipeContext.of(client).maxFrameBytes() - reserveBytes;
+        return entry.data().length <= context.maxFrameBytes() - reserveBytes;
     }
 
     <T> CompletableFuture<T> tooLarge(Entry entry) {
         return CompletableFuture.failedFuture(new RequestTooLargeException(
                 Failures.context("put", path, client),
                 (long) entry.data().length + reserveBytes,
-                RecipeContext.of(client).maxFrameBytes()));
-    }
-
-    /**
-     * Counts items as unsent again after the request to create them has failed, so that size checks in progress include
-     * those items too.
-     */
-    private void readmit(int items) {
-        admitted += items;
-    }
-
-    private void countSent(int items) {
-        sent += items;
-    }
-
-    /** Adds items in several transactions, one after the other, and returns the names of their znodes. */
-    CompletableFuture<List<String>> putAll(BatonClient view, List<Entry> entries) {
-        if (entries.isEmpty()) {
-            return CompletableFuture.completedFuture(List.of());
-        }
-        for (Entry entry : entries) {
-            if (!isReadable(entry)) {
-                return tooLarge(entry);
-            }
-        }
-        return checkRoom(entries.size())
-                .thenCompose(checked -> putChunks(view, entries, new ArrayList<>(entries.size())));
-    }
-
-    /** Adds the entries that have not been added yet, one transaction at a time. */
-    private CompletableFuture<List<String>> putChunks(BatonClient view, List<Entry> entries, List<String> names) {
-        int from = names.size();
-        if (from >= entries.size()) {
-            return CompletableFuture.completedFuture(List.copyOf(names));
-        }
-        Transaction chunk = view.transaction();
-        int bytes = 0;
-        int to = from;
-        while (to < entries.size() && to - from < CHUNK_ITEMS_MAX) {
-            Entry entry = entries.get(to);
-            bytes += entry.data().length;
-            if (to > from && bytes > CHUNK_BYTES_MAX) {
-                break;
-            }
-            chunk = chunk.create(
-                    path + "/" + entry.prefix(), entry.data(), CreateOptions.of(CreateMode.PERSISTENT_SEQUENTIAL));
-            to++;
-        }
-        Transaction transaction = chunk;
-        long beforeMillis = dueTimeCheck.nowMillis();
-        int remaining = entries.size() - to;
-        var committed = withParent(view, transaction.size(), transaction::commitAsync)
-                .whenComplete((done, error) -> countSent(error == null ? 0 : remaining));
-        return committed.thenCompose(done -> {
-            for (int i = 0; i < transaction.size(); i++) {
-                names.add(nameOfNew(done.created(i).path(), beforeMillis));
-            }
-            return putChunks(view, entries, names);
-        });
+                context.maxFrameBytes()));
     }
 
     /**
      * Creates the queue's znode. It is not a container, because removing a container would restart the sequence
      * numbers, and a new item could get an old name.
      */
-    private CompletableFuture<Void> createParent(BatonClient view) {
+    private CompletableFuture<Void> createParent() {
+        BatonClient view = context.clientUntil(waiting::isEmpty);
         return createParents(() -> Requests.ensureExists(
                 view, path, new byte[0], CreateOptions.of(CreateMode.PERSISTENT).withParents()));
     }
@@ -240,7 +327,7 @@ final class QueueWriter {
      * because no item has been sent yet.
      */
     <T> CompletableFuture<T> createParents(Supplier<CompletableFuture<T>> creation) {
-        return Requests.retry(client, PARENT_TIMEOUT, creation).exceptionallyCompose(error -> {
+        return Requests.retry(client, client.operationTimeout(), creation).exceptionallyCompose(error -> {
             if (!Failures.isOutcomeUnknown(error)) {
                 return CompletableFuture.failedFuture(error);
             }
@@ -249,59 +336,6 @@ final class QueueWriter {
                     error instanceof ClientClosedException
                             ? new ClientClosedException(put, Applied.NO)
                             : Failures.deadlineExceeded(put, client));
-        });
-    }
-
-    /**
-     * Fails if the queue is full. Reads the size from the ensemble only periodically, and more often when the queue is
-     * nearly full.
-     */
-    private CompletableFuture<Void> checkRoom(int items) {
-        putsUntilCheck -= items;
-        if (putsUntilCheck >= 0) {
-            admitted += items;
-            return CompletableFuture.completedFuture(null);
-        }
-        return checkSize(items, false);
-    }
-
-    private CompletableFuture<Void> checkSize(int items, boolean confirmed) {
-        long sentBefore = sent;
-        return (confirmed ? confirmedSize() : sizeBeforePut(items)).thenCompose(stored -> {
-            // Concurrent puts all read the same queue size, so each put must also count the unsent items that earlier
-            // puts are about to add.
-            long size = stored + admitted - sentBefore;
-            if (size + items <= maxItems) {
-                admitted += items;
-                putsUntilCheck = (int) Math.min(PUTS_PER_CHECK_MAX, (maxItems - size) / 4) - items;
-                return CompletableFuture.completedFuture(null);
-            }
-            // Before reporting a full queue, confirm its size: a lagging server may still count items that consumers
-            // have removed.
-            return confirmed
-                    ? CompletableFuture.failedFuture(
-                            new QueueFullException(Failures.context("put", path, client), (int) size, maxItems))
-                    : checkSize(items, true);
-        });
-    }
-
-    /**
-     * Returns the number of items, or fails if the sequence counter is nearly exhausted, which would give items
-     * duplicate names.
-     */
-    private CompletableFuture<Integer> sizeBeforePut(int items) {
-        return client.existsAsync(path).thenApply(stat -> {
-            if (stat.isEmpty()) {
-                return 0;
-            }
-            Stat queue = stat.get();
-            // cversion counts both creations and deletions, so it overflows before the sequence counter does. Read it
-            // as unsigned.
-            long created = Integer.toUnsignedLong(queue.cversion() + queue.numChildren()) / 2;
-            if (created + items > Integer.MAX_VALUE - SEQUENCE_RESERVE) {
-                throw new SequenceExhaustedException(Failures.context("put", path, client));
-            }
-            return queue.numChildren();
         });
     }
 

@@ -10,13 +10,11 @@ import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.NotEmptyException;
 import dev.baton.client.internal.Arguments;
-import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.Requests;
-import dev.baton.recipes.internal.statemachine.NodeFailure;
 import dev.baton.recipes.internal.statemachine.QueuePosition;
 import dev.baton.recipes.node.MalformedValueException;
 import dev.baton.wire.path.ZnodePath;
@@ -29,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -47,10 +46,9 @@ import org.slf4j.Logger;
  * <ul>
  *   <li><b>Guarantee:</b> at most one client gets an item. Each client sees the items in FIFO order.
  *   <li><b>If the connection is lost or the session expires</b>, {@code take} keeps waiting. Items are persistent.
- *   <li><b>If the reply to a removal is lost</b>, the client looks for the item. If it no longer exists, the call fails
- *       with {@link ItemOutcomeUnknownException}, which carries the item.
- *   <li><b>If the reply to {@code put} is lost</b>, the call fails with
- *       {@link dev.baton.client.error.OutcomeUnknownException}. Retrying can create a duplicate.
+ *   <li><b>If a reply is lost</b>, the call still takes effect exactly once. The outcome is unknown only if the session
+ *       is lost too, or the request times out. A removal then fails with {@link ItemOutcomeUnknownException}, which
+ *       carries the item.
  *   <li><b>If the timeout expires or the thread is interrupted</b> during a removal, the call waits for the outcome. If
  *       it has removed the item, it returns it, leaving the interrupt status set.
  *   <li><b>If the future is cancelled</b> during a removal, the client puts the item back in its old place, which takes
@@ -94,8 +92,7 @@ public final class SimpleQueue<T> implements AutoCloseable {
         this.path = path;
         this.codec = codec;
         this.reader = new SimpleQueueReader(this.client, path);
-        this.writer =
-                new QueueWriter(this.client, path, maxItems, PREFIX.length(), 0, DueTimeCheck.none(this.client, path));
+        this.writer = new QueueWriter(this.client, path, maxItems, PREFIX.length(), 0);
     }
 
     /** Returns the queue at a path, with at most 10,000 items. Sends no request. */
@@ -130,7 +127,7 @@ public final class SimpleQueue<T> implements AutoCloseable {
     @CheckReturnValue
     public CompletableFuture<Void> putAsync(T item) {
         QueueWriter.Entry entry = new QueueWriter.Entry(PREFIX, codec.encode(item));
-        return context.call(view -> writer.put(view, entry).thenApply(name -> null));
+        return context.call(view -> Futures.mapped(writer.put(view, List.of(entry)), added -> null));
     }
 
     /**
@@ -148,7 +145,7 @@ public final class SimpleQueue<T> implements AutoCloseable {
     public CompletableFuture<Void> putAllAsync(List<T> items) {
         List<QueueWriter.Entry> entries = new ArrayList<>(items.size());
         items.forEach(item -> entries.add(new QueueWriter.Entry(PREFIX, codec.encode(item))));
-        return context.call(view -> writer.putAll(view, entries).thenApply(names -> null));
+        return context.call(view -> Futures.mapped(writer.put(view, entries), added -> null));
     }
 
     /**
@@ -303,27 +300,27 @@ public final class SimpleQueue<T> implements AutoCloseable {
      * order. The old name itself is not safe: another consumer may still have a request for it in flight, and a
      * recreated parent reuses sequence numbers.
      */
-    private CompletableFuture<Void> recreate(String name, byte[] item) {
+    private CompletableFuture<?> recreate(String name, byte[] item) {
         int suffix = name.indexOf(RESTORED);
-        String node =
-                ZnodePath.child(path, (suffix < 0 ? name : name.substring(0, suffix)) + RESTORED) + UUID.randomUUID();
-        boolean[] maybeWritten = {false};
+        String restored = (suffix < 0 ? name : name.substring(0, suffix)) + RESTORED + UUID.randomUUID();
+        BatonClient view = context.clientForCall(() -> false).withTimeout(RESTORE_TIMEOUT);
+        // Do not retry after an unknown outcome. Another client may have taken the item, which would duplicate it.
         return Requests.retry(
                         client,
                         RESTORE_TIMEOUT,
-                        // If the reply to an earlier attempt was lost, only check that the item exists. Another client
-                        // may already have taken it, so writing it again could duplicate it.
-                        () -> maybeWritten[0]
-                                ? client.syncAsync(node)
-                                        .thenCompose(done -> client.getDataAsync(node))
-                                        .thenRun(() -> {})
-                                : writer.restore(node, item)
-                                        .whenComplete((done, error) -> maybeWritten[0] = (error != null
-                                                && Failures.failureOf(CallbackFuture.unwrapped(error))
-                                                        == NodeFailure.OUTCOME_UNKNOWN)))
+                        () -> writer.restore(view, restored, item)
+                                .exceptionallyCompose(error -> CompletableFuture.failedFuture(
+                                        Failures.isOutcomeUnknown(error)
+                                                ? new ItemOutcomeUnknownException(
+                                                        Failures.context("restore", path, client), item)
+                                                : error)))
                 .whenComplete((done, error) -> {
                     if (error != null) {
-                        LOG.warn("a cancelled call has removed an item, which may now be lost path={}", node, error);
+                        LOG.warn(
+                                "a cancelled call has removed an item, which may now be lost path={} name={}",
+                                path,
+                                restored,
+                                error);
                     }
                 });
     }
@@ -457,19 +454,30 @@ public final class SimpleQueue<T> implements AutoCloseable {
                 reader.putBack(name);
                 return;
             }
-            long session = client.sessionId();
-            client.deleteAsync(ZnodePath.child(path, name)).whenComplete((deleted, error) -> {
-                if (error == null && generation != reader.generation()) {
-                    // The queue may have been recreated. A delete identifies a znode only by path, so it may have
-                    // removed a new item with the same name after another client took the item that we read.
-                    outcomeUnknown(name, bytes(item));
-                } else if (error == null) {
+            // A delete identifies a znode only by path, and names repeat after the queue has been recreated. So it is
+            // not sent, or sent again, once that may have happened.
+            context.clientForCall(() -> generation != reader.generation())
+                    .deleteAsync(ZnodePath.child(path, name))
+                    .whenComplete((deleted, error) -> {
+                        if (error != null) {
+                            deleteFailed(name, item, error);
+                        } else if (generation == reader.generation()) {
+                            taken(name, bytes(item));
+                        } else {
+                            takenUnlessRecreated(name, item);
+                        }
+                    });
+        }
+
+        /** Checks that a delete has removed the item that was read, and not one of a recreated queue. */
+        private void takenUnlessRecreated(String name, NodeData item) {
+            client.existsAsync(path).whenComplete((queue, error) -> {
+                if (error == null
+                        && queue.isPresent()
+                        && queue.get().czxid() <= item.stat().czxid()) {
                     taken(name, bytes(item));
-                } else if (error instanceof NoNodeException) {
-                    notRemoved();
-                    reader.offerAnother(name, this);
                 } else {
-                    lookUp(name, item, session, error);
+                    outcomeUnknown(name, bytes(item));
                 }
             });
         }
@@ -495,50 +503,23 @@ public final class SimpleQueue<T> implements AutoCloseable {
             }
         }
 
-        /** Looks for an item after the reply to its removal was lost. If it still exists, the removal is retried. */
-        private void lookUp(String name, NodeData item, long session, Throwable error) {
-            if (!Failures.isOutcomeUnknown(error)) {
+        private void deleteFailed(String name, NodeData item, Throwable error) {
+            if (error instanceof NoNodeException) {
+                notRemoved();
+                reader.offerAnother(name, this);
+            } else if (error instanceof CancellationException) {
+                notRemoved();
+                reader.putBackAndOfferAnother(name, this);
+            } else if (Failures.isOutcomeUnknown(error)) {
+                outcomeUnknown(name, bytes(item));
+            } else {
                 // A znode with children cannot be deleted, so move this item behind the others. Other errors, such as a
                 // missing permission, apply to all items and must not reorder them.
                 if (error instanceof NotEmptyException) {
                     reader.defer(name);
                 }
                 notTaken(name, error);
-                return;
             }
-            String node = ZnodePath.child(path, name);
-            Requests.retry(
-                            client,
-                            Duration.ofSeconds(30),
-                            () -> context.quorumSync(node).thenCompose(done -> client.existsAsync(node)))
-                    .whenComplete((stat, failure) -> {
-                        if (failure != null
-                                || stat.isEmpty()
-                                || stat.get().czxid() != item.stat().czxid()) {
-                            outcomeUnknown(name, bytes(item));
-                        } else if (client.sessionId() == session) {
-                            notRemoved();
-                            delete(name, item, reader.generation());
-                        } else {
-                            deleteInNewSession(name, bytes(item));
-                        }
-                    });
-        }
-
-        /**
-         * Retries the removal of an item in a new session. The original request may still arrive, because the client
-         * may have abandoned its session before the server expired it. So only a successful retry proves that the
-         * original request did not remove the item.
-         */
-        private void deleteInNewSession(String name, byte[] item) {
-            long generation = reader.generation();
-            client.deleteAsync(ZnodePath.child(path, name)).whenComplete((deleted, error) -> {
-                if (error == null && generation == reader.generation()) {
-                    taken(name, item);
-                } else {
-                    outcomeUnknown(name, item);
-                }
-            });
         }
 
         /**

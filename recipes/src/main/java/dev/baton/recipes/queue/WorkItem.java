@@ -5,9 +5,7 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
 import dev.baton.client.NodeData;
 import dev.baton.client.Transaction;
-import dev.baton.client.TransactionResult;
 import dev.baton.client.error.Applied;
-import dev.baton.client.error.BatonException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
@@ -15,7 +13,6 @@ import dev.baton.client.internal.ExponentialBackoff;
 import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.data.CreateMode;
-import dev.baton.data.Stat;
 import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.FencedLease;
 import dev.baton.recipes.LockLostException;
@@ -364,14 +361,12 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
     }
 
     /**
-     * Commits the transaction that acknowledges, fails or postpones the item and removes its claim. Determines the
-     * outcome if the reply is lost.
+     * Commits the transaction that acknowledges, fails or postpones the item and removes its claim. It needs no receipt
+     * and is simply retried, because it deletes the holder's znode, which only one attempt can do.
      */
     private final class Settlement {
         private final Transaction whole;
         private final Transaction essential;
-        private final CompletableFuture<Void> result = new CompletableFuture<>();
-        private final long deadline = System.nanoTime() + ACK_TIMEOUT.toNanos();
         private boolean keepsItem;
         private boolean joinsLine;
 
@@ -393,89 +388,77 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
         }
 
         CompletableFuture<Void> start() {
-            verifyAndCommit();
-            return result;
-        }
-
-        private void verifyAndCommit() {
-            // The claim znode is ephemeral, so it was lost with the previous session.
-            if (client.sessionId() != claim.session()) {
-                claimLost();
-                return;
-            }
-            if (queue.reader.generation() == generation && !queue.reader.isClosed()) {
-                commit();
-                return;
-            }
-            // The queue may have been deleted and recreated. The claim survives that, and a new item can have the old
-            // name, so check the item's identity before deleting it.
-            Requests.retry(client, ACK_TIMEOUT, () -> client.existsAsync(path)).whenComplete((stat, error) -> {
-                if (error != null) {
-                    result.completeExceptionally(CallbackFuture.unwrapped(error));
-                } else if (stat.isPresent() && stat.get().czxid() != node.stat().czxid()) {
-                    claimLost();
+            return Requests.retry(client, ACK_TIMEOUT, this::verifyAndCommit).thenRun(() -> {
+                if (keepsItem) {
+                    queue.reader.putBack(id());
                 } else {
-                    commit();
+                    queue.reader.removed(id());
                 }
             });
         }
 
-        private void commit() {
+        private CompletableFuture<Void> verifyAndCommit() {
+            // The claim znode is ephemeral, so it was lost with the previous session.
+            if (client.sessionId() != claim.session()) {
+                return claimLost();
+            }
+            if (queue.reader.generation() == generation && !queue.reader.isClosed()) {
+                return commit();
+            }
+            // The queue may have been deleted and recreated. The claim survives that, and a new item can have the old
+            // name, so check the item's identity before deleting it.
+            return client.existsAsync(path)
+                    .thenCompose(stat -> stat.isPresent()
+                                    && stat.get().czxid() != node.stat().czxid()
+                            ? claimLost()
+                            : commit());
+        }
+
+        private CompletableFuture<Void> commit() {
             WaitingLine line = queue.reader.line();
             boolean withTicket = joinsLine;
             // Join the waiting line for the next item only in the first attempt to commit. If that attempt's outcome is
             // unknown, recoverAfter() finds out whether we have joined.
             joinsLine = false;
-            ItemClaim.commit(withTicket ? line.join(whole) : whole, essential).whenComplete((done, wrapped) -> {
-                if (wrapped == null) {
-                    committed(done, withTicket);
-                    return;
-                }
-                Throwable error = CallbackFuture.unwrapped(wrapped);
-                if (withTicket) {
-                    line.recoverAfter(error);
-                }
-                failed(error);
-            });
+            return ItemClaim.commit(withTicket ? line.join(whole) : whole, essential)
+                    .thenAccept(done -> {
+                        if (withTicket && done.size() > whole.size()) {
+                            line.created(done.created(whole.size()).path());
+                        }
+                    })
+                    .exceptionallyCompose(wrapped -> {
+                        Throwable error = CallbackFuture.unwrapped(wrapped);
+                        if (withTicket) {
+                            line.recoverAfter(error);
+                        }
+                        return failed(error);
+                    });
         }
 
-        private void committed(TransactionResult done, boolean withTicket) {
-            if (withTicket && done.size() > whole.size()) {
-                queue.reader.line().created(done.created(whole.size()).path());
-            }
-            succeeded();
-        }
-
-        private void succeeded() {
-            if (keepsItem) {
-                queue.reader.putBack(id());
-            } else {
-                queue.reader.removed(id());
-            }
-            result.complete(null);
-        }
-
-        private void failed(Throwable error) {
+        private CompletableFuture<Void> failed(Throwable error) {
             outcomeUnknown |= Failures.isOutcomeUnknown(error);
+            if (!(error instanceof NoNodeException missing)) {
+                return CompletableFuture.failedFuture(error);
+            }
+            if (missing.opIndex() == 0 && outcomeUnknown && client.sessionId() == claim.session()) {
+                // The session is alive, so an earlier attempt has deleted the holder's znode, unless an operator has.
+                return client.existsAsync(path).thenCompose(item -> {
+                    if (keepsItem || item.isEmpty()) {
+                        return CompletableFuture.completedFuture(null);
+                    }
+                    outcomeUnknown = false;
+                    return claimLost();
+                });
+            }
             // The claim is lost if the holder znode, the item or the claim znode is missing. If any other znode is
             // missing, it is just a parent of item metadata or dead letters, and the claim is intact.
-            if (error instanceof NoNodeException missing
-                    && (missing.opIndex() <= (keepsItem ? 0 : 1) || missing.opIndex() == essential.size() - 1)) {
-                claimLost();
-            } else if (!(error instanceof BatonException known)
-                    || Failures.isFinal(error)
-                    || !known.retryable()
-                    || deadline - System.nanoTime() < 0) {
-                result.completeExceptionally(error);
-            } else if (known.applied() == Applied.UNKNOWN) {
-                lookUp();
-            } else {
-                verifyAndCommit();
-            }
+            return missing.opIndex() <= (keepsItem ? 0 : 1) || missing.opIndex() == essential.size() - 1
+                    ? claimLost()
+                    : CompletableFuture.failedFuture(error);
         }
 
-        private void claimLost() {
-            result.completeExceptionally(
+        private CompletableFuture<Void> claimLost() {
+            return CompletableFuture.failedFuture(
                     outcomeUnknown
                             ? new LockLostException(
                                     Failures.context("process item", path, client),
@@ -484,40 +467,6 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
                                     Applied.UNKNOWN,
                                     null)
                             : lost("the claim was deleted, so the item will be redelivered"));
-        }
-
-        /**
-         * Determines whether the transaction committed after its reply was lost. The claim znode is deleted only by
-         * this transaction or with the session, so the transaction committed if the claim is gone and the session is
-         * unchanged.
-         */
-        private void lookUp() {
-            Requests.retry(client, ACK_TIMEOUT, () -> {
-                        CompletableFuture<Optional<Stat>> claimStat =
-                                Requests.afterQuorumSync(client, path, () -> client.existsAsync(claim.path()));
-                        return claimStat.thenCombine(client.existsAsync(path), Found::new);
-                    })
-                    .whenComplete((found, error) -> {
-                        if (error != null) {
-                            result.completeExceptionally(CallbackFuture.unwrapped(error));
-                        } else if (Found.is(found.claim(), claim.token())) {
-                            outcomeUnknown &= client.sessionId() != claim.session();
-                            verifyAndCommit();
-                        } else if ((keepsItem || found.item().isEmpty()) && client.sessionId() == claim.session()) {
-                            succeeded();
-                        } else {
-                            // If the transaction deletes the item and the item still exists, we know that it was not
-                            // applied.
-                            outcomeUnknown &= keepsItem || found.item().isEmpty();
-                            claimLost();
-                        }
-                    });
-        }
-    }
-
-    private record Found(Optional<Stat> claim, Optional<Stat> item) {
-        static boolean is(Optional<Stat> stat, long czxid) {
-            return stat.isPresent() && stat.get().czxid() == czxid;
         }
     }
 

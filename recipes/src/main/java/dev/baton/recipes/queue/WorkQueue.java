@@ -14,6 +14,7 @@ import dev.baton.data.CreateMode;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -44,9 +45,8 @@ import java.util.concurrent.TimeUnit;
  *   <li><b>If a consumer crashes</b> or loses its session, the attempt counts for every item that it held. A client
  *       holds at most one such item at a time, across all its queues. Meanwhile it skips the rest of them, and takes
  *       other items as usual.
- *   <li><b>If a reply is lost</b>, the client checks whether it has claimed or acknowledged the item. {@link #put},
- *       however, fails with {@link dev.baton.client.error.OutcomeUnknownException}, and retrying it can create a
- *       duplicate.
+ *   <li><b>If a reply is lost</b>, the call still takes effect exactly once, and the puts of one thread keep their
+ *       order. The outcome is unknown only if the session is lost too, or the call times out.
  *   <li><b>The size limit</b> is approximate: concurrent producers can exceed it by the number of items that they are
  *       adding.
  *   <li><b>If the client is closed</b>, calls fail with {@link dev.baton.client.error.ClientClosedException}, and other
@@ -81,6 +81,7 @@ public final class WorkQueue<T> implements AutoCloseable {
     final DelayedPuts delayedPuts;
     final DeadLetterStore<T> deadLetters;
     final FailureLog warnings;
+    private final ItemFinder finder;
 
     /** Set immediately by {@link #close()}, whereas the reader closes later, on the event loop. */
     private volatile boolean closed;
@@ -104,8 +105,8 @@ public final class WorkQueue<T> implements AutoCloseable {
                 path,
                 options.maxItems(),
                 PREFIX.length() + order.rankLength(),
-                DeadLetterStore.reserveBytes(layout),
-                dueTimeCheck);
+                DeadLetterStore.reserveBytes(layout));
+        this.finder = new ItemFinder(this.client, path);
         this.warnings = new FailureLog(SafeLogger.of(WorkQueue.class), path);
         this.delayedPuts = new DelayedPuts(this);
         this.deadLetters = new DeadLetterStore<>(this);
@@ -165,7 +166,8 @@ public final class WorkQueue<T> implements AutoCloseable {
     /**
      * Adds an item at the position determined by the {@link QueueOrder}.
      *
-     * @return the item's id, as used by {@link WorkItem#id()} and {@link #remove}
+     * @return the item's id, as used by {@link WorkItem#id()} and {@link #remove}. If the reply was lost and a consumer
+     *     has finished the item before the client could reconnect, the id is unique but differs from the consumer's
      * @throws QueueFullException if the queue is full
      */
     public String put(T item) {
@@ -175,8 +177,7 @@ public final class WorkQueue<T> implements AutoCloseable {
     /** Asynchronous version of {@link #put}. */
     @CheckReturnValue
     public CompletableFuture<String> putAsync(T item) {
-        QueueWriter.Entry entry = entry(item);
-        return context.call(view -> writer.put(view, entry));
+        return putOne(entry(item));
     }
 
     /**
@@ -202,8 +203,7 @@ public final class WorkQueue<T> implements AutoCloseable {
         }
         long dueMillis = dueMillisAfter(delay);
         if (order.hasDueTimes()) {
-            QueueWriter.Entry entry = entry(order.nameOfRank(Math.max(dueMillis, order.rankOf(item))), item);
-            return context.call(view -> writer.put(view, entry));
+            return putOne(entry(order.nameOfRank(Math.max(dueMillis, order.rankOf(item))), item));
         }
         QueueWriter.Entry entry = entry(item);
         return context.call(
@@ -232,7 +232,40 @@ public final class WorkQueue<T> implements AutoCloseable {
     @CheckReturnValue
     public CompletableFuture<List<String>> putAllAsync(List<T> items) {
         List<QueueWriter.Entry> entries = items.stream().map(this::entry).toList();
-        return context.call(view -> writer.putAll(view, entries));
+        return context.call(view -> put(view, entries));
+    }
+
+    private CompletableFuture<String> putOne(QueueWriter.Entry entry) {
+        return context.call(view -> Futures.mapped(put(view, List.of(entry)), ids -> ids.get(0)));
+    }
+
+    private CompletableFuture<List<String>> put(BatonClient view, List<QueueWriter.Entry> entries) {
+        long beforeMillis = dueTimeCheck.nowMillis();
+        CompletableFuture<List<String>> ids = Futures.composed(writer.put(view, entries), this::idsOf);
+        var unused = ids.thenAccept(added -> added.stream()
+                .findFirst()
+                .ifPresent(id -> dueTimeCheck.compareWith(ZnodePath.child(path, id), beforeMillis)));
+        return ids;
+    }
+
+    /** Returns the ids of the items that a put has added. */
+    CompletableFuture<List<String>> idsOf(List<QueueWriter.Chunk> chunks) {
+        List<String> ids = new ArrayList<>();
+        CompletableFuture<?> all = CompletableFuture.completedFuture(null);
+        for (QueueWriter.Chunk chunk : chunks) {
+            all = all.thenCompose(done -> idsOf(chunk)).thenAccept(ids::addAll);
+        }
+        return all.thenApply(done -> List.copyOf(ids));
+    }
+
+    private CompletableFuture<List<String>> idsOf(QueueWriter.Chunk chunk) {
+        List<String> names = chunk.created().stream()
+                .map(item -> ZnodePath.name(item.path()))
+                .toList();
+        // After a lost reply, the names lack their sequence numbers.
+        return names.get(0).equals(chunk.entries().get(0).prefix())
+                ? finder.idsOf(chunk.entries(), chunk.created().get(0).stat().czxid())
+                : CompletableFuture.completedFuture(names);
     }
 
     private QueueWriter.Entry entry(T item) {
@@ -248,8 +281,6 @@ public final class WorkQueue<T> implements AutoCloseable {
      *
      * @param id the id returned by {@code put}
      * @return whether this call removed the item; false if a consumer holds it or it is not in the queue
-     * @throws dev.baton.client.error.OutcomeUnknownException if a reply was lost and the item no longer exists, so that
-     *     either this call or a consumer has removed it
      */
     public boolean remove(String id) {
         return context.awaitWrite("remove", path, () -> removeAsync(id));

@@ -5,18 +5,14 @@ import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.NodeUpdate;
-import dev.baton.recipes.internal.node.NodeUpdate.WriteIdentity;
 import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import dev.baton.recipes.node.MalformedValueException;
 import dev.baton.recipes.scheduler.JobState.Mode;
 import java.io.IOException;
-import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /** Reads and updates a job's state on behalf of an operator, without taking the job's lock. Thread-safe. */
 final class JobControl {
@@ -60,38 +56,22 @@ final class JobControl {
     }
 
     private CompletableFuture<JobStatus> changeMode(String verb, UnaryOperator<JobState> change) {
-        NodeUpdate.Change ifDifferent = new NodeUpdate.Change() {
-            @Override
-            public byte @Nullable [] apply(NodeSnapshot present) {
-                JobState before = stateOf(verb, present);
-                JobState after = change.apply(before);
-                return after.equals(before) ? null : JobJson.write(after);
-            }
-
-            /**
-             * Returns true if the later state is paused or resumed as requested. Otherwise returns null, meaning that
-             * the outcome is unknown: the change may have been applied and then reverted by another operator.
-             */
-            @Override
-            public @Nullable Boolean isAppliedIn(NodeSnapshot later) {
-                return apply(later) == null ? Boolean.TRUE : null;
-            }
-        };
-        return update(
-                verb,
-                ifDifferent,
-                WriteIdentity.DISTINCT,
-                result -> stateOf(verb, result.after()).toStatus(path));
+        return update(verb, change, result -> stateOf(verb, result.after()).toStatus(path));
     }
 
     CompletableFuture<Boolean> runNowAsync() {
-        return update("runNow", new RunRequest(), WriteIdentity.DISTINCT, NodeUpdate.Result::written);
+        return update("runNow", JobState::requested, NodeUpdate.Result::written);
     }
 
     private <T> CompletableFuture<T> update(
-            String verb, NodeUpdate.Change change, WriteIdentity identity, Function<NodeUpdate.Result, T> answer) {
-        return context.call(view -> Futures.mapped(
-                NodeUpdate.runAsync(view, verb, node, change, identity, client.operationTimeout()), answer));
+            String verb, UnaryOperator<JobState> change, Function<NodeUpdate.Result, T> answer) {
+        NodeUpdate.Change ifDifferent = present -> {
+            JobState before = stateOf(verb, present);
+            JobState after = change.apply(before);
+            return after.equals(before) ? null : JobJson.write(after);
+        };
+        return context.call(view ->
+                Futures.mapped(NodeUpdate.runAsync(view, verb, node, ifDifferent, client.operationTimeout()), answer));
     }
 
     private JobState stateOf(String verb, NodeSnapshot snapshot) {
@@ -106,38 +86,6 @@ final class JobControl {
         } catch (IOException e) {
             throw new MalformedValueException(
                     Failures.context(verb, node, client), "the znode does not contain the state of a job", e);
-        }
-    }
-
-    /** Stores a request for a manual run exactly once, even if the run has started before a lost reply is resolved. */
-    private final class RunRequest implements NodeUpdate.Change {
-        private final String id = UUID.randomUUID().toString();
-
-        /** The ids of the manual run requests that the job's state contained before our last write. */
-        private List<String> earlier = List.of();
-
-        @Override
-        public byte @Nullable [] apply(NodeSnapshot present) {
-            JobState state = stateOf("runNow", present);
-            earlier = state.control().requestIds();
-            return state.control().runRequested() ? null : JobJson.write(state.requested(id));
-        }
-
-        @Override
-        public @Nullable Boolean isAppliedIn(NodeSnapshot later) {
-            List<String> ids;
-            try {
-                ids = JobJson.read(later.bytes()).control().requestIds();
-            } catch (IOException e) {
-                return null;
-            }
-            if (ids.contains(id)) {
-                return true;
-            }
-            // The job's state keeps only the latest request ids. The absence of our id proves that our write failed
-            // only if the list still reaches back to before that write. Otherwise our id may have been dropped.
-            boolean complete = earlier.isEmpty() ? ids.size() < JobState.REQUEST_IDS_MAX : ids.contains(earlier.get(0));
-            return complete ? Boolean.FALSE : null;
         }
     }
 }

@@ -21,11 +21,6 @@ final class JobJson {
             out.writeNumberField("cursor", state.cursorMillis());
             out.writeStringField("mode", state.control().mode().name());
             out.writeBooleanField("runRequested", state.control().runRequested());
-            out.writeArrayFieldStart("requestIds");
-            for (String id : state.control().requestIds()) {
-                out.writeString(id);
-            }
-            out.writeEndArray();
             out.writeStringField("schedule", state.plan().schedule());
             out.writeNumberField("next", state.plan().nextMillis());
             out.writeNumberField("created", state.progress().createdMillis());
@@ -71,7 +66,6 @@ final class JobJson {
         Long cursor = null;
         JobState.Mode mode = JobState.Mode.ACTIVE;
         boolean runRequested = false;
-        List<String> requestIds = new ArrayList<>();
         String schedule = "";
         long next = 0;
         long created = 0;
@@ -89,11 +83,6 @@ final class JobJson {
                     case "cursor" -> cursor = in.getLongValue();
                     case "mode" -> mode = constantOf(JobState.Mode.class, in);
                     case "runRequested" -> runRequested = in.getValueAsBoolean();
-                    case "requestIds" -> {
-                        while (in.nextToken() == JsonToken.VALUE_STRING) {
-                            requestIds.add(in.getText());
-                        }
-                    }
                     case "schedule" -> schedule = in.getValueAsString("");
                     case "next" -> next = in.getValueAsLong();
                     case "created" -> created = in.getValueAsLong();
@@ -119,7 +108,7 @@ final class JobJson {
                 cursor,
                 running,
                 history,
-                new JobState.Control(mode, runRequested, requestIds),
+                new JobState.Control(mode, runRequested),
                 new JobState.Plan(schedule, next),
                 new JobState.Progress(created, lastSuccess, unmet));
     }

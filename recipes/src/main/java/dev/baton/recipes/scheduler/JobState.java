@@ -28,8 +28,6 @@ record JobState(
 
     private static final int HISTORY_MAX = 50;
 
-    static final int REQUEST_IDS_MAX = 16;
-
     /** Determines whether the job runs at its scheduled times. */
     enum Mode {
         ACTIVE,
@@ -46,14 +44,8 @@ record JobState(
      * The operator controls of a job.
      *
      * @param runRequested whether a manual run is waiting to start
-     * @param requestIds the ids of the latest requests for a manual run, newest first, so that a client can recognize
-     *     its own after a lost reply
      */
-    record Control(Mode mode, boolean runRequested, List<String> requestIds) {
-        Control {
-            requestIds = List.copyOf(requestIds);
-        }
-    }
+    record Control(Mode mode, boolean runRequested) {}
 
     /**
      * The schedule in effect.
@@ -83,7 +75,7 @@ record JobState(
                 cursorMillis,
                 running,
                 history,
-                new Control(Mode.ACTIVE, false, List.of()),
+                new Control(Mode.ACTIVE, false),
                 new Plan("", 0),
                 new Progress(0, null, 0));
     }
@@ -97,7 +89,7 @@ record JobState(
     }
 
     JobState withMode(Mode mode) {
-        return with(new Control(mode, control.runRequested(), control.requestIds()));
+        return with(new Control(mode, control.runRequested()));
     }
 
     JobState withPlan(String schedule, long nextMillis) {
@@ -119,8 +111,8 @@ record JobState(
     }
 
     /** Returns a copy that records a request for a manual run. */
-    JobState requested(String id) {
-        return with(new Control(control.mode(), true, prepend(id, control.requestIds(), REQUEST_IDS_MAX)));
+    JobState requested() {
+        return with(new Control(control.mode(), true));
     }
 
     /** Returns a copy that marks the scheduled times from {@code firstMillis} to {@code lastMillis} as handled. */
@@ -131,7 +123,7 @@ record JobState(
 
     /** Returns a copy that records the start of a run. Starting a manual run also clears the pending request. */
     JobState started(JobRun run) {
-        Control after = run.manual() ? new Control(control.mode(), false, control.requestIds()) : control;
+        Control after = run.manual() ? new Control(control.mode(), false) : control;
         return new JobState(cursorMillis, run, history, after, plan, progress);
     }
 

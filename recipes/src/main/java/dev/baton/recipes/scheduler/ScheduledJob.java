@@ -208,8 +208,6 @@ public final class ScheduledJob implements AutoCloseable {
      * {@link JobOutcome#ABANDONED}.
      *
      * @return false if an earlier request is still pending, in which case one run serves both
-     * @throws dev.baton.client.error.OutcomeUnknownException if the reply was lost and the client could not determine
-     *     in time whether the request was stored. It is never stored twice
      */
     public boolean runNow() {
         return context.awaitWrite("runNow", path, this::runNowAsync);

@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import dev.baton.client.BatonClient;
 import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.error.DeadlineExceededException;
-import dev.baton.client.error.OutcomeUnknownException;
 import dev.baton.recipes.RecipeSuite;
 import dev.baton.recipes.node.MalformedValueException;
 import dev.baton.testing.FaultProxy;
@@ -21,7 +20,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.atomic.DistributedAtomicLong;
 import org.apache.curator.framework.recipes.shared.SharedCount;
@@ -86,21 +84,12 @@ class CounterIT extends RecipeSuite {
             changes.add(counters.get(1).addAndGetAsync(1));
             get(changes.get(changes.size() - 1 - round % 2).handle((change, error) -> 0));
         }
-        int settled = 0;
-        int unknown = 0;
+        List<Long> results = new ArrayList<>();
         for (CompletableFuture<Long> change : changes) {
-            try {
-                get(change);
-                settled++;
-            } catch (ExecutionException e) {
-                assertThat(e).hasCauseInstanceOf(OutcomeUnknownException.class);
-                unknown++;
-            }
+            results.add(get(change));
         }
-        links.forEach(link -> link.heal());
-        assertThat(DistributedCounter.on(observer(kind), path).get())
-                .isBetween((long) settled, (long) settled + unknown);
-        assertThat(settled).isGreaterThan(60);
+        assertThat(results).doesNotHaveDuplicates();
+        assertThat(DistributedCounter.on(observer(kind), path).get()).isEqualTo(changes.size());
     }
 
     @ParameterizedTest

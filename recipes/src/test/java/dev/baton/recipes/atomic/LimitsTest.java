@@ -7,7 +7,6 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
 import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.recipes.internal.node.BatchedNodeUpdater;
-import dev.baton.recipes.internal.node.NodeUpdate;
 import dev.baton.recipes.internal.node.SilentServer;
 import dev.baton.recipes.node.NodeValue;
 import java.io.IOException;
@@ -69,9 +68,7 @@ class LimitsTest {
     }
 
     private static CompletableFuture<?> change(BatchedNodeUpdater updater, Duration timeout) {
-        return updater.context()
-                .call(() ->
-                        updater.change("add", snapshot -> new byte[1], NodeUpdate.WriteIdentity.AMBIGUOUS, timeout));
+        return updater.context().call(() -> updater.change("add", snapshot -> new byte[1], timeout));
     }
 
     private static void assertLate(CompletableFuture<?> call) {

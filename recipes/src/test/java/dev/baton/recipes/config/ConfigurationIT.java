@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -174,35 +173,8 @@ class ConfigurationIT extends RecipeSuite {
         awaitChildren(kind, path + "/versions", 2);
         cut(link, client);
         link.heal();
-        assertThatThrownBy(() -> get(lost)).hasCauseInstanceOf(OutcomeUnknownException.class);
+        assertThat(get(lost).number()).isEqualTo(2);
         assertThat(direct.current()).isEqualTo(last);
-    }
-
-    /**
-     * A publication must not be duplicated if a write from an abandoned session arrives late. The test drops the write,
-     * and applies it manually during the retry.
-     */
-    @ParameterizedTest
-    @OnBackEnds(simulated = false)
-    void aPublicationThatArrivesDuringItsRetryIsNotRepeated(BackEnd kind) throws Exception {
-        FaultProxy link = link(kind);
-        BatonClient direct = client(kind);
-        ConfigStore.on(direct, path).publish(update("a", "1"));
-        List<ConfigVersion> proposed = new CopyOnWriteArrayList<>();
-        ConfigStore store = ConfigStore.on(client(link, LONG_SESSION), path).withValidator(version -> {
-            proposed.add(version);
-            ConfigVersion first = proposed.get(0);
-            if (proposed.size() == 1) {
-                link.cutAfterBytes(FaultProxy.Direction.TO_SERVER, 1);
-            } else if (proposed.size() == 2) {
-                direct.transaction()
-                        .setData(path + "/current", ConfigStateJson.write(new ConfigState(first, 2, null)), -1)
-                        .create(path + "/versions/0000000002", VersionJson.write(first))
-                        .commit();
-            }
-        });
-        assertThat(store.publish(update("a", "2"))).isEqualTo(proposed.get(0));
-        assertThat(get(store.versionNumbersAsync())).containsExactly(1L, 2L);
     }
 
     /** Another client publishes a version before each attempt, so the publication never succeeds and must time out. */

@@ -12,7 +12,6 @@ import dev.baton.client.Transaction;
 import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.error.NoNodeException;
-import dev.baton.client.error.OutcomeUnknownException;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.data.WatcherType;
 import dev.baton.recipes.LockLostException;
@@ -32,7 +31,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -112,23 +110,10 @@ class QueueIT extends RecipeSuite {
             get(takes.get(takes.size() - 2).handle((item, error) -> 0));
         }
         List<String> taken = new ArrayList<>();
-        Set<String> uncertain = new TreeSet<>();
         for (CompletableFuture<byte[]> take : takes) {
-            try {
-                taken.add(text(get(take)));
-            } catch (ExecutionException e) {
-                assertThat(e).hasCauseInstanceOf(ItemOutcomeUnknownException.class);
-                uncertain.add(text(((ItemOutcomeUnknownException) e.getCause()).item()));
-            }
+            taken.add(text(get(take)));
         }
-        assertThat(taken).doesNotHaveDuplicates();
-        Set<String> all = new TreeSet<>(taken);
-        all.addAll(uncertain);
-        link.heal();
-        for (var rest = other.poll(); rest.isPresent(); rest = other.poll()) {
-            assertThat(all.add(text(rest.get()))).isTrue();
-        }
-        assertThat(all).hasSize(120);
+        assertThat(taken).doesNotHaveDuplicates().hasSize(120);
     }
 
     @ParameterizedTest
@@ -430,13 +415,9 @@ class QueueIT extends RecipeSuite {
                 given.add(item.id());
                 item.ackAsync();
             });
-            try {
-                boolean takenBack = get(removal);
-                removed += takenBack ? 1 : 0;
-                assertThat(given.contains(ids.get(i))).as("given to a taker").isEqualTo(!takenBack);
-            } catch (ExecutionException e) {
-                assertThat(e).hasCauseInstanceOf(OutcomeUnknownException.class);
-            }
+            boolean takenBack = get(removal);
+            removed += takenBack ? 1 : 0;
+            assertThat(given.contains(ids.get(i))).as("given to a taker").isEqualTo(!takenBack);
         }
         link.heal();
         assertThat(removed).isPositive();

@@ -92,13 +92,12 @@ class QueueLimitIT extends RecipeSuite {
         BatonClient small = closing(BatonClient.connect(ClientOptions.of(kind.connectString())
                 .withOperationTimeout(LIMIT)
                 .withMaxFrameBytes(FRAME_BYTES)));
-        // Use a short path, because a long one would make the request larger than the reply.
-        String shortPath = "/" + Long.toHexString(System.nanoTime());
-        SimpleQueue<byte[]> queue = closing(SimpleQueue.on(small, shortPath, DataCodec.bytes(), 10));
-        int largest = FRAME_BYTES - 88;
+        SimpleQueue<byte[]> queue = closing(SimpleQueue.on(small, path, DataCodec.bytes(), 10));
+        int unreadable = FRAME_BYTES - 87;
+        int largest = FRAME_BYTES - 300;
 
-        assertThatThrownBy(() -> queue.put(new byte[largest + 1])).isInstanceOf(RequestTooLargeException.class);
-        assertThatThrownBy(() -> queue.putAll(List.of(new byte[1], new byte[largest + 1])))
+        assertThatThrownBy(() -> queue.put(new byte[unreadable])).isInstanceOf(RequestTooLargeException.class);
+        assertThatThrownBy(() -> queue.putAll(List.of(new byte[1], new byte[unreadable])))
                 .isInstanceOf(RequestTooLargeException.class);
         queue.put(new byte[largest]);
 

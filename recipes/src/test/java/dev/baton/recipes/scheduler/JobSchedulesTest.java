@@ -137,7 +137,7 @@ class JobSchedulesTest {
     void aManualRunLeavesTheScheduleAlone() {
         new Instance(AT_3);
         runUntil("01T02:00");
-        operate(job -> job.requested("id"));
+        operate(job -> job.requested());
         runUntil("01T04:00");
 
         assertThat(runs).containsExactly("01T02:00 manual", "01T03:00");
@@ -146,7 +146,7 @@ class JobSchedulesTest {
     @Test
     void theInitialDelayHoldsBackOnlyScheduledRuns() {
         Instance instance = new Instance(AT_3.withInitialDelay(Duration.ofHours(4)));
-        operate(job -> job.requested("id"));
+        operate(job -> job.requested());
         runUntil("01T04:00");
         instance.machine.delayElapsed();
         runUntil("02T04:00");
@@ -166,7 +166,7 @@ class JobSchedulesTest {
         assertThat(status().lastSuccess().map(JobRun::due)).contains(time("01T03:59"));
 
         outcome = JobOutcome.DONE;
-        operate(job -> job.requested("id"));
+        operate(job -> job.requested());
         assertThat(overdue()).isZero();
 
         instance.close();

@@ -35,8 +35,12 @@ public interface ClientAccess<C, O> {
     /** Returns the view for recipes and caches, whose futures complete on the event loop. */
     C libraryView();
 
-    /** Returns a view that sends no more requests once {@code abandoned} is true. */
-    C until(BooleanSupplier abandoned);
+    /**
+     * Returns a view that sends no more requests once {@code abandoned} is true.
+     *
+     * @param receipts whether its writes get receipts; if not, they get them only if those of this view do
+     */
+    C until(BooleanSupplier abandoned, boolean receipts);
 
     Queue<Runnable> authListeners();
 

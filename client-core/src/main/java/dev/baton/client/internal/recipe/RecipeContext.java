@@ -141,14 +141,26 @@ public final class RecipeContext {
     }
 
     /**
-     * Returns a view of {@link #client()} for the requests of one call. Once the call is abandoned, requests that have
-     * not been sent yet fail with a {@link java.util.concurrent.CancellationException}. Requests already sent complete
-     * as usual.
+     * Returns a view of {@link #client()} whose requests can be abandoned. Those that have not been sent yet then fail
+     * with a {@link java.util.concurrent.CancellationException}. Requests already sent complete as usual.
      *
-     * @param abandoned tells whether the call has been abandoned; runs on the event loop
+     * @param abandoned tells whether the requests have been abandoned; runs on the event loop
      */
     public BatonClient clientUntil(BooleanSupplier abandoned) {
-        return access().until(abandoned);
+        return access().until(abandoned, /* receipts= */ false);
+    }
+
+    /**
+     * Returns a view like {@link #clientUntil} for the requests of one call. Each of its writes takes effect exactly
+     * once, in order, even if its reply is lost. Its outcome is unknown only after a timeout or a lost session, or if the
+     * server refuses {@linkplain dev.baton.client.session.Receipts receipts}.
+     *
+     * <p>A result that was recovered after a lost reply is incomplete in two ways: the path of a sequential znode lacks
+     * its number, and the stat of a changed znode has a czxid of 0. A write that turns out not to have been applied
+     * counts as not sent yet.
+     */
+    public BatonClient clientForCall(BooleanSupplier abandoned) {
+        return access().until(abandoned, /* receipts= */ true);
     }
 
     /**
@@ -281,11 +293,11 @@ public final class RecipeContext {
      * Starts a chain of requests like {@link #call(Supplier)}. After a cancellation, no further request of the chain is
      * sent, not even one that is waiting for a connection, so do not rely on the chain for cleanup.
      *
-     * @param requests must send all requests through the client passed to it
+     * @param requests must send all requests through the {@linkplain #clientForCall client} passed to it
      */
     public <T> CompletableFuture<T> call(Function<BatonClient, CompletableFuture<T>> requests) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        return start(result, () -> requests.apply(clientUntil(result::isCancelled)), unused -> {});
+        return start(result, () -> requests.apply(clientForCall(result::isCancelled)), unused -> {});
     }
 
     private <T> CompletableFuture<T> start(

@@ -41,7 +41,6 @@ public final class BatchedNodeUpdater {
     private static final class Pending {
         final String verb;
         final NodeUpdate.Change edit;
-        final NodeUpdate.WriteIdentity identity;
         final long deadlineNanos;
         final boolean byUser;
         final CompletableFuture<Outcome> result = new CompletableFuture<>();
@@ -58,15 +57,9 @@ public final class BatchedNodeUpdater {
         @Nullable
         Throwable failure;
 
-        Pending(
-                String verb,
-                NodeUpdate.Change edit,
-                NodeUpdate.WriteIdentity identity,
-                long deadlineNanos,
-                boolean byUser) {
+        Pending(String verb, NodeUpdate.Change edit, long deadlineNanos, boolean byUser) {
             this.verb = verb;
             this.edit = edit;
-            this.identity = identity;
             this.deadlineNanos = deadlineNanos;
             this.byUser = byUser;
         }
@@ -101,21 +94,19 @@ public final class BatchedNodeUpdater {
     }
 
     /** Applies a change. The edit must not run user code. If it throws an exception, the call fails with it. */
-    public CompletableFuture<Outcome> change(
-            String verb, NodeUpdate.Change edit, NodeUpdate.WriteIdentity identity, Duration timeout) {
-        return change(verb, edit, identity, timeout, false);
+    public CompletableFuture<Outcome> change(String verb, NodeUpdate.Change edit, Duration timeout) {
+        return change(verb, edit, timeout, false);
     }
 
     /** Applies a change computed by a user function, which runs on a worker thread and is interrupted on timeout. */
     public CompletableFuture<Outcome> changeByUser(String verb, NodeUpdate.Change edit, Duration timeout) {
-        return change(verb, edit, NodeUpdate.WriteIdentity.AMBIGUOUS, timeout, true);
+        return change(verb, edit, timeout, true);
     }
 
-    private CompletableFuture<Outcome> change(
-            String verb, NodeUpdate.Change edit, NodeUpdate.WriteIdentity identity, Duration timeout, boolean byUser) {
+    private CompletableFuture<Outcome> change(String verb, NodeUpdate.Change edit, Duration timeout, boolean byUser) {
         context.checkOnLoop();
-        Pending pending = new Pending(
-                verb, edit, identity, System.nanoTime() + RecipeContext.nanos(Arguments.positive(timeout)), byUser);
+        Pending pending =
+                new Pending(verb, edit, System.nanoTime() + RecipeContext.nanos(Arguments.positive(timeout)), byUser);
         Pending first = waiting.peek();
         waiting.add(pending);
         if (busy || first != null) {
@@ -183,7 +174,7 @@ public final class BatchedNodeUpdater {
         Pending first = batch.get(0);
         BatonClient view = context.clientUntil(() -> batch.stream().allMatch(one -> one.result.isDone()));
         BatchChange all = new BatchChange(batch);
-        NodeUpdate.runAsync(view, first.verb, path, all, first.identity, limit).whenComplete((result, error) -> {
+        NodeUpdate.runAsync(view, first.verb, path, all, limit).whenComplete((result, error) -> {
             all.over.complete(true);
             ended(batch, result, error);
         });
@@ -220,17 +211,11 @@ public final class BatchedNodeUpdater {
         }
     }
 
-    /**
-     * Removes and returns the next queued calls that can share a write. They must all handle a lost reply in the same
-     * way.
-     */
+    /** Removes and returns the next queued calls that can share a write. */
     private List<Pending> takeBatch() {
         List<Pending> batch = new ArrayList<>();
         Pending first = waiting.element();
-        while (!waiting.isEmpty()
-                && waiting.element().identity == first.identity
-                && waiting.element().byUser == first.byUser
-                && batch.size() < TOGETHER_MAX) {
+        while (!waiting.isEmpty() && waiting.element().byUser == first.byUser && batch.size() < TOGETHER_MAX) {
             batch.add(waiting.remove());
         }
         return batch;

@@ -23,12 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   read --> compute --keep--> done
  *              \--write at version v--> done
- *                    |--conflict: another client was faster --> back off from the second time on, read after a sync
- *                    \--outcome unknown --> read after a sync
- *                          still v            --> the same write again; only one of the two can succeed
- *                          v+1, other data    --> another client's write: compute again
- *                          v+1, our data      --> our write if no other client writes the same data, otherwise unknown
- *                          anything else      --> unknown
+ *                    \--conflict: another client was faster --> back off from the second time on, read after a sync
  * </pre>
  *
  * <p>Each read follows a sync, and no state is carried over from earlier updates, because a version does not identify a
@@ -52,27 +47,12 @@ public final class NodeUpdate extends SessionTask {
         }
 
         /**
-         * Returns whether the change has been applied, judging by a later state; null if that state does not show it.
-         */
-        default @Nullable Boolean isAppliedIn(NodeSnapshot later) {
-            return null;
-        }
-
-        /**
          * Returns whether the update may add a child to an existing znode, so that the server does not remove the znode
          * if it is a container. Removal would reset the stored state, and so repeat counter values or ids.
          */
         default boolean keepsContainer() {
             return true;
         }
-    }
-
-    /** Determines how the update finds out, after a lost reply, whether its change was applied. */
-    public enum WriteIdentity {
-        /** Other clients can write the same data, and applying the change twice would be wrong. */
-        AMBIGUOUS,
-        /** No other client ever writes the data of this change, or it does not matter who wrote it. */
-        DISTINCT
     }
 
     /**
@@ -83,10 +63,6 @@ public final class NodeUpdate extends SessionTask {
      */
     public record Result(NodeSnapshot after, boolean written) {}
 
-    /** A write of the given data that succeeds only if the znode still has the version of the given snapshot. */
-    @SuppressWarnings("ArrayRecordComponent")
-    private record Write(NodeSnapshot over, byte[] data) {}
-
     private static final CreateOptions WITH_PARENTS = CreateOptions.DEFAULT.withParents();
 
     /**
@@ -96,14 +72,10 @@ public final class NodeUpdate extends SessionTask {
     private static final String KEEP = "baton-keep";
 
     private final Change change;
-    private final WriteIdentity identity;
     private final CompletableFuture<Result> result = new CompletableFuture<>();
 
     /** The znode state on which the next attempt is based; null if the update must read the znode first. */
     private @Nullable NodeSnapshot known;
-
-    /** The write whose reply was lost, and which the ensemble may have applied or may still apply. */
-    private @Nullable Write unresolved;
 
     /**
      * Whether reads must follow a quorum sync. Set when the change needs no write, since there is then no version check
@@ -116,10 +88,9 @@ public final class NodeUpdate extends SessionTask {
     private boolean writing;
     private int conflicts;
 
-    private NodeUpdate(BatonClient client, String verb, String path, Change change, WriteIdentity identity) {
+    private NodeUpdate(BatonClient client, String verb, String path, Change change) {
         super(client, verb, path);
         this.change = change;
-        this.identity = identity;
     }
 
     /**
@@ -128,15 +99,15 @@ public final class NodeUpdate extends SessionTask {
      * @param change runs on the event loop
      * @param timeout the total time for all attempts
      * @return a future that completes when the change is known to be applied or unnecessary. It fails with
-     *     {@link OutcomeUnknownException} if a reply was lost and either another client has since changed the znode or
-     *     the timeout has expired, with {@link DeadlineExceededException} if the change was not applied in time, and
+     *     {@link OutcomeUnknownException} if the session was lost or the timeout expired during a write,
+     *     with {@link DeadlineExceededException} if the change was not applied in time, and
      *     otherwise with the server's error. Cancelling it stops the retries, but a request in flight can still
      *     succeed. If parents are missing, it can even succeed after a later read, because creating them takes several
      *     requests
      */
     public static CompletableFuture<Result> runAsync(
-            BatonClient client, String verb, String path, Change change, WriteIdentity identity, Duration timeout) {
-        return new NodeUpdate(client, verb, path, change, identity).runAsync(timeout);
+            BatonClient client, String verb, String path, Change change, Duration timeout) {
+        return new NodeUpdate(client, verb, path, change).runAsync(timeout);
     }
 
     private CompletableFuture<Result> runAsync(Duration timeout) {
@@ -170,12 +141,6 @@ public final class NodeUpdate extends SessionTask {
             read();
             return;
         }
-        if (unresolved != null) {
-            // Resend the write whose reply was lost, with the same data and expected version, so that at most one of
-            // the two can succeed.
-            write(new Write(present, unresolved.data()));
-            return;
-        }
         computing = true;
         change.applyAsync(present)
                 .whenComplete((data, error) -> tell(() -> {
@@ -190,7 +155,7 @@ public final class NodeUpdate extends SessionTask {
 
     private void computed(NodeSnapshot present, byte @Nullable [] data) {
         if (data != null) {
-            write(new Write(present, data));
+            write(present, data);
         } else if (!confirming) {
             // There is nothing to write, so no version check would reveal a stale read from a deposed leader. Confirm
             // the state by reading it again after a quorum sync.
@@ -210,10 +175,6 @@ public final class NodeUpdate extends SessionTask {
                 snapshot -> {
                     reading = false;
                     known = snapshot;
-
-                    if (unresolved != null) {
-                        resolve(unresolved, snapshot);
-                    }
                 },
                 error -> {
                     reading = false;
@@ -225,42 +186,23 @@ public final class NodeUpdate extends SessionTask {
                 });
     }
 
-    /** Determines whether the write whose reply was lost has been applied. */
-    private void resolve(Write lost, NodeSnapshot now) {
-        NodeSnapshot before = lost.over();
-        boolean sameNode = now.exists() && before.exists() && now.czxid() == before.czxid();
-        if (now.equals(before)) {
-            return; // not applied yet, and safe to resend because both writes expect the same version
-        }
-        Boolean made = change.isAppliedIn(now);
-        // If the znode has been written exactly once since the update read it, its data can show whether that write was
-        // ours.
-        boolean next = before.exists() ? sameNode && now.version() == before.version() + 1 : now.version() == 0;
-        if (made == null && next && !now.holds(lost.data())) {
-            made = false;
-        } else if (made == null && next && identity == WriteIdentity.DISTINCT) {
-            made = true;
-        }
-        if (made == null) {
-            failWithUnknownOutcome("the reply was lost, and another client has since changed the znode");
-        } else if (made) {
-            succeed(now, true);
-        } else {
-            unresolved = null;
-        }
-    }
-
-    private void write(Write write) {
+    private void write(NodeSnapshot over, byte[] data) {
         long sentNanos = System.nanoTime();
-        CompletableFuture<Stat> request = write.over().exists()
-                ? overwrite(write.over(), write.data())
-                : client.createAsync(path, write.data(), WITH_PARENTS).thenApply(CreateResult::stat);
+        // The write is not sent, or sent again, on a later connection: the znode may have been recreated by then.
+        BatonClient view = context.clientForCall(() -> known == null);
+        CompletableFuture<Stat> request = over.exists()
+                ? overwrite(view, over, data)
+                : view.createAsync(path, data, WITH_PARENTS).thenApply(CreateResult::stat);
         writing = true;
-        onReply(request, stat -> written(write, stat), error -> {
+        onReply(request, stat -> written(over, data, stat), error -> {
             writing = false;
             known = null;
+            if (error instanceof CancellationException) {
+                return;
+            }
             switch (Failures.failureOf(error)) {
-                case OUTCOME_UNKNOWN -> unresolved = write;
+                case OUTCOME_UNKNOWN ->
+                    failWithUnknownOutcome("the write got no reply; " + Failures.describeState(client));
                 case CONFLICT -> {
                     if (++conflicts > 1) {
                         pause(Requests.contentionNanos(System.nanoTime() - sentNanos));
@@ -277,11 +219,11 @@ public final class NodeUpdate extends SessionTask {
      * nested lock, and the server would remove it along with its last child. Stats do not identify
      * containers, so the first write also adds a persistent child that keeps the znode from being removed.
      */
-    private CompletableFuture<Stat> overwrite(NodeSnapshot over, byte[] data) {
+    private CompletableFuture<Stat> overwrite(BatonClient view, NodeSnapshot over, byte[] data) {
         if (!change.keepsContainer() || over.version() != 0 || over.bytes().length > 0) {
-            return client.setDataAsync(path, data, over.version());
+            return view.setDataAsync(path, data, over.version());
         }
-        return client.transaction()
+        return view.transaction()
                 .setData(path, data, 0)
                 .create(ZnodePath.child(path, KEEP), null)
                 .commitAsync()
@@ -290,19 +232,17 @@ public final class NodeUpdate extends SessionTask {
                 // the znode stays usable.
                 .exceptionallyCompose(error -> CallbackFuture.unwrapped(error) instanceof ServerErrorException refusal
                                 && refusal.opIndex() == 1
-                        ? client.setDataAsync(path, data, 0)
+                        ? view.setDataAsync(path, data, 0)
                         : CompletableFuture.failedFuture(error));
     }
 
-    private void written(Write write, Stat stat) {
-        if (write.over().exists() && write.over().czxid() != stat.czxid()) {
-            end();
-            result.completeExceptionally(new OutcomeUnknownException(
-                    Failures.context(verb, path, client),
-                    "another client deleted and recreated the znode between the read and the write, and the write"
-                            + " has replaced its data"));
+    private void written(NodeSnapshot over, byte[] data, Stat stat) {
+        // A result that was recovered after a lost reply has no czxid.
+        if (over.exists() && stat.czxid() != 0 && stat.czxid() != over.czxid()) {
+            failWithUnknownOutcome("another client deleted and recreated the znode between the read and the write, and"
+                    + " the write has replaced its data");
         } else {
-            succeed(NodeSnapshot.of(stat).withData(write.data()), true);
+            succeed(NodeSnapshot.of(stat).withData(data), true);
         }
     }
 
@@ -314,7 +254,7 @@ public final class NodeUpdate extends SessionTask {
     /** Fails the update with this error, or with an unknown outcome if a write may have been applied. */
     @Override
     void fail(Throwable error) {
-        if (writing || unresolved != null) {
+        if (writing) {
             failWithUnknownOutcome("the update timed out or was aborted while its write was pending");
         } else {
             end();

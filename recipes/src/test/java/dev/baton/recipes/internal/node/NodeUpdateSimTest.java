@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.error.OutcomeUnknownException;
 import dev.baton.recipes.internal.node.NodeUpdate.Result;
-import dev.baton.recipes.internal.node.NodeUpdate.WriteIdentity;
 import dev.baton.recipes.internal.node.NodeWorld.Op;
 import dev.baton.recipes.internal.node.SimulatedClients.Started;
 import dev.baton.recipes.internal.statemachine.NodeFailure;
@@ -32,11 +31,9 @@ class NodeUpdateSimTest {
         FAILED
     }
 
-    private Started<CompletableFuture<Result>> start(
-            NodeWorld world, NodeUpdate.Change change, WriteIdentity identity) {
+    private Started<CompletableFuture<Result>> start(NodeWorld world, NodeUpdate.Change change) {
         return clients.start(
-                world,
-                client -> NodeUpdate.runAsync(client, "test", NodeWorld.PATH, change, identity, Duration.ofSeconds(1)));
+                world, client -> NodeUpdate.runAsync(client, "test", NodeWorld.PATH, change, Duration.ofSeconds(1)));
     }
 
     private static byte[] increment(NodeSnapshot present) {
@@ -53,7 +50,7 @@ class NodeUpdateSimTest {
             List<Started<CompletableFuture<Result>>> sides = new ArrayList<>();
             for (int i = 0; i < 4; i++) {
 
-                sides.add(start(world, NodeUpdateSimTest::increment, WriteIdentity.AMBIGUOUS));
+                sides.add(start(world, NodeUpdateSimTest::increment));
                 world.shake(world.random().nextInt(25));
             }
             if (world.random().nextInt(4) == 0) {
@@ -76,10 +73,6 @@ class NodeUpdateSimTest {
         assertThat(settledInAll).isGreaterThan(3 * SEEDS);
     }
 
-    /**
-     * If no other client writes the same data, the update can tell from the znode's data whether its write was applied
-     * after a lost reply, unless the znode has been overwritten since.
-     */
     @Test
     void distinctChangesAreMadeOnceOrNotAtAll() {
         for (long seed = 0; seed < SEEDS; seed++) {
@@ -88,9 +81,7 @@ class NodeUpdateSimTest {
             for (int i = 0; i < 3; i++) {
                 String token = "<" + i + ">";
                 sides.add(start(
-                        world,
-                        snapshot -> bytes(new String(snapshot.bytes(), StandardCharsets.UTF_8) + token),
-                        WriteIdentity.DISTINCT));
+                        world, snapshot -> bytes(new String(snapshot.bytes(), StandardCharsets.UTF_8) + token)));
                 world.shake(world.random().nextInt(25));
             }
             world.shake(world.random().nextInt(40));
@@ -111,7 +102,7 @@ class NodeUpdateSimTest {
         NodeWorld world = new NodeWorld(1);
         world.foreignWrite(bytes("as it is"));
         NodeSnapshot before = world.node;
-        var update = start(world, snapshot -> null, WriteIdentity.AMBIGUOUS);
+        var update = start(world, snapshot -> null);
         world.settle();
         assertThat(update.result()).isCompletedWithValue(new Result(before, false));
         assertThat(world.node).isEqualTo(before);
@@ -125,8 +116,7 @@ class NodeUpdateSimTest {
     void afterAConflictItWritesOnlyAfterAConfirmedRead() {
         NodeWorld world = new NodeWorld(1);
         world.foreignWrite(bytes("1"));
-        NodeWorld.Side side = start(world, NodeUpdateSimTest::increment, WriteIdentity.AMBIGUOUS)
-                .side();
+        NodeWorld.Side side = start(world, NodeUpdateSimTest::increment).side();
         assertThat(side.requests).extracting(NodeWorld.Request::op).containsExactly(Op.SYNC_AND_READ);
         side.roundTrip();
         world.foreignWrite(bytes("2"));
@@ -150,8 +140,8 @@ class NodeUpdateSimTest {
     @Test
     void paysForAQuorumOnlyIfItDoesNotWrite() {
         NodeWorld world = new NodeWorld(1);
-        var writes = start(world, NodeUpdateSimTest::increment, WriteIdentity.AMBIGUOUS);
-        var keeps = start(world, snapshot -> null, WriteIdentity.AMBIGUOUS);
+        var writes = start(world, NodeUpdateSimTest::increment);
+        var keeps = start(world, snapshot -> null);
         world.settle();
         assertThat(writes.client().quorumSyncs).isZero();
         assertThat(keeps.client().quorumSyncs).isOne();
@@ -161,15 +151,15 @@ class NodeUpdateSimTest {
     @Test
     void leavesTheZnodeAsItIsOnlyAfterASync() {
         NodeWorld world = new NodeWorld(1);
-        var update = start(world, snapshot -> null, WriteIdentity.AMBIGUOUS);
+        var update = start(world, snapshot -> null);
         assertThat(update.side().requests).extracting(NodeWorld.Request::op).containsExactly(Op.SYNC_AND_READ);
     }
 
     @Test
     void aTimeoutHasAnUnknownOutcomeOnlyDuringAWrite() {
         NodeWorld world = new NodeWorld(1);
-        var reading = start(world, NodeUpdateSimTest::increment, WriteIdentity.AMBIGUOUS);
-        var writing = start(world, NodeUpdateSimTest::increment, WriteIdentity.AMBIGUOUS);
+        var reading = start(world, NodeUpdateSimTest::increment);
+        var writing = start(world, NodeUpdateSimTest::increment);
         writing.side().roundTrip();
         reading.client().timeOut();
         writing.client().timeOut();
@@ -182,7 +172,7 @@ class NodeUpdateSimTest {
         NodeWorld world = new NodeWorld(1);
         world.declined = request -> request.op() == Op.CREATE_PERSISTENT;
         world.objection = NodeFailure.TRANSIENT;
-        var update = start(world, NodeUpdateSimTest::increment, WriteIdentity.AMBIGUOUS);
+        var update = start(world, NodeUpdateSimTest::increment);
         for (int i = 0; i < 100; i++) {
             update.side().progress();
         }

@@ -132,7 +132,7 @@ final class SimulatedClients implements BeforeEachCallback, AfterEachCallback {
 
         private Object answerContext(InvocationOnMock call) {
             switch (call.getMethod().getName()) {
-                case "client" -> {
+                case "client", "clientForCall" -> {
                     return client;
                 }
                 case "execute" -> act(call.getArgument(0));

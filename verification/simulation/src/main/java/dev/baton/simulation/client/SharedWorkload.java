@@ -16,6 +16,7 @@ public final class SharedWorkload {
     private long paceNanos;
     private BooleanSupplier hasDeposedLeader = () -> false;
     private boolean open = true;
+    private boolean routine;
 
     /**
      * @param strictLeases whether leases can be relied on, because no clock runs too fast
@@ -59,6 +60,16 @@ public final class SharedWorkload {
         // Keeping a session's order across reconnections requires a sync that waits for outstanding proposals. In
         // Apache mode, the leader deliberately does not wait.
         clientChecker.allowReadsToOvertakeAfterReconnection();
+    }
+
+    /** Sets whether all faults are so short that no recipe may fail, lose what it holds, or be suspended. */
+    public void expectRoutine(boolean expected) {
+        routine = expected;
+    }
+
+    /** See {@link #expectRoutine}. */
+    public boolean isRoutine() {
+        return routine;
     }
 
     /** Returns whether a sync that is sent now makes its server apply everything that has been committed. */

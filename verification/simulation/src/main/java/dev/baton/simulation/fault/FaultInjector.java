@@ -18,6 +18,9 @@ public final class FaultInjector {
     /** The number of ticks after which a halted process is restarted. */
     public static final int RESTART_TICKS = 3;
 
+    /** The amount of a {@link FaultKind#CLIENT_RESET} that waits for a request. */
+    static final int DURING_REQUEST = 2;
+
     private final SimContext context;
     private final Network network;
     private final List<SimServer> servers;
@@ -417,10 +420,24 @@ public final class FaultInjector {
                 client.pause(nanos);
             }
             default -> {
-                if (network.resetOne(client, fault.amount() == 1)) {
+                if (fault.amount() == DURING_REQUEST) {
+                    resetDuringRequest(client, context.now() + nanos);
+                } else if (network.resetOne(client, fault.amount() == 1)) {
                     reached(CoveragePoint.FAULT_CLIENT_RESET);
                 }
             }
+        }
+    }
+
+    private void resetDuringRequest(SimClient client, long untilNanos) {
+        // Look about once per write, so that the fault also meets the later requests of a call.
+        if (client.isConnected() && client.outstanding() > 0) {
+            if (network.resetOne(client, false)) {
+                reached(CoveragePoint.FAULT_CLIENT_RESET);
+            }
+        } else if (context.now() < untilNanos) {
+            compoundFaults.unlessHealed(
+                    4 * network.calmDelayMax() + diskLatencyMax, () -> resetDuringRequest(client, untilNanos));
         }
     }
 

@@ -64,6 +64,10 @@ public enum FaultKind {
     CLIENT_CUT(5),
     CLIENT_CRASH(3),
     CLIENT_PAUSE(4),
+    /**
+     * A client's connection breaks. If the fault's amount is 1, neither side is notified. If it is 2, the fault waits
+     * up to its duration for a request, so that either the request or its reply is lost.
+     */
     CLIENT_RESET(5),
     /** A client's write arrives after the leader has expired its session, but before the expiry is committed. */
     CLIENT_LATE(4),

@@ -56,6 +56,26 @@ public final class FaultPlan {
         return faults;
     }
 
+    /** Draws a schedule of restarts, leader changes and broken connections, which leave every lease intact. */
+    public List<Fault> drawRoutine(long millis) {
+        List<Fault> faults = new ArrayList<>();
+        long start = tickMillis * 6;
+        for (long at = start; at < millis; at += tickMillis + random.exponential(tickMillis * 4)) {
+            long downMillis = 1 + random.nanos(tickMillis * 4);
+            faults.add(
+                    switch (random.nextInt(6)) {
+                        case 0 -> one(at, FaultKind.MOVE_LEADER);
+                        case 1 -> new Fault(at, FaultKind.RESET, member(), 0, 0, 0);
+                        default -> new Fault(at, FaultKind.CRASH, member(), 0, downMillis, 0);
+                    });
+        }
+        for (long at = start; at < millis; at += 1 + random.exponential(tickMillis)) {
+            int client = clientBase + random.nextInt(clients);
+            faults.add(new Fault(at, FaultKind.CLIENT_RESET, client, 0, tickMillis, FaultInjector.DURING_REQUEST));
+        }
+        return faults;
+    }
+
     /** Draws additional faults in which the followers leave a leader that does not notice and still has a client. */
     public List<Fault> drawDeposedLeaders(long millis) {
         List<Fault> faults = new ArrayList<>();

@@ -22,7 +22,7 @@ final class BarrierWorkload extends RecipeProgram {
 
     @Override
     void ready() {
-        barrier = DistributedBarrier.on(client().withTimeout(timeout()), path());
+        barrier = DistributedBarrier.on(impatientClient(), path());
     }
 
     private String path() {

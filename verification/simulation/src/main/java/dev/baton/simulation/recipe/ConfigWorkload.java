@@ -68,7 +68,7 @@ final class ConfigWorkload extends RecipeProgram {
 
     @Override
     void ready() {
-        ConfigStore made = ConfigStore.on(client().withTimeout(timeout()), root);
+        ConfigStore made = ConfigStore.on(impatientClient(), root);
         store = made;
         ConfigView seen = made.view();
         view = seen;

@@ -55,7 +55,7 @@ final class CountDownLatchWorkload extends RecipeProgram {
     }
 
     private DistributedCountDownLatch latch(int round) {
-        return DistributedCountDownLatch.on(client().withTimeout(timeout()), root + "/" + round);
+        return DistributedCountDownLatch.on(impatientClient(), root + "/" + round);
     }
 
     @Override

@@ -56,7 +56,7 @@ final class CounterWorkload extends RecipeProgram {
 
     @Override
     void ready() {
-        counter = DistributedCounter.on(client().withTimeout(timeout()), root);
+        counter = DistributedCounter.on(impatientClient(), root);
     }
 
     @Override

@@ -26,6 +26,9 @@ final class HolderChecker implements RecipeChecker {
      */
     private static final long LONG_WAIT_NANOS = SimContext.SECOND;
 
+    /** How long a hold may be over before the program's callback has run. */
+    private static final long CALLBACK_NANOS = 10 * SimContext.MILLI;
+
     /** One holder of the resource. */
     static final class Hold {
         private final RecipeProgram program;
@@ -36,6 +39,7 @@ final class HolderChecker implements RecipeChecker {
         private int weight;
         private boolean ended;
         private long sinceNanos = Long.MAX_VALUE;
+        private long unprovenSinceNanos = Long.MAX_VALUE;
         private @Nullable String path;
 
         /**
@@ -206,9 +210,22 @@ final class HolderChecker implements RecipeChecker {
         holds.values().removeIf(List::isEmpty);
     }
 
+    private void checkNotSuspended(Hold hold) {
+        long now = recipeWorkloads.context.now();
+        if (!recipeWorkloads.workload.isRoutine() || hold.ended) {
+            return;
+        }
+        if (now - CALLBACK_NANOS > hold.unprovenSinceNanos) {
+            recipeWorkloads.noticed(hold, "it is not held");
+        } else if (!hold.isProven()) {
+            hold.unprovenSinceNanos = Math.min(hold.unprovenSinceNanos, now);
+        }
+    }
+
     private void checkOne(String what) {
         List<Hold> all = holds.getOrDefault(what, List.of());
         noteVacated(what);
+        all.forEach(this::checkNotSuspended);
         all.removeIf(hold -> !hold.there.getAsBoolean() && !hold.isProven());
         int there = 0;
         int proven = 0;

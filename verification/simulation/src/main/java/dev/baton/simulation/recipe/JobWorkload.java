@@ -82,6 +82,9 @@ final class JobWorkload extends RecipeProgram {
                     }
                 }
             }
+            if (!from.isClosing() && !run.isHeld()) {
+                recipeWorkloads.noticed(this, "its run does not hold the lock");
+            }
             if (from.isClosing() && !run.isCancelled()) {
                 recipeWorkloads.reached(CoveragePoint.RECIPE_JOB_FINISHED_WHILE_CLOSING);
             }
@@ -92,6 +95,9 @@ final class JobWorkload extends RecipeProgram {
 
     private void interrupted(Deployment from, JobContext run) {
         recipeWorkloads.reached(CoveragePoint.RECIPE_JOB_INTERRUPTED);
+        if (!from.isClosing()) {
+            recipeWorkloads.noticed(this, "its run was interrupted");
+        }
         ViolationError.unless(
                 !run.isHeld() || System.nanoTime() >= from.deadlineNanos,
                 "RECIPE",

@@ -65,7 +65,10 @@ abstract class KeyedProgram extends RecipeProgram {
         if (!free.isEmpty()) {
             String name = free.get(free.size() - 1);
             // The version check protects a parent that an operator replaces in the meantime.
-            track(client().deleteAsync(root + "/" + name, DeleteOptions.DEFAULT.withVersion(0)));
+            trackRequest(
+                    client().deleteAsync(root + "/" + name, DeleteOptions.DEFAULT.withVersion(0)),
+                    done -> {},
+                    error -> {});
             sendContender(name);
         }
     }
@@ -80,10 +83,13 @@ abstract class KeyedProgram extends RecipeProgram {
         // The setData changes the znode's version, which is the only way to make a delete that is already in flight
         // fail.
         var replacement = client().transaction().delete(path).create(path, null).setData(path, null);
-        track(replacement.commitAsync(), done -> {
-            recipeWorkloads.reached(CoveragePoint.RECIPE_KEY_REPLACED);
-            names.createdByOperator(path);
-        });
+        trackRequest(
+                replacement.commitAsync(),
+                done -> {
+                    recipeWorkloads.reached(CoveragePoint.RECIPE_KEY_REPLACED);
+                    names.createdByOperator(path);
+                },
+                error -> {});
     }
 
     /** Records that the lock with this name was acquired. */

@@ -100,12 +100,16 @@ final class LeaderWorkload extends RecipeProgram {
 
         @Override
         public void onEnded(Leadership leadership, EndReason reason) {
+            if (reason != EndReason.RESIGNED && reason != EndReason.CLOSED) {
+                recipeWorkloads.noticed(LeaderWorkload.this, reason);
+            }
             recipeWorkloads.guarded(() -> revoked());
         }
 
         @Override
         public void onSuspended(Leadership leadership) {
             recipeWorkloads.reached(CoveragePoint.RECIPE_LEADER_SUSPENDED);
+            recipeWorkloads.noticed(LeaderWorkload.this, "its leadership is suspended");
         }
     }
 

@@ -72,7 +72,7 @@ final class LockWorkload extends KeyedProgram {
                 name,
                 first,
                 Mutex.on(client(), path + SECOND, options),
-                DistributedReadWriteLock.on(client().withTimeout(timeout()), path, LockOptions.DEFAULT),
+                DistributedReadWriteLock.on(impatientClient(), path, LockOptions.DEFAULT),
                 CohortLock.of(first, HAND_OVERS_MAX));
     }
 
@@ -190,6 +190,9 @@ final class LockWorkload extends KeyedProgram {
                 });
         lost.thenAccept(reason -> {
             recipeWorkloads.reached(CoveragePoint.RECIPE_LOCK_LOST);
+            if (reason != LostReason.HELD_TOO_LONG && reason != LostReason.REVOKED) {
+                recipeWorkloads.noticed(this, reason);
+            }
             mine.forEach(Hold::end);
         });
     }

@@ -2,9 +2,14 @@ package dev.baton.simulation.recipe;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
+import dev.baton.client.error.DeadlineExceededException;
+import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ConnectionStateChange;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.Futures;
+import dev.baton.recipes.barrier.CountNotSetException;
+import dev.baton.recipes.config.ConfigRefusedException;
+import dev.baton.recipes.lock.LockTimeoutException;
 import dev.baton.server.tree.Znode;
 import dev.baton.simulation.client.Program;
 import dev.baton.simulation.client.SimClient;
@@ -15,6 +20,7 @@ import dev.baton.simulation.instrument.SimulatedJdk;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -87,7 +93,10 @@ abstract class RecipeProgram implements Program {
 
     @Override
     public void onState(ConnectionStateChange change) {
-        // Nothing to do, since the client notifies its own listeners of connection state changes.
+        // The client notifies its own listeners.
+        if (change.state() == ConnectionState.LOST) {
+            recipeWorkloads.noticed(this, change);
+        }
     }
 
     @Override
@@ -110,7 +119,7 @@ abstract class RecipeProgram implements Program {
         if (recipeWorkloads.vandals && !recipeWorkloads.isCalming() && random.oneIn(VANDALISM_ONE_IN)) {
             vandalise();
         }
-        if (!recipeWorkloads.isCalming() && random.oneIn(CLOSES_ONE_IN)) {
+        if (!recipeWorkloads.isCalming() && !recipeWorkloads.workload.isRoutine() && random.oneIn(CLOSES_ONE_IN)) {
             recipeWorkloads.reached(CoveragePoint.RECIPE_CLIENT_CLOSED);
             CompletableFuture<Void> unused = client.closeAsync();
         }
@@ -179,6 +188,11 @@ abstract class RecipeProgram implements Program {
         return Duration.ofNanos(recipeWorkloads.workload.paceNanos() * random.between(2, 10));
     }
 
+    /** Returns a view of the client whose requests time out early, unless all faults are short. */
+    BatonClient impatientClient() {
+        return recipeWorkloads.workload.isRoutine() ? client : client.withTimeout(timeout());
+    }
+
     static Duration ever() {
         return EVER;
     }
@@ -196,6 +210,26 @@ abstract class RecipeProgram implements Program {
 
     /** Tracks a call until it completes, and then passes on its result. Any call may be cancelled or interrupted. */
     <T> void track(CompletableFuture<T> call, Consumer<T> success, Consumer<Throwable> failure) {
+        trackRequest(call, success, error -> {
+            if (!isAnswer(error)) {
+                recipeWorkloads.noticed(this, error);
+            }
+            failure.accept(error);
+        });
+    }
+
+    /** Returns whether a call can fail in this way without any fault. */
+    private static boolean isAnswer(Throwable error) {
+        return error instanceof CancellationException
+                || error instanceof LockTimeoutException
+                || (error instanceof DeadlineExceededException
+                        && String.valueOf(error.getMessage()).contains(" within "))
+                || error instanceof ConfigRefusedException
+                || error instanceof CountNotSetException;
+    }
+
+    /** Like {@link #track}, for a plain request of the client, which may fail after any fault. */
+    <T> void trackRequest(CompletableFuture<T> call, Consumer<T> success, Consumer<Throwable> failure) {
         pending++;
         mayAbort(call);
         call.whenComplete((value, error) -> recipeWorkloads.guarded(() -> {

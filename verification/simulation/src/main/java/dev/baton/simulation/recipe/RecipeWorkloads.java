@@ -55,7 +55,7 @@ public final class RecipeWorkloads implements RecipeWorkload {
         this.recipe = recipe;
         this.root = ZnodeHistory.RECIPES + recipe.name().toLowerCase(Locale.ROOT);
         SeededRandom random = context.chance("troupe " + recipe);
-        this.vandals = bearsVandals(recipe) && random.oneIn(VANDALS_ONE_IN);
+        this.vandals = bearsVandals(recipe) && random.oneIn(VANDALS_ONE_IN) && !workload.isRoutine();
         this.shortLivedNames = new ShortLivedNames(this, context.chance("names " + recipe));
         switch (recipe) {
             case MUTEX, READ_WRITE_LOCK, MULTI_LOCK, COHORT_LOCK, LIMITED_LOCK -> {
@@ -236,6 +236,12 @@ public final class RecipeWorkloads implements RecipeWorkload {
      */
     boolean isCalming() {
         return calming;
+    }
+
+    /** Reports something that an application notices, which breaks the rule of a run with only routine faults. */
+    void noticed(Object program, Object what) {
+        guarded(() ->
+                ViolationError.unless(!workload.isRoutine(), "ROUTINE", "%s noticed a short fault: %s", program, what));
     }
 
     boolean isOpen() {

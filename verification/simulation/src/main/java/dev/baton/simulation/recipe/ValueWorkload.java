@@ -39,7 +39,7 @@ final class ValueWorkload extends RecipeProgram {
 
     @Override
     void ready() {
-        NodeValue<Long> made = NodeValue.on(client().withTimeout(timeout()), root, NUMBER);
+        NodeValue<Long> made = NodeValue.on(impatientClient(), root, NUMBER);
         value = made;
         var unused = made.addListener(number -> recipeWorkloads.guarded(() -> {
             recipeWorkloads.reached(CoveragePoint.RECIPE_VALUE_WATCHED);

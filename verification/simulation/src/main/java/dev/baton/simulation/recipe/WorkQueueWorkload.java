@@ -212,7 +212,13 @@ final class WorkQueueWorkload extends RecipeProgram {
     }
 
     private void worked(WorkItem<byte[]> work, long item) {
-        if (item % POISON_ONE_IN == 0 && recipeWorkloads.isOpen() && !recipeWorkloads.isCalming()) {
+        if (!work.isHeld()) {
+            recipeWorkloads.noticed(this, work + " is not held");
+        }
+        if (item % POISON_ONE_IN == 0
+                && recipeWorkloads.isOpen()
+                && !recipeWorkloads.isCalming()
+                && !recipeWorkloads.workload.isRoutine()) {
             die();
             return;
         }

@@ -20,6 +20,13 @@ public enum Mode {
     APACHE,
     /** As {@link #BATON}, but some faults are never healed, and the run ends with a {@link QuorumAlonePhase}. */
     LIVENESS,
+    /**
+     * An ordinary day: only restarts, leader changes, cut connections and lost replies, each over before a lease runs
+     * out. Any failure of a recipe that reaches the application fails the run.
+     */
+    ROUTINE,
+    /** As {@link #ROUTINE}, with the servers of {@link #APACHE}. */
+    ROUTINE_APACHE,
     /** The ZAB core runs alone through a short {@link Schedule}. */
     EXPLORER;
 
@@ -44,6 +51,14 @@ public enum Mode {
         return Simulation.Result.of(context, schedule.steps(), schedule.history());
     }
 
+    boolean isRoutine() {
+        return this == ROUTINE || this == ROUTINE_APACHE;
+    }
+
+    boolean emulatesApache() {
+        return this == APACHE || this == ROUTINE_APACHE;
+    }
+
     /** Parses the name of a mode as it appears on the command line. */
     public static Mode parse(String name) {
         for (Mode mode : values()) {
@@ -56,6 +71,6 @@ public enum Mode {
 
     @Override
     public String toString() {
-        return name().toLowerCase(Locale.ROOT);
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

@@ -118,6 +118,11 @@ public record SimOptions(
     /** In one out of this many runs in Apache mode, about half of the members behave like Baton. */
     private static final int MIXED_ONE_IN = 4;
 
+    private static final int ROUTINE_TICK_MILLIS = 1_000;
+
+    /** With these ticks, the client's default session timeout of 20 seconds. */
+    private static final int ROUTINE_SESSION_TICKS = 20;
+
     /** Returns the options for this seed in {@link Mode#BATON}. */
     public static SimOptions draw(long seed) {
         return draw(seed, Mode.BATON);
@@ -125,12 +130,12 @@ public record SimOptions(
 
     /** Returns the options for this seed. */
     public static SimOptions draw(long seed, Mode mode) {
-        SimOptions options = drawEnsemble(seed, mode);
-        if (mode == Mode.BATON) {
-            return options;
-        }
+        SimOptions options = mode.isRoutine() ? drawRoutine(seed) : drawEnsemble(seed, mode);
         if (mode == Mode.LIVENESS) {
             return options.withNodes(SimOptions::forLiveness);
+        }
+        if (!mode.emulatesApache()) {
+            return options;
         }
         SeededRandom random = new SeededRandom(SeededRandom.mix(seed + 46));
         boolean mixed = random.oneIn(MIXED_ONE_IN);
@@ -138,6 +143,36 @@ public record SimOptions(
                 ? node
                 : node.withEnsemble(
                         Objects.requireNonNull(node.ensemble()).withLeaderPolicy(ApacheLeaderPolicy.INSTANCE)));
+    }
+
+    /**
+     * Draws a healthy ensemble that survives the restart of any member. As with the default settings, an election takes
+     * a small part of the session timeout.
+     */
+    private static SimOptions drawRoutine(long seed) {
+        SeededRandom random = new SeededRandom(SeededRandom.mix(seed));
+        int voters = random.of(List.of(3, 3, 3, 5));
+        int observers = random.oneIn(4) ? 1 : 0;
+        EnsembleConfig ensembleConfig = MemberPlan.ensembleConfig(voters, observers);
+        long tickNanos = ROUTINE_TICK_MILLIS * SimContext.MILLI;
+        SimOptions options = new SimOptions(
+                        ensembleConfig,
+                        nodes(random, ensembleConfig, voters + observers, ROUTINE_TICK_MILLIS),
+                        ROUTINE_TICK_MILLIS,
+                        random.between(80, 160),
+                        tickNanos / random.of(List.of(100, 200)),
+                        tickNanos / random.of(List.of(50, 100)),
+                        ROUTINE_SESSION_TICKS * ROUTINE_TICK_MILLIS,
+                        1,
+                        0,
+                        recipes(random),
+                        random.between(2, 3),
+                        tickNanos * random.between(1, 4) / 4,
+                        false,
+                        null)
+                .withNodes(node -> node.withEnsemble(
+                        Objects.requireNonNull(node.ensemble()).withCounterMax(Zxid.COUNTER_MAX - 1)));
+        return random.oneIn(LOCAL_SESSIONS_ONE_IN) ? options.withNodes(SimOptions::withLocalSessions) : options;
     }
 
     private static SimOptions drawEnsemble(long seed, Mode mode) {

@@ -1,6 +1,7 @@
 package dev.baton.simulation.run;
 
 import dev.baton.client.session.HostPort;
+import dev.baton.client.session.Receipts;
 import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.zab.log.Zxid;
@@ -154,7 +155,8 @@ public final class Simulation implements SimCluster {
                 : null;
         boolean strict = this.faults.stream().noneMatch(f -> f.kind() == FaultKind.CLOCK_FAST);
         workload = new SharedWorkload(context, historyChecker, strict, options.paceNanos());
-        if (mode == Mode.APACHE) {
+        workload.expectRoutine(mode.isRoutine());
+        if (mode.emulatesApache()) {
             workload.expectApache(this::hasDeposedApacheLeader);
         }
         historyChecker.listen(workload.locks());
@@ -206,6 +208,9 @@ public final class Simulation implements SimCluster {
                 options.tickMillis(),
                 options.fastClocks());
         long millis = options.safetyTicks() * options.tickMillis();
+        if (mode.isRoutine()) {
+            return plan.drawRoutine(millis);
+        }
         List<Fault> faults = new ArrayList<>(plan.draw(millis));
         if (mode == Mode.APACHE) {
             faults.addAll(plan.drawDeposedLeaders(millis));
@@ -326,11 +331,19 @@ public final class Simulation implements SimCluster {
     private void runAndHeal() {
         runFor(options.safetyTicks());
         injector.healAll();
+        if (mode.isRoutine()) {
+            // Let the last calls complete, because the next phase has long faults.
+            runFor(CALM_TICKS);
+            workload.expectRoutine(false);
+        }
         live();
         idle();
         leave();
         workload.finish();
         historyChecker.checkEphemerals();
+        if (mode.isRoutine()) {
+            return;
+        }
         new CatchUpPhase(options, this, members()).run();
         if (context.chance("loses disks").oneIn(LOST_DISKS_ONE_IN)) {
             new LostDiskPhase(context, options).run();
@@ -350,6 +363,10 @@ public final class Simulation implements SimCluster {
             // During a change, the fault could wipe the only member that still has the data.
             injector.allowOnly(
                     fault -> fault.kind() != FaultKind.DISK_REPLACED && (!operator.isFragile() || isHarmless(fault)));
+        } else if (mode.isRoutine()) {
+            // As in a rolling restart, the next member is stopped only after the last event is over.
+            injector.allowOnly(fault ->
+                    allServe() && (fault.kind().isOfClient() || clients.stream().allMatch(SimClient::isConnected)));
         } else if (!options.survivesReplacedDisk()) {
             injector.allowOnly(fault -> fault.kind() != FaultKind.DISK_REPLACED);
         }
@@ -467,6 +484,7 @@ public final class Simulation implements SimCluster {
     private List<String> kept() {
         return clients.subList(options.workers() + options.lockers(), clients.size()).stream()
                 .flatMap(client -> historyChecker.tree().ephemeralsOf(client.sessionId()).stream())
+                .filter(path -> !path.startsWith(Receipts.PARENT + "/"))
                 .filter(path -> workloads.stream().noneMatch(workload -> workload.canStay(path)))
                 .toList();
     }

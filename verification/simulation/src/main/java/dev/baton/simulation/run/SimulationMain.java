@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Runs the simulator from the command line.
  *
  * <pre>
- * --mode M             baton (default), apache, liveness or explorer; see {@link Mode}
+ * --mode M             baton (default), apache, liveness, routine, routine-apache or explorer; see {@link Mode}
  * --seeds N            how many seeds (100)
  * --from S             the first one (1)
  * --workers W          threads (one per core)
@@ -135,8 +135,7 @@ public final class SimulationMain {
                 .subList(0, Math.min(FAILURES_SHOWN, report.failures().size()))) {
             tell(failure, !options.containsKey("no-shrink"));
         }
-        boolean tame = !explores
-                && mode(options) != Mode.LIVENESS
+        boolean tame = (mode(options) == Mode.BATON || mode(options) == Mode.APACHE)
                 && report.seeds() >= COVERED_BY
                 && !report.coverage().missing().isEmpty();
         if (tame) {
