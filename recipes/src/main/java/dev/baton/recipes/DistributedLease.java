@@ -29,7 +29,8 @@ import java.util.List;
  * <p>The lease can be overestimated if the client is connected to an observer behind an observer master
  * ({@code observerMasterPort}) while an Apache ZooKeeper server is the leader. This client may then still consider
  * itself the holder after another has been admitted. The same can happen if an operator kills the session, deletes the
- * holder's znode or lowers the servers' {@code maxSessionTimeout}. The first two techniques are not affected.
+ * holder's znode or lowers the servers' {@code maxSessionTimeout}. A disconnected client does not
+ * notice any of this until it reconnects or its lease runs out. The first two techniques are not affected.
  *
  * <p>All methods are thread-safe, send no request and never block.
  */
@@ -44,16 +45,17 @@ public interface DistributedLease {
     List<ExclusiveHold> exclusiveHolds();
 
     /**
-     * Returns whether this client can currently prove that it is the holder. The result becomes false before the
-     * ensemble can expire the session and admit another client, except behind an Apache ZooKeeper observer master.
+     * Returns whether this client can currently prove that it is the holder. This depends on the session lease, not on
+     * the connection. The result becomes false before the ensemble can expire the session and admit another client,
+     * except behind an Apache ZooKeeper observer master.
      */
     boolean isHeld();
 
     /**
      * Throws an exception if {@link #isHeld()} is false.
      *
-     * @throws LockLostException if this client cannot prove that it is the holder. This can be temporary: after a short
-     *     disconnection, it may hold the lease again
+     * @throws LockLostException if this client cannot prove that it is the holder. This can be temporary: if the
+     *     session survives, the client renews the lease
      */
     void requireHeld();
 

@@ -21,8 +21,8 @@ public interface ExclusiveHold {
      * admitted when the call began. Unlike {@link DistributedLease#isHeld()}, this does not depend on clocks or watch
      * events. It costs as much as one write.
      *
-     * @throws dev.baton.client.error.BatonException if the ensemble does not reply within the client's operation
-     *     timeout, or if the client is closed
+     * @throws dev.baton.client.error.BatonException if the client is closed, or if the ensemble does not reply before
+     *     the lease runs out. If it had already run out, the client's operation timeout applies
      * @throws IllegalStateException if called on the client's callback thread
      */
     boolean confirm();

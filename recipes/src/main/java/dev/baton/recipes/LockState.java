@@ -13,8 +13,8 @@ public enum LockState {
     /** The client holds the lock, as far as it knows. */
     HELD,
     /**
-     * The connection is lost, or the session lease is about to expire. The client may still hold the lock, but returns
-     * to {@link #HELD} only after it has re-read its znode.
+     * The session lease is about to expire, or has expired. The lock returns to {@link #HELD} if the client renews the
+     * lease and finds its znode unchanged. A lost connection alone does not suspend a lock.
      */
     SUSPENDED,
     /** The lock has been lost, or the client must assume that it has. */

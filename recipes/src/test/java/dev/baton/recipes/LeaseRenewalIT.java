@@ -7,11 +7,13 @@ import static org.awaitility.Awaitility.await;
 import dev.baton.client.AuthInfo;
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
+import dev.baton.client.DataCodec;
 import dev.baton.client.error.OutcomeUnknownException;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.data.Acl;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
+import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.testing.FaultProxy;
 import dev.baton.testing.harness.BackEnd;
 import dev.baton.testing.harness.CapturedLog;
@@ -106,10 +108,11 @@ class LeaseRenewalIT extends RecipeSuite {
      */
     @ParameterizedTest
     @OnBackEnds(calm = true)
+    @Tag("extended")
     void suspendedLocksShareTheWritesThatConfirmThem(BackEnd kind) throws Exception {
         AtomicInteger writes = new AtomicInteger();
         FaultProxy link = link(kind);
-        BatonClient client = client(link, LONG_SESSION, (operation, at, nanos, error) -> {
+        BatonClient client = client(link, SESSION_TO_SUSPEND, (operation, at, nanos, error) -> {
             if (operation.equals(OpCode.MULTI.spec().userName())) {
                 writes.incrementAndGet();
             }
@@ -118,8 +121,7 @@ class LeaseRenewalIT extends RecipeSuite {
         for (int i = 0; i < 50; i++) {
             locks.add(Mutex.on(client, path + "/lock-" + i).acquire(LIMIT));
         }
-        cut(link, client);
-        await().atMost(LIMIT).until(() -> locks.stream().allMatch(lock -> lock.state() == LockState.SUSPENDED));
+        cutUntilLeaseEnds(link, client);
         writes.set(0);
 
         link.heal();
@@ -146,6 +148,30 @@ class LeaseRenewalIT extends RecipeSuite {
         });
         link.heal();
         assertHeld(lock);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(slow = true, simulated = false)
+    @Tag("extended")
+    void aHandlerDoesNotStartWithoutALease(BackEnd kind) throws Exception {
+        CapturedLog log = closing(new CapturedLog("dev.baton.recipes"));
+        FaultProxy link = link(kind);
+        BatonClient client = client(link, Duration.ofSeconds(8));
+        WorkQueue<String> producer = WorkQueue.on(observer(kind), path, DataCodec.utf8());
+        List<Boolean> held = new CopyOnWriteArrayList<>();
+        closing(WorkQueue.on(client, path, DataCodec.utf8()).consume(item -> held.add(item.isHeld())));
+        producer.put("first");
+        await().atMost(LIMIT).until(() -> held.size() == 1);
+
+        link.delay(FaultProxy.Direction.TO_CLIENT, Duration.ofMillis(2_500));
+        await().atMost(LIMIT).until(() -> client.remainingLease().isZero());
+        producer.put("second");
+        await().atMost(LIMIT)
+                .until(() -> held.size() == 2
+                        || log.warningsWith(path).stream().anyMatch(line -> line.contains("cannot start a handler")));
+        link.heal();
+
+        await().atMost(LIMIT).untilAsserted(() -> assertThat(held).containsExactly(true, true));
     }
 
     private static void pass(Duration time) {

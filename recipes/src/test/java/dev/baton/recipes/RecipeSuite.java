@@ -45,6 +45,9 @@ public abstract class RecipeSuite {
      */
     protected static final Duration SHORT_SESSION = Duration.ofSeconds(4);
 
+    /** The timeout for a session that a test passes to {@link #cutUntilLeaseEnds}. Such a test is also extended. */
+    protected static final Duration SESSION_TO_SUSPEND = Duration.ofSeconds(8);
+
     /** The timeout for a session that a test passes to {@link #loseSession}. It is short only in the simulator. */
     protected static final Duration SESSION_TO_LOSE =
             ServiceLoader.load(BackEnd.class).stream().findAny().isPresent() ? Duration.ofSeconds(1) : LONG_SESSION;
@@ -81,7 +84,7 @@ public abstract class RecipeSuite {
         assertHeld(lock::state, lock::isHeld);
     }
 
-    /** Asserts that the client holds the lock with a valid lease, waiting only if the connection is briefly down. */
+    /** Asserts that the client holds the lock with a valid lease, waiting only if it is briefly suspended. */
     private static void assertHeld(Supplier<LockState> state, BooleanSupplier isHeld) {
         if (!isHeld.getAsBoolean()) {
             assertThat(state.get()).isIn(LockState.HELD, LockState.SUSPENDED);
@@ -201,6 +204,21 @@ public abstract class RecipeSuite {
         link.refuse();
         link.cut();
         await("break of the connection").atMost(LIMIT).until(() -> client.state() != ConnectionState.CONNECTED);
+    }
+
+    /**
+     * Breaks the link and returns when the session lease has run out. The session survives if the link is healed within
+     * a third of its timeout.
+     */
+    protected static void cutUntilLeaseEnds(FaultProxy link, BatonClient client) {
+        // The session outlives the lease by the time between the start of the lease and the last request.
+        Duration half = client.sessionTimeout().dividedBy(2);
+        await("a short lease").atMost(LIMIT).until(() -> client.remainingLease().compareTo(half) < 0);
+        awaitAnswer(client);
+        cut(link, client);
+        await("end of the lease")
+                .atMost(LIMIT)
+                .until(() -> client.remainingLease().isZero());
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.baton.bindings.jdbc;
 
+import dev.baton.client.error.BatonException;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.internal.Arguments;
 import dev.baton.recipes.DistributedLease;
@@ -46,6 +47,7 @@ import javax.sql.DataSource;
  *
  * <p>Rows can be deleted at any time; see {@link #removeUnused}. A holder that finds no row asks the ensemble to
  * {@linkplain ExclusiveHold#confirm() confirm} its lease, so do not use the fence on the client's callback thread.
+ * If the client is disconnected, that call waits for the connection as long as the lease lasts.
  *
  * <p>The supported databases are PostgreSQL, MySQL 8, MariaDB 10.6 and H2 2.2, and later versions. Instances are
  * immutable and thread-safe.
@@ -124,8 +126,8 @@ public final class JdbcFence {
      * @throws LockLostException if the lease belongs to a former holder, or is not
      *     {@linkplain DistributedLease#isHeld() held}
      * @throws TokensRestartedException if the table contains a token that this ensemble did not issue
-     * @throws dev.baton.client.error.BatonException if the lease has to be confirmed and the ensemble does not respond,
-     *     or the thread is interrupted while waiting for it
+     * @throws BatonException if the lease has to be confirmed and the ensemble rejects the request, or the thread is
+     *     interrupted while waiting for it
      * @throws IllegalStateException if the connection is in auto-commit mode, or the lease is not
      *     {@linkplain DistributedLease#exclusiveHolds() exclusive}
      * @throws SQLException if the table is missing, or the wait times out
@@ -292,7 +294,7 @@ public final class JdbcFence {
             // A larger stored token normally means that this holder is stale. But if the ensemble confirms that it is
             // still the holder, the tokens must have restarted from a lower value. If the lease has expired, there is
             // no need to ask the ensemble.
-            RuntimeException rejection = lease.isHeld() && hold.confirm()
+            RuntimeException rejection = lease.isHeld() && confirm(lease, hold)
                     ? new TokensRestartedException(hold, stored, table)
                     : stale(hold, "the table " + table + " has the newer token " + stored);
             rejection.fillInStackTrace();
@@ -301,13 +303,24 @@ public final class JdbcFence {
         // The row was just inserted, but a later holder may have had a row that has since been deleted, so ask the
         // ensemble whether we are still the holder. The row is already locked, so anyone who acquires the lock
         // afterwards waits for this transaction.
-        if (stored == UNKNOWN && !hold.confirm()) {
+        if (stored == UNKNOWN && !confirm(lease, hold)) {
             RuntimeException rejection = stale(hold, "its znode no longer exists");
             rejection.fillInStackTrace();
             throw rejection;
         }
         if (stored < token) {
             execute(connection, "UPDATE " + table + " SET token = ?" + ROW, token, idOf(hold), nesting);
+        }
+    }
+
+    /** Asks the ensemble whether the hold still exists. While disconnected, this waits until the lease runs out. */
+    private static boolean confirm(DistributedLease lease, ExclusiveHold hold) {
+        lease.requireHeld();
+        try {
+            return hold.confirm();
+        } catch (BatonException e) {
+            lease.requireHeld();
+            throw e;
         }
     }
 

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import dev.baton.client.BatonClient;
+import dev.baton.client.ClientOptions;
 import dev.baton.client.DataCodec;
 import dev.baton.recipes.DistributedLease;
 import dev.baton.recipes.LockLostException;
@@ -42,17 +45,20 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the fence with each kind of lease. The starter's {@code FenceSuite} covers races and the other databases. */
 @Timeout(120)
@@ -71,9 +77,13 @@ class JdbcFenceTest {
 
     @BeforeAll
     static void startServer() {
+        startServerOn(0);
+    }
+
+    private static void startServerOn(int port) {
         server = BatonServer.start(ServerOptions.DEFAULT
                 .withDataDir(directory)
-                .withClientPort(0)
+                .withClientPort(port)
                 .with(OptionTable.FORCE_SYNC, false)
                 .with(OptionTable.CLIENT_PORT_ADDRESS, "127.0.0.1"));
     }
@@ -173,6 +183,51 @@ class JdbcFenceTest {
         assertThatThrownBy(() -> raise(former))
                 .isInstanceOf(LockLostException.class)
                 .hasMessageContainingAll(root, "is stale", "has the newer token", "acquire it again");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void acceptsAHolderWhileTheServerRestarts(Kind kind) throws Exception {
+        BatonClient client = connect("");
+        DistributedLease lease = acquire(kind, client);
+        raise(lease);
+        FutureTask<Void> withoutRow = new FutureTask<>(() -> {
+            raise(lease);
+            return null;
+        });
+
+        int port = server.clientPort();
+        server.close();
+        try {
+            await().atMost(PATIENCE).until(() -> !client.state().isConnected());
+            raise(lease);
+            FENCE.removeUnused(database, Duration.ZERO); // the next transaction has to ask the ensemble
+            new Thread(withoutRow).start();
+        } finally {
+            startServerOn(port);
+        }
+
+        withoutRow.get();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 60})
+    @Tag("extended")
+    void waitsForTheEnsembleUntilTheLeaseEnds(int operationTimeoutSeconds) throws Exception {
+        int port = server.clientPort();
+        try (BatonClient client = BatonClient.connect(ClientOptions.of("127.0.0.1:" + port)
+                .withSessionTimeout(Duration.ofSeconds(6))
+                .withOperationTimeout(Duration.ofSeconds(operationTimeoutSeconds)))) {
+            DistributedLease lease = acquire(Kind.MUTEX, client);
+            server.close();
+            try {
+                assertTimeout(
+                        Duration.ofSeconds(30),
+                        () -> assertThatThrownBy(() -> raise(lease)).isInstanceOf(LockLostException.class));
+            } finally {
+                startServerOn(port);
+            }
+        }
     }
 
     @Test

@@ -93,6 +93,7 @@ final class Keepalive {
     /** Records that a server has resumed the session, in reply to a handshake sent at the given time. */
     void sessionResumed(long sentNanos) {
         lease.resumed(sentNanos);
+        renewal.resumed();
     }
 
     void ping(long nowNanos, SessionOutbox out) {

@@ -70,6 +70,14 @@ final class LeaseRenewal {
         notBeforeNanos = 0;
     }
 
+    /**
+     * Makes the next renewal due immediately. The first write after a resumption restores the full lease, which the
+     * client may need soon: in a rolling restart, its new server is one of the next to go.
+     */
+    void resumed() {
+        regular = false;
+    }
+
     /** Returns when the {@link #nextRequest} is due, or {@link Keepalive#NEVER} if none is. */
     long dueNanos() {
         if (phase != Phase.IDLE) {

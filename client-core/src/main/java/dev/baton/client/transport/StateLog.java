@@ -62,7 +62,8 @@ final class StateLog {
     private void warn() {
         LOG.warn(
                 "no server has responded for {} s; requests will wait until they time out. Check the servers and"
-                        + " their addresses. state={} last event: {}",
+                        + " their addresses. If a server has a new address, the JVM keeps using the old one for"
+                        + " networkaddress.cache.ttl seconds (30 by default). state={} last event: {}",
                 waitedSeconds,
                 timeline.lastChange().change().state(),
                 timeline.lastEvent());

@@ -230,6 +230,14 @@ class LeaseTest {
     }
 
     @Test
+    void aHolderRestoresItsFullLeaseAsSoonAsItHasReconnected() {
+        run(TIMEOUT_MILLIS / 4, true, 0);
+        rig.reconnect();
+        run(50, true, 0);
+        assertThat(expiry() - rig.now).isGreaterThan(TIMEOUT * 9 / 10);
+    }
+
+    @Test
     void rejectedRenewalsAreReportedOnceAndRetriedAfterAPause() {
         run(TIMEOUT_MILLIS, false, 0);
         for (int attempt = 0; attempt < 3; attempt++) {

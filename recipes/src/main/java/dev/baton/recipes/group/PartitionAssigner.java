@@ -47,8 +47,8 @@ import org.slf4j.Logger;
  *   <li><b>Guarantee:</b> at most one member holds a partition at a time, and each holder has a larger fencing token
  *       than all previous ones. As long as there are members, every partition is assigned, and their shares differ by
  *       at most one partition.
- *   <li><b>If the connection is lost</b>, partitions stay assigned, and {@link Partition#isHeld()} returns false until
- *       the client reconnects.
+ *   <li><b>If the connection is lost</b>, partitions stay assigned, and {@link Partition#isHeld()} returns true as
+ *       long as the session lease lasts.
  *   <li><b>If the session expires, or another client deletes a mutex's znode</b>, the assigner calls
  *       {@link PartitionListener#onEnded} with {@code lost} set to true. Once the work has stopped, the member reclaims
  *       its assigned partitions.

@@ -23,9 +23,10 @@ import java.util.function.Consumer;
  * requests reached the ensemble.
  *
  * <ul>
- *   <li><b>If the connection is lost</b>, or the session lease is about to expire, {@link Leadership#isHeld()} returns
- *       false and listeners receive {@link LeaderListener#onSuspended}. After reconnecting, the client re-reads its
- *       znode. If the znode is unchanged, the same leadership resumes.
+ *   <li><b>If the connection is lost</b>, the leadership continues as long as the session lease lasts.
+ *   <li><b>If the session lease is about to expire</b>, {@link Leadership#isHeld()} returns false and listeners receive
+ *       {@link LeaderListener#onSuspended}. If the client then renews the lease and finds its znode unchanged, the same
+ *       leadership resumes.
  *   <li><b>If the session expires</b>, or another client deletes the znode, the leadership ends and the latch rejoins
  *       with a new znode.
  *   <li><b>If the client is closed</b>, the leadership ends and the latch does not rejoin.

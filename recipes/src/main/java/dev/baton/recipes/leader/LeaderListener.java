@@ -18,8 +18,8 @@ public interface LeaderListener {
     void onEnded(Leadership leadership, EndReason reason);
 
     /**
-     * Called when the client can no longer prove its leadership, because the connection was lost or the session lease
-     * is about to expire. This happens before the ensemble can expire the session and elect another leader,
+     * Called when the client can no longer prove its leadership, because the session lease is about to expire. A
+     * lost connection alone does not cause this call. It comes before the ensemble can expire the session and elect another leader,
      * {@linkplain dev.baton.recipes.DistributedLease except behind an observer master}. Stop any work that is not
      * protected by the fencing token.
      */

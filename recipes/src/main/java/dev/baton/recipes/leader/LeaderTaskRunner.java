@@ -106,8 +106,10 @@ final class LeaderTaskRunner implements LeaderListener {
             }
             Duration pause = Duration.ZERO;
             try {
-                if (!leadership.hasEnded()) {
+                if (leadership.isHeld()) {
                     task.lead(leadership);
+                } else {
+                    reason = EndReason.LEASE_EXPIRING;
                 }
             } catch (Throwable e) {
                 if (stopped && (e instanceof InterruptedException || e instanceof RequestInterruptedException)) {

@@ -47,7 +47,9 @@ final class LockFailures {
         LockState now = held.state();
         return Failures.withStackTrace(new LockLostException(
                 Failures.context("lock", ZnodePath.parent(held.path()), held.client()),
-                now == LockState.HELD ? "the session lease has expired" : now.toString()));
+                now == LockState.LOST || now == LockState.RELEASED
+                        ? now.toString()
+                        : "the session lease has run out; " + Failures.describeState(held.client())));
     }
 
     /**

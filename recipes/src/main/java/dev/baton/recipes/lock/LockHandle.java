@@ -14,9 +14,9 @@ import java.util.function.Consumer;
  * belongs to this object rather than to a thread, so any thread can use and release it. Thread-safe.
  *
  * <ul>
- *   <li><b>Suspension.</b> When the connection is lost, or the session lease is about to expire, the state becomes
- *       {@link LockState#SUSPENDED}. After reconnecting, the client re-reads the lock's znode. If the znode is
- *       unchanged, the lock is held again, with the same token.
+ *   <li><b>Suspension.</b> The lock stays held without a connection as long as the session lease lasts. When the
+ *       lease is about to expire, the state becomes {@link LockState#SUSPENDED}. If the client then renews the lease
+ *       and finds its znode unchanged, the lock is held again, with the same token.
  *   <li><b>Loss.</b> {@link LockState#LOST} is final, and {@link #lost()} completes with the reason.
  *   <li><b>Release.</b> The client no longer holds the lock once {@link #release()} returns. It deletes the znode in
  *       the background, retrying after each reconnection. If the session expires first, the znode disappears with it.
@@ -41,7 +41,7 @@ public interface LockHandle extends FencedLease, AutoCloseable {
     /** Returns the id of the session that owns the znode. The lock is lost when that session expires or is closed. */
     long sessionId();
 
-    /** Returns the last known state. Unlike this method, {@link #isHeld()} also checks the session lease. */
+    /** Returns the current state. Sends no request. */
     LockState state();
 
     /**
@@ -84,7 +84,7 @@ public interface LockHandle extends FencedLease, AutoCloseable {
      *
      * @return the task's result
      * @throws E if the task throws it, and has not been cancelled
-     * @throws LockLostException if the client cancelled the task, or could not start it in time. The cause is the
+     * @throws LockLostException if the client cancelled the task, or the lock is not held. The cause is the
      *     exception that the task threw
      * @throws InterruptedException if another thread interrupts this one
      */

@@ -70,6 +70,9 @@ abstract class TaskContext implements DistributedLease {
         try {
             handle.delayCloseUntil(returned);
             watchdog.check();
+            if (!handle.isHeld()) {
+                cancel("the lock is not held");
+            }
             if (isCancelled()) {
                 end();
                 throwIfCancelled(null);

@@ -143,7 +143,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
 
     @Override
     public List<ExclusiveHold> exclusiveHolds() {
-        return List.of(new ZnodeHold(client, path, claim.holderPath(), claim.token()));
+        return List.of(new ZnodeHold(client, path, claim.holderPath(), claim.token(), claim.session()));
     }
 
     /**
@@ -156,6 +156,11 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
     @Override
     public boolean isHeld() {
         return !ended.get() && lease.isProven();
+    }
+
+    /** Returns whether enough of the lease remains to start a handler. */
+    boolean hasLeaseForHandler() {
+        return lease.isSufficient();
     }
 
     @Override

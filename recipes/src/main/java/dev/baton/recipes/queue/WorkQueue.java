@@ -146,9 +146,9 @@ public final class WorkQueue<T> implements AutoCloseable {
      *
      * <p>The consumer acknowledges an item when the handler returns. If the handler throws an exception, the consumer
      * logs a warning and {@linkplain WorkItem#fail fails} the item, which is retried after a backoff or becomes a dead
-     * letter. The consumer survives disconnections and session expiry. If the session expires during {@code handle},
-     * another consumer can get the same item immediately, so call {@link WorkItem#requireHeld()} before steps that must
-     * not happen twice.
+     * letter. The consumer survives disconnections and session expiry, and starts a handler only on an item that is
+     * held. If the session expires during {@code handle}, another consumer can get the same item immediately, so call
+     * {@link WorkItem#requireHeld()} before steps that must not happen twice.
      *
      * @param concurrency the number of items to process concurrently, each on its own daemon thread; at most 10,000
      * @throws IllegalStateException if this queue object is closed

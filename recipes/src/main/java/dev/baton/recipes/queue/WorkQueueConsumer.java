@@ -29,6 +29,7 @@ import org.slf4j.Logger;
 public final class WorkQueueConsumer implements AutoCloseable {
     private static final Logger LOG = SafeLogger.of(WorkQueueConsumer.class);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
+    private static final long LEASE_CHECK_MILLIS = 20;
     private static final Duration FOREVER = Duration.ofDays(10_000);
 
     private final WorkQueue<?> queue;
@@ -130,10 +131,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
         } finally {
             takes.remove(take);
         }
-        // Clear any stale interrupt before checking isClosed(). A later interrupt comes from close(), and must reach
-        // the handler.
-        Thread.interrupted();
-        if (isClosed()) {
+        if (!awaitLease(item)) {
             release(item);
             return;
         }
@@ -148,6 +146,36 @@ public final class WorkQueueConsumer implements AutoCloseable {
             activeItems.remove(item);
         }
         acknowledge(item);
+    }
+
+    /**
+     * Waits until the item's lease is long enough to start a handler. Returns false if the session is lost or the
+     * consumer is closed first.
+     */
+    private boolean awaitLease(WorkItem<?> item) {
+        long warnAtNanos = System.nanoTime() + client.sessionTimeout().toNanos();
+        while (true) {
+            // Clear any stale interrupt before checking isClosed(). A later interrupt comes from close(), and must
+            // reach the handler.
+            Thread.interrupted();
+            if (isClosed()
+                    || client.sessionId() != item.session()
+                    || client.state().isFinal()) {
+                return false;
+            }
+            if (item.hasLeaseForHandler()) {
+                return true;
+            }
+            if (System.nanoTime() - warnAtNanos > 0) {
+                takeFailures.warn("cannot start a handler, because writes are too slow to renew the session lease;"
+                        + " reduce the load or raise the session timeout");
+            }
+            try {
+                boolean unused = closed.await(LEASE_CHECK_MILLIS, TimeUnit.MILLISECONDS);
+            } catch (InterruptedException e) {
+                // the next round checks whether the interrupt came from close()
+            }
+        }
     }
 
     /**

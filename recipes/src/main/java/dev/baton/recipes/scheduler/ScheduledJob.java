@@ -14,6 +14,7 @@ import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.client.internal.recipe.RecipeContext.Timer;
 import dev.baton.recipes.LockLostException;
+import dev.baton.recipes.LockState;
 import dev.baton.recipes.internal.node.ClockCheck;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.NodeWatch;
@@ -36,6 +37,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -639,6 +641,9 @@ public final class ScheduledJob implements AutoCloseable {
         JobOutcome outcome = JobOutcome.FAILED;
         String message = "the task failed with an error";
         try {
+            if (held.state() == LockState.SUSPENDED) {
+                awaitEndOfSuspension(held);
+            }
             held.run(context -> {
                 task.run(new JobContext(run, context, () -> cancelled));
                 return true;
@@ -663,6 +668,21 @@ public final class ScheduledJob implements AutoCloseable {
                 worker = null;
                 machine.ran(how, why, nowMillis());
             });
+        }
+    }
+
+    /** Waits while the lock is suspended. The run is already recorded, so no instance would make up for it. */
+    private static void awaitEndOfSuspension(LockHandle held) throws InterruptedException {
+        CountDownLatch over = new CountDownLatch(1);
+        ListenerRegistration states = held.addListener(state -> {
+            if (state != LockState.SUSPENDED) {
+                over.countDown();
+            }
+        });
+        try {
+            over.await();
+        } finally {
+            states.close();
         }
     }
 

@@ -239,12 +239,10 @@ class LeadershipIT extends RecipeSuite {
     @OnBackEnds
     void recoversWhenTheParentIsDeletedWhileDisconnected(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
-        LeaderLatch latch =
-                latch(client(link, LONG_SESSION), LeaderOptions.of("one")).start();
+        BatonClient client = client(link, LONG_SESSION);
+        LeaderLatch latch = latch(client, LeaderOptions.of("one")).start();
         Leadership leadership = get(latch.elected());
-        link.refuse();
-        link.cut();
-        await().atMost(LIMIT).until(() -> !leadership.isHeld());
+        cut(link, client);
         get(observer(kind).deleteAsync(leadership.participantPath()));
         get(observer(kind).deleteAsync(path).exceptionally(reapedAlready -> null));
         link.heal();
@@ -254,15 +252,35 @@ class LeadershipIT extends RecipeSuite {
     }
 
     @ParameterizedTest
-    @OnBackEnds
-    void aBrokenConnectionOnlySuspendsTheLeadership(BackEnd kind) throws Exception {
+    @OnBackEnds(calm = true)
+    void aLeaderDoesNotNoticeABrokenConnection(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
+        BatonClient client = client(link, LONG_SESSION);
         Diary diary = new Diary();
-        LeaderLatch latch = latch(client(link, LONG_SESSION), LeaderOptions.of("one"));
+        LeaderLatch latch = latch(client, LeaderOptions.of("one"));
         latch.addListener(diary);
         Leadership leadership = get(latch.start().elected());
-        link.refuse();
-        link.cut();
+
+        cut(link, client);
+        assertThat(latch.isLeader()).isTrue();
+        link.heal();
+        awaitAnswer(client);
+
+        leadership.requireHeld();
+        assertThat(diary.entries()).containsExactly("elected");
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    @Tag("extended")
+    void theEndOfTheLeaseOnlySuspendsTheLeadership(BackEnd kind) throws Exception {
+        FaultProxy link = link(kind);
+        BatonClient client = client(link, SESSION_TO_SUSPEND);
+        Diary diary = new Diary();
+        LeaderLatch latch = latch(client, LeaderOptions.of("one"));
+        latch.addListener(diary);
+        Leadership leadership = get(latch.start().elected());
+        cutUntilLeaseEnds(link, client);
         await().atMost(LIMIT).until(() -> diary.entries().contains("suspended"));
         assertThat(latch.isLeader()).isFalse();
         assertThat(leadership.ended()).isNotDone();
@@ -271,7 +289,7 @@ class LeadershipIT extends RecipeSuite {
         assertThat(latch.leadership()).contains(leadership);
         await().atMost(LIMIT)
                 .untilAsserted(() -> assertThat(diary.entries()).startsWith("elected", "suspended", "resumed"));
-        // Ignore repeated calls: background faults in the ensemble can cause further suspensions.
+        // Ignore repeated calls: a slow host can cause further suspensions.
         assertThat(diary.entries().stream().distinct()).containsExactly("elected", "suspended", "resumed");
         assertThat(diary.entries()).containsOnlyOnce("elected");
     }

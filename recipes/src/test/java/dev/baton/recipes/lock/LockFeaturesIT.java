@@ -470,11 +470,10 @@ class LockFeaturesIT extends RecipeSuite {
         FaultProxy link = link(kind);
         BatonClient client = client(link, LONG_SESSION);
         boolean held = Mutex.on(client, path).withLock(LIMIT, context -> {
-            link.refuse();
-            link.cut();
-            await().atMost(LIMIT).until(() -> !context.isHeld());
+            cut(link, client);
+            context.requireHeld();
             link.heal();
-            await().atMost(LIMIT).until(context::isHeld);
+            awaitAnswer(client);
             return !context.isCancelled();
         });
         assertThat(held).isTrue();

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.LockLostException;
-import dev.baton.recipes.LockState;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.RecipeSuite;
 import dev.baton.testing.FaultProxy;
@@ -20,7 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /**
@@ -131,15 +130,15 @@ class LockSafetyIT extends RecipeSuite {
 
     /** The process has no valid lease on the lock, so the next member must acquire it from the ensemble. */
     @ParameterizedTest
-    @OnBackEnds
+    @OnBackEnds(calm = true)
+    @Tag("extended")
     void aCohortDoesNotPassOnASuspendedLock(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
-        BatonClient client = client(link, LONG_SESSION);
-        CohortLock cohort = CohortLock.of(Mutex.on(client, path), 1_000);
+        BatonClient client = client(link, SESSION_TO_SUSPEND);
+        CohortLock cohort = CohortLock.of(Mutex.on(client, path), 1_000, LIMIT);
         LockHandle first = cohort.acquire(LIMIT);
         CompletableFuture<Boolean> heldWhenGiven = cohort.acquireAsync(LIMIT).thenApply(LockHandle::isHeld);
-        cut(link, client);
-        Awaitility.await().atMost(LIMIT).until(() -> first.state() == LockState.SUSPENDED);
+        cutUntilLeaseEnds(link, client);
         first.release();
         link.heal();
         assertThat(get(heldWhenGiven)).isTrue();

@@ -97,9 +97,7 @@ class MutexIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void callbacksOfALockDoNotRunOnTheEventLoop(BackEnd kind) throws Exception {
-        FaultProxy link = link(kind);
-        BatonClient client = client(link, LONG_SESSION);
-        Mutex mutex = Mutex.on(client, path);
+        Mutex mutex = Mutex.on(client(kind), path);
         LockHandle first = mutex.acquire(LIMIT);
         List<String> threads = new CopyOnWriteArrayList<>();
         CompletableFuture<LockHandle> waiting = mutex.acquireAsync(LIMIT);
@@ -112,16 +110,12 @@ class MutexIT extends RecipeSuite {
         LockHandle second = get(waiting);
         second.addListener(state -> threads.add(name(state.toString())));
         second.lost().thenRun(() -> threads.add(name("lost")));
-        cut(link, client);
-        await().atMost(LIMIT).until(() -> second.state() == LockState.SUSPENDED);
-        link.heal();
-        await().atMost(LIMIT).until(second::isHeld);
         get(observer(kind).deleteAsync(second.participantPath()));
         await().atMost(LIMIT).until(() -> threads.stream().anyMatch(name -> name.startsWith("lost")));
         assertThat(threads)
-                .hasSizeGreaterThanOrEqualTo(6)
+                .hasSizeGreaterThanOrEqualTo(5)
                 .noneMatch(name -> name.contains("loop"))
-                .anyMatch(name -> name.startsWith("SUSPENDED"))
+                .anyMatch(name -> name.startsWith("HELD"))
                 .anyMatch(name -> name.startsWith("LOST"));
     }
 
@@ -200,13 +194,32 @@ class MutexIT extends RecipeSuite {
     }
 
     @ParameterizedTest
-    @OnBackEnds
-    void isSuspendedWhileDisconnectedAndHeldAgainAfterwards(BackEnd kind) throws Exception {
+    @OnBackEnds(calm = true)
+    void staysHeldWhileDisconnectedAndNoticesADeletionAfterwards(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
-        LockHandle held = Mutex.on(client(link, LONG_SESSION), path).acquire(LIMIT);
-        link.refuse();
-        link.cut();
-        await().atMost(LIMIT).until(() -> held.state() == LockState.SUSPENDED);
+        BatonClient client = client(link, LONG_SESSION);
+        LockHandle held = Mutex.on(client, path).acquire(LIMIT);
+        List<LockState> states = new CopyOnWriteArrayList<>();
+        held.addListener(states::add);
+
+        cut(link, client);
+        observer(kind).delete(held.participantPath());
+        held.requireHeld();
+        link.heal();
+
+        assertThat(get(held.lost())).isEqualTo(LostReason.NODE_DELETED);
+        await().atMost(LIMIT).untilAsserted(() -> assertThat(states).containsExactly(LockState.HELD, LockState.LOST));
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    @Tag("extended")
+    void isSuspendedWithoutALeaseAndHeldAgainAfterwards(BackEnd kind) throws Exception {
+        FaultProxy link = link(kind);
+        BatonClient client = client(link, SESSION_TO_SUSPEND);
+        LockHandle held = Mutex.on(client, path).acquire(LIMIT);
+        cutUntilLeaseEnds(link, client);
+        assertThat(held.state()).isEqualTo(LockState.SUSPENDED);
         assertThat(held.isHeld()).isFalse();
         assertThatThrownBy(held::requireHeld)
                 .isInstanceOf(LockLostException.class)

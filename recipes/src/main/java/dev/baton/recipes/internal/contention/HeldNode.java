@@ -1,7 +1,6 @@
 package dev.baton.recipes.internal.contention;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
@@ -73,7 +72,7 @@ public final class HeldNode {
             throw new IllegalStateException("cannot fence " + path + ": it is a read lock or a semaphore permit, whose"
                     + " holders run at the same time with different tokens. Use a mutex or the write lock");
         }
-        return new ZnodeHold(client, ZnodePath.parent(path), path, fencingToken);
+        return new ZnodeHold(client, ZnodePath.parent(path), path, fencingToken, sessionId);
     }
 
     /** Returns the path of the znode. */
@@ -99,12 +98,12 @@ public final class HeldNode {
     /** Returns the state. A znode whose lease has expired is suspended, even if the event loop has not noticed yet. */
     public LockState state() {
         LockState now = state;
-        return now == LockState.HELD && lease.remainingNanos() <= 0 ? LockState.SUSPENDED : now;
+        return now == LockState.HELD && !lease.isProven() ? LockState.SUSPENDED : now;
     }
 
     /** Returns whether the client can currently prove that it holds the znode. Sends no request. */
     public boolean isProven() {
-        return state == LockState.HELD && lease.isProven();
+        return state() == LockState.HELD;
     }
 
     /** Returns the remaining session lease, or 0 if the znode has been lost or released. */
@@ -226,12 +225,7 @@ public final class HeldNode {
 
     /** Returns whether the session lease is sufficient to admit the participant, or to end its suspension. */
     boolean hasLeaseForAdmission() {
-        return client.state() == ConnectionState.CONNECTED
-                && isSufficient(lease.remainingNanos(), client.sessionTimeout().toNanos());
-    }
-
-    static boolean isSufficient(long leaseNanos, long sessionTimeoutNanos) {
-        return leaseNanos >= sessionTimeoutNanos / 6;
+        return lease.isSufficient();
     }
 
     /** Returns whether the participant must be suspended because its session lease is about to expire. */

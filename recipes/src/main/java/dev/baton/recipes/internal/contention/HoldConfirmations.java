@@ -117,7 +117,7 @@ final class HoldConfirmations {
     }
 
     private boolean hasLease() {
-        return HeldNode.isSufficient(context.leaseExpiryNanos() - System.nanoTime(), timeoutNanos());
+        return SessionLease.isSufficient(context.leaseExpiryNanos() - System.nanoTime(), timeoutNanos());
     }
 
     private long timeoutNanos() {

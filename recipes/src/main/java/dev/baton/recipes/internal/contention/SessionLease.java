@@ -1,7 +1,6 @@
 package dev.baton.recipes.internal.contention;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.event.ConnectionState;
 import dev.baton.client.internal.recipe.RecipeContext;
 
 /**
@@ -27,9 +26,18 @@ public final class SessionLease {
         return Math.max(1, client.sessionTimeout().toNanos() / RENEWALS_PER_TIMEOUT);
     }
 
-    /** Returns whether the client can currently prove that the session is alive. Sends no request. */
+    /** Returns whether the client can prove that the session is alive, which needs no connection. */
     public boolean isProven() {
-        return client.state() == ConnectionState.CONNECTED && remainingNanos() > 0;
+        return remainingNanos() > 0;
+    }
+
+    /** Returns whether enough of the lease remains to start or resume work. */
+    public boolean isSufficient() {
+        return isSufficient(remainingNanos(), client.sessionTimeout().toNanos());
+    }
+
+    static boolean isSufficient(long leaseNanos, long sessionTimeoutNanos) {
+        return leaseNanos >= sessionTimeoutNanos / 6;
     }
 
     /** Returns how long the session is guaranteed to stay alive, or 0 if there is no guarantee. */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * disappear with its session.
  *
  * <pre>
- *   CREATING --created--> RANKING --first--> HOLDING --down, lease ends--> SUSPENDED --seen again--> HOLDING
+ *   CREATING --created--> RANKING --first--> HOLDING ----lease ends-----> SUSPENDED --seen again--> HOLDING
  *    |  ^  \                ^  \                 \                            \
  *    |  |   outcome         |   others before    release                      gone, replaced, session lost --> DONE
  *    |  |   unknown         |   v                  v
@@ -30,7 +30,9 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>Session.</b> A znode counts only if the current session owns it. A waiter that loses its session or its
  *       znode creates a new znode, with a new id, at the back of the queue. A holder loses its admission.
  *   <li><b>Reconnection.</b> The machine ignores its earlier watches, and re-reads its znode and its predecessor. A
- *       holder stays suspended until a read after a sync shows its znode with the same creation zxid and owner.
+ *       holder keeps holding meanwhile, because its lease does not depend on the connection.
+ *   <li><b>Suspension.</b> A holder whose lease is about to run out is suspended, until a read after a sync shows its
+ *       znode with the same creation zxid and owner.
  *   <li><b>Admission without a listing.</b> The machine also watches its second predecessor. When that is deleted, it
  *       lists the children in advance, so it already knows that it is next when its predecessor leaves.
  *   <li><b>Watching its own znode.</b> The machine sets this watch only after {@link #ownWatchDue}, so short
@@ -185,7 +187,9 @@ public final class ContentionMachine implements SessionEvents {
     /** Reports that the session lease is about to expire, so that a holder must confirm its znode. */
     public void leaseExpiring() {
         if (phase == Phase.HOLDING) {
-            suspend();
+            phase = Phase.SUSPENDED;
+            dropWatches();
+            commands.suspended();
             proceed();
         }
     }
@@ -231,13 +235,15 @@ public final class ContentionMachine implements SessionEvents {
             case IDLE, CREATING, CREATING_PARENTS, RESOLVING_CREATE, VERIFYING_NODE, REMOVING, DONE -> {
                 // Nothing to do: the pending request will still complete and report its outcome.
             }
-            case RANKING -> ownTicket = NONE;
-            case WAITING, SUSPENDED -> {
+            case RANKING -> {
+                ownTicket = NONE;
+                watchesOwnNode = true;
+            }
+            case WAITING, HOLDING, SUSPENDED -> {
                 dropWatches();
                 stalled = true;
                 watchesOwnNode = true; // another client may delete our znode while we are disconnected
             }
-            case HOLDING -> suspend();
         }
     }
 
@@ -671,13 +677,8 @@ public final class ContentionMachine implements SessionEvents {
         phase = Phase.HOLDING;
         listTicket = NONE;
         commands.admitted(own.knownName(), own.czxid(), own.owner());
-        if (connected) {
-            proceed();
-            reportRevocation();
-        } else {
-            // The admitting reply was processed after the connection was lost, so the holder starts out suspended.
-            suspend();
-        }
+        proceed();
+        reportRevocation();
     }
 
     /** Reports a revocation request once, and only while the participant holds its znode. */
@@ -686,13 +687,6 @@ public final class ContentionMachine implements SessionEvents {
             revocationReported = true;
             commands.revocationRequested();
         }
-    }
-
-    private void suspend() {
-        phase = Phase.SUSPENDED;
-        dropWatches();
-        stalled = true;
-        commands.suspended();
     }
 
     private void onOwnNodeGone(LostReason reason) {

@@ -229,7 +229,7 @@ class ContentionMachineTest {
     @Test
     void aReleaseOutlastsBrokenConnections() {
         hold();
-        assertThat(tell(new SessionDown())).containsExactly(new HoldSuspended());
+        tell(new SessionDown());
         assertThat(tell(new Abandon(NotAdmittedReason.CANCELLED))).isEmpty();
         assertThat(tell(new SessionUp(SESSION))).containsExactly(new RemoveNode(4, OWN));
         tell(new SessionDown());
@@ -249,9 +249,28 @@ class ContentionMachineTest {
     }
 
     @Test
+    void aHolderKeepsHoldingWithoutAConnectionAndThenRereadsItsNode() {
+        hold();
+        assertThat(tell(new SessionDown())).isEmpty();
+        assertThat(tell(new SessionUp(SESSION))).containsExactly(new WatchNode(4, OWN, false));
+        assertThat(tell(new NodeMissing(4))).containsExactly(new HoldLost(LostReason.NODE_DELETED), new Finished());
+    }
+
+    @Test
+    void aParticipantAdmittedWithoutAConnectionRereadsItsNode() {
+        tell(new SessionUp(SESSION));
+        tell(new Start());
+        tell(new Created(1, OWN, 33, SESSION));
+        tell(new SessionDown());
+        assertThat(tell(new Listed(2, List.of(OWN)))).containsExactly(new Admitted(OWN, 33, SESSION));
+        assertThat(tell(new SessionUp(SESSION))).containsExactly(new WatchNode(3, OWN, false));
+    }
+
+    @Test
     void suspendedIsHeldAgainOnlyAfterTheSameNodeWasSeen() {
         hold();
-        assertThat(tell(new SessionDown())).containsExactly(new HoldSuspended());
+        tell(new SessionDown());
+        assertThat(tell(new LeaseExpiring())).containsExactly(new HoldSuspended());
         assertThat(tell(new NodeSeen(3, 33, SESSION))).isEmpty();
         assertThat(tell(new SessionUp(SESSION))).containsExactly(new WatchNode(4, OWN, true));
         assertThat(tell(new NodeSeen(4, 33, SESSION))).containsExactly(new HoldResumed());

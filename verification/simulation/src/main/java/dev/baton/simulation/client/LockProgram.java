@@ -227,7 +227,7 @@ public final class LockProgram implements Program {
         if (handedOver || hold != Hold.HELD) {
             return;
         }
-        if (!client.isConnected() || remainingNanos() < client.timeoutNanos() / TICKS) {
+        if (remainingNanos() < client.timeoutNanos() / TICKS) {
             inbox.add(ContentionMachine::leaseExpiring);
             return;
         }
@@ -266,7 +266,7 @@ public final class LockProgram implements Program {
 
     /** Returns whether this client can prove, by its own clock alone, that it holds the lock now. */
     boolean isProven() {
-        return hold == Hold.HELD && client.isConnected() && remainingNanos() > 0;
+        return hold == Hold.HELD && remainingNanos() > 0;
     }
 
     private long remainingNanos() {

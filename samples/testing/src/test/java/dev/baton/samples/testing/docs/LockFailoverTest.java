@@ -1,7 +1,5 @@
 package dev.baton.samples.testing.docs;
 
-import static org.awaitility.Awaitility.await;
-
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
@@ -14,11 +12,11 @@ import org.junit.jupiter.api.Test;
 @BatonTest(members = 3)
 class LockFailoverTest {
     @Test
-    void theLockIsHeldAgainAfterTheFailover(BatonClient client, TestEnsemble servers) throws InterruptedException {
+    void theLockStaysHeldDuringTheFailover(BatonClient client, TestEnsemble servers) throws InterruptedException {
         LockHandle lock = Mutex.on(client, "/locks/ledger").acquire(Duration.ofSeconds(30));
         servers.leader().kill();
         servers.awaitServing(); // the others have a new leader
-        await().atMost(Duration.ofSeconds(30)).until(lock::isHeld); // the client has reconnected and checked the lock
+        lock.requireHeld();
         lock.release();
     }
 }
