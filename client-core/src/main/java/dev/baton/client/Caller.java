@@ -8,6 +8,6 @@ enum Caller {
     /** A user thread that blocks for the result, or a multi-request operation. Futures complete on the event loop. */
     WAITING_USER,
 
-    /** A cache or a recipe. Futures complete on the event loop, and requests have their own in-flight limit. */
+    /** A cache or a recipe. Futures complete on the event loop, and the in-flight limit does not apply. */
     LIBRARY
 }

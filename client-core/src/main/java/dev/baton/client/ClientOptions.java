@@ -112,8 +112,8 @@ public final class ClientOptions {
 
     /**
      * Sets the maximum number of requests in flight, that is, awaiting a reply. The default is 8192. Requests from
-     * recipes and caches are counted separately. A value above the default raises their limit too, but a lower value
-     * does not reduce it, because they send requests in bursts.
+     * recipes and caches do not count toward it. Instead, a new call to a recipe waits, up to its timeout, while they
+     * have 1,024 requests in flight.
      */
     public ClientOptions withMaxInFlight(int maxInFlight) {
         Arguments.between("maxInFlight", maxInFlight, 1, 1 << 20);

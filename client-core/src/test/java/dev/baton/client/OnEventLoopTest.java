@@ -4,15 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.baton.client.error.ClientClosedException;
+import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.error.OverloadedException;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.data.AddWatchMode;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -171,24 +176,46 @@ class OnEventLoopTest {
     }
 
     @Test
-    void callsNeverWaitForRoom() {
+    void newCallsWaitForRoomInOrderButRequestsAndCleanupDoNot() {
         try (FakeServer server = new FakeServer(patient);
-                BatonClient client = BatonClient.connect(
-                        options(server).withMaxInFlight(1).withOverloadPolicy(OverloadPolicy.AWAIT))) {
-            CompletableFuture<NodeData> first =
-                    RecipeContext.of(client).client().getDataAsync("/x");
-            // The in-flight limit for recipes is never below the default, so it takes that many requests to reach it.
-            for (int sent = 1; sent < ClientOptions.DEFAULT.maxInFlight(); sent++) {
-                var unused = RecipeContext.of(client).client().getDataAsync("/x");
+                BatonClient client = BatonClient.connect(options(server).withMaxInFlight(1))) {
+            RecipeContext context = RecipeContext.of(client);
+            List<CompletableFuture<?>> results = new ArrayList<>();
+            for (int i = 0; i < 10_000; i++) {
+                results.add(context.client().getDataAsync("/x"));
             }
-            long start = System.nanoTime();
-            CompletableFuture<NodeData> second =
-                    RecipeContext.of(client).client().getDataAsync("/y");
-            assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(SECONDS_30.dividedBy(2));
-            assertThatThrownBy(second::join).hasCauseInstanceOf(OverloadedException.class);
+            List<String> started = new CopyOnWriteArrayList<>();
+            Function<String, Supplier<CompletableFuture<Boolean>>> work =
+                    name -> () -> CompletableFuture.completedFuture(started.add(name));
+
+            results.add(context.call(work.apply("first")));
+            context.call(work.apply("cancelled")).cancel(false);
+            results.add(context.call(work.apply("second")));
+            context.callNow(work.apply("release")).join();
+            CompletableFuture<Boolean> impatient =
+                    RecipeContext.of(client.withTimeout(Duration.ofMillis(1))).call(work.apply("impatient"));
+            assertThatThrownBy(impatient::join)
+                    .cause()
+                    .isInstanceOfSatisfying(
+                            DeadlineExceededException.class,
+                            late -> assertThat(late.sent()).isFalse());
+
             asked.complete(null);
-            first.join();
+            results.forEach(CompletableFuture::join);
+            assertThat(started).containsExactly("release", "first", "second");
         }
+    }
+
+    @Test
+    void closingTheClientFailsTheCallsThatWaitForRoom() {
+        BatonClient client = BatonClient.connect("127.0.0.1:1");
+        RecipeContext context = RecipeContext.of(client);
+        List<CompletableFuture<NodeData>> calls = new ArrayList<>();
+        for (int i = 0; i < 4_000; i++) {
+            calls.add(context.call(view -> view.getDataAsync("/x")));
+        }
+        client.close();
+        calls.forEach(call -> assertThatThrownBy(call::join).hasCauseInstanceOf(ClientClosedException.class));
     }
 
     private static String threadKind() {

@@ -15,6 +15,7 @@ import dev.baton.client.event.Watcher;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.ExponentialBackoff;
 import dev.baton.client.internal.FailureLog;
+import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.client.stream.Freshness;
@@ -337,7 +338,10 @@ public final class NearCache implements AutoCloseable {
     private record ClientSource(RecipeContext context) implements Source {
         @Override
         public CompletableFuture<NodeData> getDataAsync(String path) {
-            return context.client().getDataAsync(path);
+            CompletableFuture<NodeData> read = new CompletableFuture<>();
+            context.execute(() ->
+                    Futures.forward(context.whenRoom(() -> context.client().getDataAsync(path)), read));
+            return read;
         }
 
         @Override

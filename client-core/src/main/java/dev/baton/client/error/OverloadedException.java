@@ -2,7 +2,10 @@ package dev.baton.client.error;
 
 import java.io.Serial;
 
-/** Thrown when the client already has the maximum number of requests in flight. The request was not sent. */
+/**
+ * Thrown when the client already has the maximum number of requests in flight, or of recipe calls waiting to start.
+ * Nothing was sent.
+ */
 public final class OverloadedException extends BatonException {
     @Serial
     private static final long serialVersionUID = 1L;
@@ -15,6 +18,11 @@ public final class OverloadedException extends BatonException {
                 context,
                 Applied.NO,
                 null);
+    }
+
+    /** Creates an exception for a recipe call. */
+    public OverloadedException(ErrorContext context, String message) {
+        super(context + ": " + message, context, Applied.NO, null);
     }
 
     @Override

@@ -29,8 +29,8 @@ public interface Completion {
     }
 
     /**
-     * Returns whether a cache or a recipe made the request. Such requests have their own in-flight limit and never wait
-     * for capacity. The value never changes.
+     * Returns whether a cache or a recipe made the request. Such requests are never rejected, and do not count
+     * toward the application's in-flight limit. The value never changes.
      */
     default boolean isLibraryRequest() {
         return false;

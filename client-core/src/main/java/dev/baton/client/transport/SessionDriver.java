@@ -43,12 +43,6 @@ import org.slf4j.Logger;
  * outputs.
  */
 public final class SessionDriver {
-    /**
-     * The lowest allowed in-flight limit for recipes and caches. They send groups of up to hundreds of requests and
-     * retry each group as a whole, so they would retry forever if the limit were smaller than a group.
-     */
-    private static final int LIBRARY_LIMIT_MIN = 8_192;
-
     private static final Logger LOG = SafeLogger.of(SessionDriver.class);
     private static final long NO_TURN = -1;
 
@@ -69,8 +63,8 @@ public final class SessionDriver {
     private final SessionMachine machine;
     private final SessionOutbox outbox = new SessionOutbox();
     private final Semaphore permits;
-    /** A separate in-flight limit for caches and recipes, so that slow user callbacks cannot starve them. */
-    private final Semaphore libraryPermits;
+    /** Limits caches and recipes separately, so that slow user callbacks cannot starve them. */
+    private final CallAdmission admission = new CallAdmission();
 
     private final StateListeners stateListeners = new StateListeners();
     private final StateListeners loopStateListeners = new StateListeners();
@@ -122,7 +116,6 @@ public final class SessionDriver {
         timeoutNanos = machine.timeoutNanos();
         leaseExpiryNanos = baseNanos;
         permits = new Semaphore(config.maxInFlight());
-        libraryPermits = new Semaphore(libraryLimit());
         callbackExecutor = new SerialCallbackExecutor(
                 config.callbackExecutor(),
                 application.workers(),
@@ -161,11 +154,15 @@ public final class SessionDriver {
         return System.nanoTime() - baseNanos;
     }
 
-    /** Submits an operation. It fails if too many are in flight (see {@code awaitCredit}) or the client is closed. */
+    /**
+     * Submits an operation. It fails if the client is closed, or if it is the application's and too many of those are
+     * in flight (see {@code awaitCredit}).
+     */
     public void submit(Operation operation) {
-        if (!acquirePermit(operation)) {
-            int maxInFlight = completion(operation).isLibraryRequest() ? libraryLimit() : config.maxInFlight();
-            completion(operation).fail(new OverloadedException(context(operation), maxInFlight));
+        if (completion(operation).isLibraryRequest()) {
+            admission.requestStarted();
+        } else if (!acquirePermit(operation)) {
+            completion(operation).fail(new OverloadedException(context(operation), config.maxInFlight()));
             return;
         }
         if (!tasks.isCurrent()) {
@@ -293,6 +290,10 @@ public final class SessionDriver {
         return application;
     }
 
+    public CallAdmission admission() {
+        return admission;
+    }
+
     public Timeline timeline() {
         return timeline;
     }
@@ -305,11 +306,11 @@ public final class SessionDriver {
     // ---- on callers' threads ----
 
     private boolean acquirePermit(Operation operation) {
-        if (permitsFor(operation).tryAcquire()) {
+        if (permits.tryAcquire()) {
             return true;
         }
         // Permits are released on the callback thread and the event loop, so neither may wait for one.
-        if (!config.awaitCredit() || isCallbackThread() || completion(operation).isLibraryRequest()) {
+        if (!config.awaitCredit() || isCallbackThread()) {
             return false;
         }
         try {
@@ -320,12 +321,12 @@ public final class SessionDriver {
         }
     }
 
-    private int libraryLimit() {
-        return Math.max(config.maxInFlight(), LIBRARY_LIMIT_MIN);
-    }
-
-    private Semaphore permitsFor(Operation operation) {
-        return completion(operation).isLibraryRequest() ? libraryPermits : permits;
+    private void releasePermit(Operation operation) {
+        if (!completion(operation).isLibraryRequest()) {
+            permits.release();
+        } else if (admission.requestEnded()) {
+            scheduleDrain();
+        }
     }
 
     /** Runs the tasks and fails the operations that were submitted after the event loop shut down. */
@@ -334,7 +335,7 @@ public final class SessionDriver {
         // terminated.
         loop.terminationFuture().awaitUninterruptibly();
         for (Operation operation : takeSubmitted()) {
-            permitsFor(operation).release();
+            releasePermit(operation);
             tasks.run(() -> completion(operation).fail(new ClientClosedException(context(operation), Applied.NO)));
         }
     }
@@ -366,7 +367,7 @@ public final class SessionDriver {
         draining = true;
         int ran = 0;
         Object next;
-        while (ran < TASKS_PER_TURN_MAX && (next = submitted.poll()) != null) {
+        while (ran < TASKS_PER_TURN_MAX && (next = nextSubmitted()) != null) {
             if (next instanceof Operation operation) {
                 outgoing.add(operation);
             } else {
@@ -381,6 +382,11 @@ public final class SessionDriver {
         List<Operation> operations = outgoing;
         outgoing = new ArrayList<>();
         return operations;
+    }
+
+    private @Nullable Object nextSubmitted() {
+        Runnable admitted = admission.poll();
+        return admitted != null ? admitted : submitted.poll();
     }
 
     private void turn(SessionInput input) {
@@ -682,7 +688,7 @@ public final class SessionDriver {
     private final class CallbackListener implements SerialCallbackExecutor.Listener {
         @Override
         public void completing(Operation operation) {
-            permitsFor(operation).release();
+            releasePermit(operation);
         }
 
         @Override

@@ -117,7 +117,7 @@ public final class IdAllocator {
             return CompletableFuture.completedFuture(id.getAsLong());
         }
         queued.incrementAndGet();
-        return context.call(() -> {
+        return context.callNow(() -> {
             CompletableFuture<Long> result = new CompletableFuture<>();
             waiting.add(result);
             context.execute(this::serve);

@@ -127,7 +127,7 @@ public final class DistributedBarrier {
     @CheckReturnValue
     public CompletableFuture<Boolean> awaitAsync(Duration timeout) {
         Arguments.positive(timeout);
-        return context.call(() -> NodeWatch.awaitCondition(client, path, snapshot -> !snapshot.exists(), timeout));
+        return context.callNow(() -> NodeWatch.awaitCondition(context, path, snapshot -> !snapshot.exists(), timeout));
     }
 
     @Override

@@ -172,7 +172,8 @@ public final class DistributedCountDownLatch {
     @CheckReturnValue
     public CompletableFuture<Boolean> awaitAsync(Duration timeout) {
         Arguments.positive(timeout);
-        return updater.context().call(() -> NodeWatch.awaitCondition(client(), updater.path(), this::isOpen, timeout));
+        return updater.context()
+                .callNow(() -> NodeWatch.awaitCondition(updater.context(), updater.path(), this::isOpen, timeout));
     }
 
     private boolean isOpen(NodeSnapshot snapshot) {

@@ -5,9 +5,12 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.recipes.internal.node.Failures;
+import dev.baton.recipes.internal.node.Waits;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * A barrier that lets a fixed number of clients start and finish a computation together. It is thread-safe and does not
@@ -74,8 +77,15 @@ public final class DistributedDoubleBarrier {
     @CheckReturnValue
     public CompletableFuture<DoubleBarrierEntry> enterAsync(Duration timeout) {
         Arguments.positive(timeout);
-        return RecipeContext.of(client)
-                .call(() -> DoubleBarrierEntry.enter(client, path, participants, timeout), DoubleBarrierEntry::close);
+        RecipeContext context = RecipeContext.of(client);
+        Supplier<DoubleBarrierEntry> noRoom = () -> {
+            throw new DeadlineExceededException(
+                    Failures.context("enter barrier", path, client), context.describeBacklog());
+        };
+        return context.callNow(
+                () -> Waits.whenRoom(
+                        context, timeout, left -> DoubleBarrierEntry.enter(client, path, participants, left), noRoom),
+                DoubleBarrierEntry::close);
     }
 
     @Override

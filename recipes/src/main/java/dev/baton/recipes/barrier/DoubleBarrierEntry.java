@@ -224,7 +224,7 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     @CheckReturnValue
     public CompletableFuture<Boolean> leaveAsync(Duration timeout) {
         Arguments.positive(timeout);
-        return context.call(() -> depart(timeout));
+        return context.callNow(() -> depart(timeout));
     }
 
     private CompletableFuture<Boolean> depart(Duration timeout) {

@@ -6,7 +6,9 @@ import dev.baton.client.Incubating;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.internal.node.Requests;
+import dev.baton.recipes.internal.node.Waits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -368,7 +370,12 @@ public final class ConfigStore {
         Arguments.atLeast("version number", number, 0);
         Arguments.fraction("fraction", fraction);
         Arguments.positive(timeout);
-        return updater.context().call(() -> RolloutMonitor.await(updater, number, fraction, timeout));
+        RecipeContext context = updater.context();
+        return context.callNow(() -> Waits.whenRoom(
+                context,
+                timeout,
+                left -> RolloutMonitor.await(updater, number, fraction, left),
+                () -> new Acknowledgements(number, List.of())));
     }
 
     /** Returns a view that tracks the active version until it is closed. */

@@ -119,7 +119,8 @@ public final class ConfigSubscriber implements AutoCloseable {
         closed = true;
         view.close();
         return view.context()
-                .call(() -> node.closeAsync().runAfterBothAsync(applierReturned(), () -> {}, view.context()::execute));
+                .callNow(() ->
+                        node.closeAsync().runAfterBothAsync(applierReturned(), () -> {}, view.context()::execute));
     }
 
     /** Unsubscribes like {@link #closeAsync()}, without waiting for the znode or the applier. */

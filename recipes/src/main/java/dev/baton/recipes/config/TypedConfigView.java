@@ -87,7 +87,7 @@ public final class TypedConfigView<T> implements AutoCloseable {
         RecipeContext context = view.context();
         // Complete the future on the worker thread that converts versions, so that it completes only after the first
         // version has been converted.
-        return context.call(() -> Futures.composed(
+        return context.callNow(() -> Futures.composed(
                 CallbackFuture.awaited(view.ready()),
                 read -> CompletableFuture.supplyAsync(this::value, worker)
                         .thenApplyAsync(Function.identity(), context::execute)));

@@ -186,7 +186,7 @@ public final class ServiceRegistration implements AutoCloseable {
         entry = next;
         int editsBefore = edits;
         // Queue while holding the monitor, so that updates reach the znode in order.
-        return context.call(() -> node.updateAsync(unlessEdited(json, editsBefore)));
+        return context.callNow(() -> node.updateAsync(unlessEdited(json, editsBefore)));
     }
 
     /**
@@ -370,7 +370,7 @@ public final class ServiceRegistration implements AutoCloseable {
     public CompletableFuture<Void> drainAsync(Duration gracePeriod) {
         Arguments.notNegative("gracePeriod", gracePeriod);
         CompletableFuture<Void> draining = CallbackFuture.awaited(change(now -> now.withState(InstanceState.DRAINING)));
-        return context.call(() -> endAfter(draining, gracePeriod));
+        return context.callNow(() -> endAfter(draining, gracePeriod));
     }
 
     private CompletableFuture<Void> endAfter(CompletableFuture<Void> draining, Duration gracePeriod) {
@@ -396,7 +396,7 @@ public final class ServiceRegistration implements AutoCloseable {
     @CheckReturnValue
     public CompletableFuture<Void> closeAsync() {
         closed = true;
-        return context.call(() -> end());
+        return context.callNow(() -> end());
     }
 
     private CompletableFuture<Void> end() {

@@ -112,7 +112,7 @@ public final class ServiceView implements AutoCloseable {
     @CheckReturnValue
     public CompletableFuture<ServiceSnapshot> ready() {
         // Complete the future on the view's worker, behind the task that processes the snapshot.
-        return context.call(() -> Futures.composed(
+        return context.callNow(() -> Futures.composed(
                 children.ready(),
                 read -> CompletableFuture.supplyAsync(() -> latest, worker)
                         .thenApplyAsync(Function.identity(), context::execute)));

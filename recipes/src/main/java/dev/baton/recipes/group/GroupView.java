@@ -52,7 +52,7 @@ public final class GroupView implements AutoCloseable {
      */
     @CheckReturnValue
     public CompletableFuture<GroupSnapshot> ready() {
-        return context.call(() -> Futures.mapped(children.ready(), first -> latest));
+        return context.callNow(() -> Futures.mapped(children.ready(), first -> latest));
     }
 
     /** Waits for {@link #ready()} to complete. Returns whether the view was ready before the timeout. */

@@ -139,7 +139,7 @@ final class ElectionDriver implements ElectionMachine.Commands {
         return leadership()
                 .filter(Leadership::isHeld)
                 .map(CompletableFuture::completedFuture)
-                .orElseGet(() -> context.call(() -> Futures.copyOf(nextLeadership)));
+                .orElseGet(() -> context.callNow(() -> Futures.copyOf(nextLeadership)));
     }
 
     CompletableFuture<Void> gone() {

@@ -7,7 +7,9 @@ import dev.baton.recipes.internal.contention.ContentionSpec;
 import dev.baton.recipes.internal.contention.HeldNode;
 import dev.baton.recipes.internal.contention.SessionMonitor;
 import dev.baton.recipes.internal.node.Failures;
+import dev.baton.recipes.internal.node.Waits;
 import dev.baton.recipes.internal.statemachine.ContentionCommands.NotAdmittedReason;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -62,7 +64,23 @@ final class Acquisition<T> implements ContentionDriver.Listener {
     }
 
     private CompletableFuture<T> start(SessionMonitor monitor) {
-        ContentionDriver started = ContentionDriver.start(monitor, spec, this);
+        if (spec.replaced() != null) {
+            return contend(monitor, spec.timeout()); // a downgrade is a partial release, so it does not wait for room
+        }
+        return Waits.whenRoom(monitor.context(), spec.timeout(), left -> contend(monitor, left), () -> {
+            if (afterTimeout == null) {
+                throw timedOut(monitor.context().describeBacklog());
+            }
+            return afterTimeout;
+        });
+    }
+
+    private LockTimeoutException timedOut(String situation) {
+        return new LockTimeoutException(Failures.context("lock", spec.parent(), client), spec.timeout(), situation);
+    }
+
+    private CompletableFuture<T> contend(SessionMonitor monitor, Duration left) {
+        ContentionDriver started = ContentionDriver.start(monitor, spec.withTimeout(left), this);
         started.requestedBy(options.thread());
         driver = started;
         result.whenComplete((handle, error) -> {
@@ -86,8 +104,7 @@ final class Acquisition<T> implements ContentionDriver.Listener {
             result.complete(afterTimeout);
         } else if (reason == NotAdmittedReason.TIMEOUT) {
             TimeoutReport.ofLock(client, spec.parent(), Objects.requireNonNull(driver), options.thread())
-                    .thenAccept(situation -> result.completeExceptionally(new LockTimeoutException(
-                            Failures.context("lock", spec.parent(), client), spec.timeout(), situation)));
+                    .thenAccept(situation -> result.completeExceptionally(timedOut(situation)));
         } else {
             result.completeExceptionally(LockFailures.notAdmitted(client, spec, reason, cause));
         }

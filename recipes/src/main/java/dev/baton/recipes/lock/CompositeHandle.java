@@ -128,7 +128,7 @@ abstract class CompositeHandle extends DerivedHandle {
 
     public CompletableFuture<Void> releaseAsync() {
         release();
-        return context.call(() -> CompletableFuture.allOf(parts.stream()
+        return context.callNow(() -> CompletableFuture.allOf(parts.stream()
                 .map(part -> CallbackFuture.sourceOf(part.releaseAsync()))
                 .toArray(CompletableFuture<?>[]::new)));
     }

@@ -8,6 +8,7 @@ import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.internal.contention.ContentionDriver;
 import dev.baton.recipes.internal.contention.ContentionSpec;
 import dev.baton.recipes.internal.contention.SessionMonitor;
+import dev.baton.recipes.internal.node.Waits;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
@@ -208,7 +209,7 @@ public final class DistributedSemaphore implements AutoCloseable {
     public CompletableFuture<LockHandle> acquireAsync(int permits, Duration timeout) {
         PermitAcquisition acquisition =
                 new PermitAcquisition(this, checked(permits), true, Arguments.positive(timeout), true);
-        return context.call(
+        return context.callNow(
                 () -> Futures.mapped(begin(acquisition), Optional::orElseThrow, LockHandle::release),
                 LockHandle::release);
     }
@@ -271,10 +272,14 @@ public final class DistributedSemaphore implements AutoCloseable {
         PermitAcquisition acquisition = timeout.isZero()
                 ? new PermitAcquisition(this, checked(permits), false, client.operationTimeout(), true)
                 : new PermitAcquisition(this, checked(permits), true, Arguments.positive(timeout), false);
-        return context.call(() -> begin(acquisition), taken -> taken.ifPresent(LockHandle::release));
+        return context.callNow(() -> begin(acquisition), taken -> taken.ifPresent(LockHandle::release));
     }
 
     private CompletableFuture<Optional<LockHandle>> begin(PermitAcquisition acquisition) {
+        return Waits.whenRoom(context, acquisition.left(), left -> start(acquisition), acquisition::foundNoRoom);
+    }
+
+    private CompletableFuture<Optional<LockHandle>> start(PermitAcquisition acquisition) {
         if (closed) {
             throw closed();
         }

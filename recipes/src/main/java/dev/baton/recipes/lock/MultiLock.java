@@ -88,7 +88,7 @@ public final class MultiLock {
     /** Asynchronous version of {@link #acquire}. Cancel the future to stop waiting. */
     @CheckReturnValue
     public CompletableFuture<MultiLockHandle> acquireAsync(Duration timeout) {
-        return context.call(waiting(timeout)::start, MultiLockHandle::release);
+        return context.callNow(waiting(timeout)::start, MultiLockHandle::release);
     }
 
     /** Acquires all locks if they are free. See {@link FencedLock#tryAcquire()}. */
@@ -106,7 +106,7 @@ public final class MultiLock {
             return new Pending(one, one);
         };
         var all = new SequentialAcquisition<>(step, Optional::of, Optional.<MultiLockHandle>empty());
-        return context.call(all::start, taken -> taken.ifPresent(MultiLockHandle::release));
+        return context.callNow(all::start, taken -> taken.ifPresent(MultiLockHandle::release));
     }
 
     /** Acquires all locks if they become available before the timeout. See {@link FencedLock#tryAcquire(Duration)}. */
@@ -123,7 +123,7 @@ public final class MultiLock {
             return tryAcquireAsync();
         }
         SequentialAcquisition<MultiLockHandle> all = waiting(timeout);
-        return context.call(
+        return context.callNow(
                 () -> LockFailures.emptyAfterTimeout(all.start(), MultiLockHandle::release),
                 taken -> taken.ifPresent(MultiLockHandle::release));
     }

@@ -79,7 +79,7 @@ final class PermitAcquisition {
                     .context()
                     .onTimeout(
                             known,
-                            Waits.allowingReplies(semaphore.client(), timeout),
+                            Waits.allowingReplies(semaphore.client(), left()),
                             () -> timeOut("the limit is not known yet: " + semaphore.limitPath()));
         }
         known.thenRun(this::joinQueue);
@@ -97,7 +97,16 @@ final class PermitAcquisition {
         outcome.completeExceptionally(CallbackFuture.unwrapped(error));
     }
 
-    private Duration left() {
+    /** Returns the outcome, or throws it, if the timeout expires before the acquisition can start. */
+    Optional<LockHandle> foundNoRoom() {
+        if (failsAfterTimeout) {
+            throw new LockTimeoutException(
+                    context(), timeout, semaphore.monitor().context().describeBacklog());
+        }
+        return Optional.empty();
+    }
+
+    Duration left() {
         return Duration.ofNanos(Math.max(1, startNanos + RecipeContext.nanos(timeout) - System.nanoTime()));
     }
 

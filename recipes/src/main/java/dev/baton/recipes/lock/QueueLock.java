@@ -46,7 +46,7 @@ sealed class QueueLock extends AbstractLock permits Mutex {
     public CompletableFuture<LockHandle> acquireAsync(Duration timeout) {
         LockOptions own = options.forCaller();
         ContentionSpec spec = spec(true, timeout, own);
-        return monitor.context().call(() -> contend(spec, own), LockHandle::release);
+        return monitor.context().callNow(() -> contend(spec, own), LockHandle::release);
     }
 
     @Override
@@ -65,7 +65,7 @@ sealed class QueueLock extends AbstractLock permits Mutex {
         Supplier<CompletableFuture<Optional<LockHandle>>> attempt = () -> Acquisition.tryAcquire(monitor, spec, own);
         GaveUpReason ifEmpty = waits ? GaveUpReason.TIMEOUT : GaveUpReason.BUSY;
         return monitor.context()
-                .call(
+                .callNow(
                         () -> listener == null
                                 ? attempt.get()
                                 : AcquisitionReporter.optional(monitor.context(), path, listener, ifEmpty, attempt),

@@ -189,7 +189,7 @@ public final class PersistentNode implements AutoCloseable {
     @CheckReturnValue
     public CompletableFuture<Void> setDataAsync(byte[] data) {
         byte[] own = data.clone();
-        return context.call(() -> node.start().updateAsync(own));
+        return context.callNow(() -> node.start().updateAsync(own));
     }
 
     /**
@@ -209,7 +209,7 @@ public final class PersistentNode implements AutoCloseable {
     public CompletableFuture<Void> closeAsync() {
         closed = true;
         // Return a copy, so that the listeners are notified even if the caller cancels the future.
-        return context.call(() ->
+        return context.callNow(() ->
                 node.closeAsync().thenRun(() -> onAbsent(AbsentReason.CLOSED)).copy());
     }
 

@@ -16,6 +16,7 @@ import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.Requests;
+import dev.baton.recipes.internal.node.Waits;
 import dev.baton.recipes.internal.statemachine.NodeFailure;
 import dev.baton.recipes.internal.statemachine.QueuePosition;
 import dev.baton.recipes.node.MalformedValueException;
@@ -227,7 +228,11 @@ public final class SimpleQueue<T> implements AutoCloseable {
 
     private <R> CompletableFuture<R> removeAsync(Duration timeout, Function<Optional<T>, R> toResult) {
         Take take = newTake(timeout);
-        CompletableFuture<Optional<byte[]>> removed = context.call(() -> start(take, timeout), item -> take.restore());
+        CompletableFuture<Optional<byte[]>> removed = context.callNow(
+                () -> timeout.isZero()
+                        ? context.whenRoom(() -> start(take, timeout))
+                        : Waits.whenRoom(context, timeout, left -> start(take, left), Optional::empty),
+                item -> take.restore());
         // The user's codec runs on the callback thread.
         return Futures.mapped(
                 removed, item -> toResult.apply(item.map(this::decode)), late -> context.execute(take::restore));

@@ -339,7 +339,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
             return CompletableFuture.failedFuture(lost("the item was already acknowledged or released"));
         }
         // Return a copy, so that cancelling only stops the wait and not the transaction.
-        return queue.context.call(() -> settle(outcome).copy());
+        return queue.context.callNow(() -> settle(outcome).copy());
     }
 
     private CompletableFuture<Void> settle(Supplier<CompletableFuture<Void>> outcome) {
@@ -538,7 +538,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
         if (!end()) {
             return CompletableFuture.completedFuture(null);
         }
-        return queue.context.call(() -> {
+        return queue.context.callNow(() -> {
             return queue.reader
                     .release(id(), claim.releaseAsync(client).thenRun(entry::remove))
                     .copy();

@@ -12,6 +12,7 @@ import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.data.CreateMode;
 import dev.baton.recipes.internal.node.Failures;
+import dev.baton.recipes.internal.node.Waits;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
 import java.util.List;
@@ -286,7 +287,7 @@ public final class WorkQueue<T> implements AutoCloseable {
     }
 
     CompletableFuture<WorkItem<T>> takeAsync(Duration timeout, boolean forHandler) {
-        return context.call(
+        return context.callNow(
                 () -> Futures.mapped(
                         claimWithin(timeout, forHandler),
                         found -> found.orElseThrow(
@@ -322,8 +323,10 @@ public final class WorkQueue<T> implements AutoCloseable {
     @CheckReturnValue
     public CompletableFuture<Optional<WorkItem<T>>> pollAsync(Duration timeout) {
         Arguments.notNegative("timeout", timeout);
-        return context.call(
-                () -> timeout.isZero() ? claimNow() : claimWithin(timeout, /* forHandler= */ false),
+        return context.callNow(
+                () -> timeout.isZero()
+                        ? context.whenRoom(this::claimNow)
+                        : claimWithin(timeout, /* forHandler= */ false),
                 item -> item.ifPresent(WorkItem::release));
     }
 
@@ -339,6 +342,13 @@ public final class WorkQueue<T> implements AutoCloseable {
     }
 
     private CompletableFuture<Optional<WorkItem<T>>> claimWithin(Duration timeout, boolean forHandler) {
+        // A consumer makes only one call for each of its handlers, so it keeps working during a burst of other calls.
+        return forHandler
+                ? startClaim(timeout, true)
+                : Waits.whenRoom(context, timeout, left -> startClaim(left, false), Optional::empty);
+    }
+
+    private CompletableFuture<Optional<WorkItem<T>>> startClaim(Duration timeout, boolean forHandler) {
         openClaims.start();
         ClaimAttempt<T> attempt = new ClaimAttempt<>(this, forHandler);
         reader.next(attempt);

@@ -126,7 +126,7 @@ class MutexIT extends RecipeSuite {
     }
 
     /**
-     * Recipe requests never wait for the in-flight limit, so a release returns immediately and the event loop never
+     * The in-flight limit does not apply to recipes, so a release returns immediately and the event loop never
      * blocks.
      */
     @ParameterizedTest

@@ -3,10 +3,11 @@ package dev.baton.client.internal.recipe;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
-import dev.baton.client.OverloadPolicy;
 import dev.baton.client.ServerAddress;
 import dev.baton.client.error.Applied;
+import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.error.ErrorContext;
+import dev.baton.client.error.OverloadedException;
 import dev.baton.client.error.RequestInterruptedException;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ConnectionStateListener;
@@ -19,6 +20,7 @@ import dev.baton.client.internal.SerialWorker;
 import dev.baton.client.internal.access.ClientAccess;
 import dev.baton.client.transport.ApplicationThreads;
 import dev.baton.client.transport.BackgroundThreads;
+import dev.baton.client.transport.CallAdmission;
 import dev.baton.client.transport.SessionDriver;
 import java.time.Duration;
 import java.util.List;
@@ -126,8 +128,8 @@ public final class RecipeContext {
 
     /**
      * Returns the client for the recipe's own requests. Its futures and watchers run on the event loop, in the order in
-     * which the server sent them, so user callbacks cannot delay them. Its requests have their own in-flight limit and
-     * fail immediately when they reach it, regardless of the {@link OverloadPolicy}.
+     * which the server sent them, so user callbacks cannot delay them. Its requests are never rejected for their
+     * number; new calls {@linkplain #whenRoom wait for room} instead.
      */
     public BatonClient client() {
         if (client == null) {
@@ -264,16 +266,30 @@ public final class RecipeContext {
     }
 
     /**
-     * Starts work on the event loop and returns the future to hand to the recipe's user. That future completes on the
-     * callback thread, and fails if the work throws an exception.
+     * Starts work on the event loop {@linkplain #whenRoom when there is room}, and returns the future to hand to the
+     * recipe's user. That future completes on the callback thread, and fails if the work throws an exception or finds
+     * no room within the operation timeout.
      *
      * <p>If the user cancels or completes that future, or is interrupted while blocking on it, the work's own future is
-     * cancelled on the loop. The work is started regardless, so work that must always finish should return a copy of
-     * its future.
+     * cancelled on the loop. Work that is still waiting for room never starts.
      *
      * @param undo cleans up, on the loop, a result that arrives after the user has given up, such as an acquired lock
      */
     public <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> work, Consumer<? super T> undo) {
+        return callNow(() -> whenRoom(work), undo);
+    }
+
+    /** Starts a call whose result needs no cleanup; see {@link #callNow(Supplier, Consumer)}. */
+    public <T> CompletableFuture<T> callNow(Supplier<CompletableFuture<T>> work) {
+        return callNow(work, unused -> {});
+    }
+
+    /**
+     * Starts a call like {@link #call(Supplier, Consumer)}, but without waiting for room. Use it for releases,
+     * acknowledgements and cleanup, and for work that sends no requests or waits for room by itself. The work starts
+     * even if the call is cancelled, so work that must always finish should return a copy of its future.
+     */
+    public <T> CompletableFuture<T> callNow(Supplier<CompletableFuture<T>> work, Consumer<? super T> undo) {
         return start(new CompletableFuture<>(), work, undo);
     }
 
@@ -285,7 +301,7 @@ public final class RecipeContext {
      */
     public <T> CompletableFuture<T> call(Function<BatonClient, CompletableFuture<T>> requests) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        return start(result, () -> requests.apply(clientUntil(result::isCancelled)), unused -> {});
+        return start(result, () -> whenRoom(() -> requests.apply(clientUntil(result::isCancelled))), unused -> {});
     }
 
     private <T> CompletableFuture<T> start(
@@ -313,6 +329,55 @@ public final class RecipeContext {
                 CallbackFuture.of(result, callbackThread, late -> execute(() -> undo.accept(late)));
         execute(start);
         return forUser;
+    }
+
+    /** Starts work like {@link #whenRoom(Duration, Function, Supplier)}, or fails after the operation timeout. */
+    public <T> CompletableFuture<T> whenRoom(Supplier<CompletableFuture<T>> work) {
+        return client == null
+                ? work.get()
+                : whenRoom(client.operationTimeout(), waited -> work.get(), () -> {
+                    throw new DeadlineExceededException(callContext(), Applied.NO, false, describeBacklog());
+                });
+    }
+
+    /**
+     * Starts a new call's work once the client's recipes have few enough requests in flight, after all calls that are
+     * already waiting. A nested recipe never waits, because it works for a call that has started. Must be called on the
+     * event loop, where the result completes too. Cancelling the result cancels the wait or the work.
+     *
+     * @param work receives the time that it has waited
+     * @param timedOut returns the result, or throws, if there is no room within the timeout
+     */
+    public <T> CompletableFuture<T> whenRoom(
+            Duration timeout, Function<Duration, CompletableFuture<T>> work, Supplier<T> timedOut) {
+        CallAdmission admission = access().driver().admission();
+        if (nested || admission.hasRoom()) {
+            return work.apply(Duration.ZERO);
+        }
+        long sinceNanos = System.nanoTime();
+        CompletableFuture<Boolean> admitted = new CompletableFuture<>();
+        Runnable start = () -> admitted.complete(true);
+        if (!admission.enqueue(start)) {
+            return CompletableFuture.failedFuture(new OverloadedException(
+                    callContext(),
+                    CallAdmission.WAITING_MAX + " calls are already waiting to start; wait for their results"));
+        }
+        admitted.whenComplete((room, cancellation) -> admission.withdraw(start));
+        onTimeout(admitted, timeout, () -> admitted.complete(false));
+        return Futures.composed(
+                admitted,
+                room -> room
+                        ? work.apply(Duration.ofNanos(System.nanoTime() - sinceNanos))
+                        : CompletableFuture.completedFuture(timedOut.get()));
+    }
+
+    /** Explains why a call found no room, for an error message. */
+    public String describeBacklog() {
+        return "client " + client().state() + "; the call waited behind too many other recipe requests";
+    }
+
+    private ErrorContext callContext() {
+        return new ErrorContext("recipe call", null, client().lastZxid());
     }
 
     /** Returns a future for the user that mirrors a long-lived future. Cancelling it does not affect the original. */

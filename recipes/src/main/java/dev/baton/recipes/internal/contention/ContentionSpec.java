@@ -55,6 +55,10 @@ public record ContentionSpec(
         return new ContentionSpec(parent, label, data, rule, waits, newAnchor, timeout, persistentParent, kazooWaits);
     }
 
+    public ContentionSpec withTimeout(Duration left) {
+        return new ContentionSpec(parent, label, data, rule, waits, replaced, left, persistentParent, kazooWaits);
+    }
+
     public ContentionSpec withPersistentParent(boolean lasting) {
         return new ContentionSpec(parent, label, data, rule, waits, replaced, timeout, lasting, kazooWaits);
     }

@@ -181,12 +181,6 @@ final class ParentPath {
 
     private boolean sendAll;
 
-    /**
-     * Whether to create the znodes one at a time, after a transient failure. The client's in-flight limit may be too
-     * low for all the requests, so sending them together again could fail forever.
-     */
-    private boolean oneByOne;
-
     private boolean left;
 
     /**
@@ -278,7 +272,7 @@ final class ParentPath {
     void createAhead() {
         int sent = 0;
         // Stop at the first znode that is expected to exist, because then its ancestors do too.
-        while (!oneByOne && sent < nodes.size() && (sendAll || !nodes.get(sent).expected)) {
+        while (sent < nodes.size() && (sendAll || !nodes.get(sent).expected)) {
             sent++;
         }
         for (int level = sent - 1; level >= 0; level--) {
@@ -290,7 +284,7 @@ final class ParentPath {
 
     /** Prepares the next attempt after the participant's create has found no parent. */
     CompletableFuture<?> repair() {
-        if (!triedAll && !oneByOne) {
+        if (!triedAll) {
             // Most likely a znode that we expected to exist has just been removed, so create all of them next time.
             sendAll = true;
             return CompletableFuture.completedFuture(this);
@@ -359,8 +353,6 @@ final class ParentPath {
                 node.denied = true;
             } else if (!persistent && Failures.failureOf(error) == NodeFailure.OUTCOME_UNKNOWN) {
                 node.claim = Fingerprint.UNCERTAIN;
-            } else if (Failures.failureOf(error) == NodeFailure.TRANSIENT) {
-                oneByOne = true;
             }
             release(node);
         });

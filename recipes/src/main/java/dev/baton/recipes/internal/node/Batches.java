@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** Sends one request per list element, in batches, so as not to exhaust the client's limit on requests in flight. */
+/** Sends one request per list element, in batches, so that other calls and the lease renewals get their turn. */
 public final class Batches {
     private static final int SIZE = 100;
 

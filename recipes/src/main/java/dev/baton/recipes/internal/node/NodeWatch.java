@@ -4,7 +4,6 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.event.ListenerRegistration;
-import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
@@ -179,8 +178,8 @@ public final class NodeWatch<T> extends SessionTask {
 
     /** Returns whether a znode meets a condition before a timeout. Waits like {@link #awaitAsync}, with a sync. */
     public static CompletableFuture<Boolean> awaitCondition(
-            BatonClient client, String path, Predicate<NodeSnapshot> condition, Duration timeout) {
-        Arguments.positive(timeout);
+            RecipeContext context, String path, Predicate<NodeSnapshot> condition, Duration timeout) {
+        BatonClient client = context.client();
         CompletableFuture<Boolean> blocked = new CompletableFuture<>();
         Predicate<NodeSnapshot> noting = snapshot -> {
             boolean met = condition.test(snapshot);
@@ -189,7 +188,11 @@ public final class NodeWatch<T> extends SessionTask {
             }
             return met;
         };
-        return Waits.completesWithin(client, awaitAsync(client, path, noting, true), blocked, timeout);
+        return Waits.whenRoom(
+                context,
+                timeout,
+                left -> Waits.completesWithin(client, awaitAsync(client, path, noting, true), blocked, left),
+                () -> false);
     }
 
     /** Waits until the children of a znode meet a condition, without a sync. The condition gets each state, one at a time. */

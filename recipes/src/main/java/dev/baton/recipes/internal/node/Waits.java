@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The timeout rules that all recipes share. */
@@ -37,6 +38,24 @@ public final class Waits {
     public static Duration allowingReplies(BatonClient client, Duration timeout) {
         Duration replies = replyTimeout(client);
         return Arguments.positive(timeout).compareTo(replies) < 0 ? replies : timeout;
+    }
+
+    /**
+     * Starts a wait for other participants {@linkplain RecipeContext#whenRoom when there is room}. The time until then
+     * counts toward its timeout.
+     *
+     * @param wait receives the remaining time
+     * @param timedOut returns the result, or throws, if there is no room in time
+     */
+    public static <T> CompletableFuture<T> whenRoom(
+            RecipeContext context,
+            Duration timeout,
+            Function<Duration, CompletableFuture<T>> wait,
+            Supplier<T> timedOut) {
+        return context.whenRoom(
+                allowingReplies(context.client(), timeout),
+                waited -> wait.apply(waited.compareTo(timeout) < 0 ? timeout.minus(waited) : Duration.ofNanos(1)),
+                timedOut);
     }
 
     /**

@@ -9,6 +9,7 @@ import dev.baton.client.internal.LoopTasks;
 import dev.baton.client.session.HostPort;
 import dev.baton.client.session.Operation;
 import dev.baton.client.transport.ApplicationThreads;
+import dev.baton.client.transport.CallAdmission;
 import dev.baton.client.transport.DriverConfig;
 import dev.baton.client.transport.Timeline;
 import dev.baton.simulation.client.SimClient;
@@ -33,6 +34,10 @@ public final class SimDriver {
     private final List<Entry> loopListeners = new ArrayList<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private final Timeline timeline = new Timeline();
+
+    /** Always has room, because requests are not counted. */
+    private final CallAdmission admission = new CallAdmission();
+
     private ConnectionStateChange last = new ConnectionStateChange(
             ConnectionState.CONNECTING, ConnectionState.CONNECTING, ConnectionStateReason.NEW_SESSION_SOUGHT, "", 0, 0);
     private final LoopTasks tasks = new LoopTasks();
@@ -214,6 +219,10 @@ public final class SimDriver {
 
     public long lastZxid() {
         return isAlive() ? client.lastZxid() : 0;
+    }
+
+    public CallAdmission admission() {
+        return admission;
     }
 
     public Timeline timeline() {
