@@ -179,6 +179,10 @@ abstract sealed class BlockingOperations extends ClientAccess.Source<BatonClient
      * Adds a persistent watch, which reports every subsequent event of a znode. The znode does not have to exist. The
      * client restores the watch after a reconnection, and it stays active until the registration is closed or the
      * session is lost.
+     *
+     * <p>If 65,536 callbacks are waiting for the callback thread, and at least 1,024 of them are events of this watch,
+     * it drops further events. In their place, the watcher receives one
+     * {@link dev.baton.data.WatchEventType#EVENTS_DROPPED} event, after which the watch continues.
      */
     public ListenerRegistration addWatch(String path, AddWatchMode mode, Watcher watcher) {
         return read("addWatch", path, client -> client.addWatchAsync(path, mode, watcher));

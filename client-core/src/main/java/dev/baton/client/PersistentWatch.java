@@ -4,27 +4,44 @@ import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.event.WatchedEvent;
 import dev.baton.client.event.Watcher;
+import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.session.WatchUpdate;
+import dev.baton.client.transport.LossyWatcher;
 import dev.baton.data.AddWatchMode;
+import dev.baton.data.WatchEventType;
 import dev.baton.data.WatcherType;
 import dev.baton.wire.op.AddWatch;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /** A watch added by {@code addWatch}. Forwards events to the watcher until it is closed. */
-final class PersistentWatch implements Watcher, ListenerRegistration {
+final class PersistentWatch implements LossyWatcher, ListenerRegistration {
+    private static final Logger LOG = SafeLogger.of(PersistentWatch.class);
+
     /**
      * The timeout for removing the watch, long enough to outlast any disconnection that the session survives. If the
      * removal timed out, the client would restore the watch after every reconnection.
      */
     private static final Duration REMOVAL_TIMEOUT = Duration.ofDays(1);
 
+    /** The number of events that may always wait for the callback thread, so that only busy watches drop any. */
+    private static final int QUEUED_EVENTS_MIN = 1_024;
+
     private final BatonClient client;
     private final String path;
     private final boolean recursive;
     private final Watcher watcher;
     private volatile boolean closed;
+
+    /** The number of events waiting for the callback thread. Meaningless for a watcher on the event loop. */
+    private final AtomicInteger queued = new AtomicInteger();
+
+    /** Whether an {@code EVENTS_DROPPED} event is waiting for the callback thread. */
+    private volatile boolean dropping;
 
     PersistentWatch(BatonClient client, String path, boolean recursive, Watcher watcher) {
         this.client = client;
@@ -63,7 +80,35 @@ final class PersistentWatch implements Watcher, ListenerRegistration {
     }
 
     @Override
+    public @Nullable Watcher beforeQueueing(WatchedEvent event, Watcher delivery, boolean congested) {
+        if (event.type() != WatchEventType.PERSISTENT_WATCH_REMOVED) {
+            if (dropping) {
+                return null;
+            }
+            if (congested && queued.get() >= QUEUED_EVENTS_MIN) {
+                dropping = true;
+                LOG.warn(
+                        "dropping events until the callback thread has caught up; make callbacks faster path={}", path);
+                return dropped -> reportDroppedEvents();
+            }
+        }
+        queued.incrementAndGet();
+        return delivery;
+    }
+
+    private void reportDroppedEvents() {
+        // Stop dropping first, so that each change is either visible to a read by the watcher or reported later.
+        dropping = false;
+        forward(new WatchedEvent(WatchEventType.EVENTS_DROPPED, path, WatchedEvent.ZXID_UNKNOWN));
+    }
+
+    @Override
     public void onEvent(WatchedEvent event) {
+        queued.decrementAndGet();
+        forward(event);
+    }
+
+    private void forward(WatchedEvent event) {
         if (!closed) {
             watcher.onEvent(event);
         }

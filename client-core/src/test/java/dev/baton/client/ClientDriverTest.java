@@ -10,14 +10,15 @@ import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.error.OverloadedException;
 import dev.baton.client.error.ResponseTooLargeException;
 import dev.baton.client.event.ConnectionState;
-import dev.baton.client.event.ConnectionStateChange;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.client.session.Operation;
 import dev.baton.client.transport.DriverConfig;
 import dev.baton.client.transport.SessionDriver;
 import dev.baton.data.Acl;
+import dev.baton.data.AddWatchMode;
 import dev.baton.data.Stat;
+import dev.baton.data.WatchEventType;
 import dev.baton.wire.io.WireReader;
 import dev.baton.wire.op.Exists;
 import dev.baton.wire.op.GetData;
@@ -28,14 +29,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -349,43 +353,60 @@ class ClientDriverTest {
 
     @Test
     @Tag("extended")
-    void aSlowCallbackNeverCostsTheSessionAndNothingIsDropped() throws Exception {
+    void aWatchThatIsFarBehindDropsEventsWhileTheClientKeepsReading() throws Exception {
         int events = 150_000;
+        AtomicBoolean watching = new AtomicBoolean();
+        AtomicBoolean caughtUp = new AtomicBoolean();
         FakeServer.Script flooding = connection -> {
-            connection.handshake(18_000);
-            connection.serveOne();
-            byte[] event = FakeServer.Connection.event("/x");
+            connection.handshake(60_000);
+            while (!watching.get()) {
+                connection.serveOne();
+            }
+            byte[] event = FakeServer.Connection.event("/busy");
             ByteBuffer flood = ByteBuffer.allocate(event.length * events);
             while (flood.hasRemaining()) {
                 flood.put(event);
             }
             connection.sendRaw(flood.array());
+            connection.sendRaw(FakeServer.Connection.event("/quiet"));
+            while (!caughtUp.get()) {
+                connection.serveOne();
+            }
+            connection.sendRaw(event);
             connection.serveReads();
         };
         CountDownLatch release = new CountDownLatch(1);
-        AtomicInteger seen = new AtomicInteger();
-        List<ConnectionStateChange> changes = new CopyOnWriteArrayList<>();
+        Queue<WatchEventType> busy = new ConcurrentLinkedQueue<>();
+        Queue<WatchEventType> quiet = new ConcurrentLinkedQueue<>();
         try (FakeServer server = new FakeServer(flooding);
                 BatonClient client = BatonClient.connect(options(server.address()))) {
-            client.addConnectionStateListener(changes::add);
-            client.addWatchAsync("/x", dev.baton.data.AddWatchMode.PERSISTENT, event -> {
-                        awaitQuietly(release);
-                        seen.incrementAndGet();
-                    })
-                    .join();
-            // Wait for longer than two thirds of the session timeout, after which a client that had stopped reading
-            // would disconnect.
-            long afterSilence = System.nanoTime() + TimeUnit.SECONDS.toNanos(14);
-            await().atMost(SECONDS_30).until(() -> System.nanoTime() > afterSilence);
-            assertThat(client.state()).isEqualTo(ConnectionState.CONNECTED);
+            client.addWatch("/quiet", AddWatchMode.PERSISTENT, event -> quiet.add(event.type()));
+            client.getData("/quiet", event -> quiet.add(event.type()));
+            client.addWatch("/busy", AddWatchMode.PERSISTENT, event -> {
+                awaitQuietly(release);
+                busy.add(event.type());
+            });
+
+            watching.set(true);
+
+            // The second reply follows the flood. A client that stopped reading would get it only with its next ping.
+            BatonClient recipes = RecipeContext.of(client).client();
+            recipes.getDataAsync("/x")
+                    .thenCompose(first -> recipes.getDataAsync("/x"))
+                    .get(10, TimeUnit.SECONDS);
             release.countDown();
-            await().atMost(Duration.ofSeconds(60)).until(() -> seen.get() == events);
-            assertThat(changes)
-                    .hasSizeBetween(1, 2)
-                    .extracting(ConnectionStateChange::state)
-                    .isSubsetOf(ConnectionState.CONNECTING, ConnectionState.CONNECTED)
-                    .endsWith(ConnectionState.CONNECTED);
-            assertThat(server.accepted.get()).isEqualTo(1);
+
+            await().atMost(SECONDS_30).until(() -> quiet.size() == 2);
+            assertThat(quiet).containsOnly(WatchEventType.NODE_DATA_CHANGED);
+            assertThat(List.copyOf(busy))
+                    .hasSizeBetween(65_000, events - 1)
+                    .containsOnlyOnce(WatchEventType.EVENTS_DROPPED)
+                    .endsWith(WatchEventType.EVENTS_DROPPED);
+
+            int delivered = busy.size();
+            caughtUp.set(true);
+            client.getData("/x");
+            await().atMost(SECONDS_30).until(() -> busy.size() == delivered + 1);
         }
     }
 

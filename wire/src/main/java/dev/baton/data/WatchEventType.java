@@ -17,7 +17,12 @@ public enum WatchEventType {
     /** Client-side: a child watch was removed. */
     CHILD_WATCH_REMOVED(6),
     /** Client-side: a persistent watch was removed. */
-    PERSISTENT_WATCH_REMOVED(7);
+    PERSISTENT_WATCH_REMOVED(7),
+    /**
+     * Client-side: a persistent watch has dropped events because its watcher was too far behind. The path is that of
+     * the watch, which stays active. Read the watched znodes again.
+     */
+    EVENTS_DROPPED(-2);
 
     private final int code;
 

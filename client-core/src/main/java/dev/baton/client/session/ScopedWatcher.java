@@ -32,6 +32,11 @@ public final class ScopedWatcher implements Watcher {
         return watcher instanceof ScopedWatcher scoped && scoped.onLoop;
     }
 
+    /** Returns the watcher that this one wraps. */
+    public Watcher unwrapped() {
+        return watcher;
+    }
+
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof ScopedWatcher that

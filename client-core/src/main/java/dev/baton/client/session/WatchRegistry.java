@@ -72,7 +72,7 @@ final class WatchRegistry {
                 look(Table.PERSISTENT, path, found);
                 lookUpwards(path, found);
             }
-            case NONE, DATA_WATCH_REMOVED, CHILD_WATCH_REMOVED, PERSISTENT_WATCH_REMOVED -> {
+            case NONE, DATA_WATCH_REMOVED, CHILD_WATCH_REMOVED, PERSISTENT_WATCH_REMOVED, EVENTS_DROPPED -> {
                 // These event types are never sent by a server.
             }
         }

@@ -30,25 +30,29 @@ final class PendingCallbacks {
     /**
      * Adds an event for each watcher, to be delivered on the event loop or the callback thread as the watcher
      * specifies.
+     *
+     * @param congested see {@link LossyWatcher#beforeQueueing}
      */
-    void add(SessionOutput.Deliver event) {
-        List<Watcher> onLoop = List.of();
+    void add(SessionOutput.Deliver event, boolean congested) {
+        List<Watcher> onLoop = new ArrayList<>();
+        List<Watcher> others = new ArrayList<>();
         for (Watcher watcher : event.watchers()) {
             if (ScopedWatcher.isOnLoop(watcher)) {
-                onLoop = onLoop.isEmpty() ? new ArrayList<>(event.watchers().size()) : onLoop;
                 onLoop.add(watcher);
+            } else if (watcher instanceof ScopedWatcher scoped && scoped.unwrapped() instanceof LossyWatcher lossy) {
+                Watcher target = lossy.beforeQueueing(event.event(), watcher, congested);
+                if (target != null) {
+                    others.add(target);
+                }
+            } else {
+                others.add(watcher);
             }
         }
-        if (onLoop.isEmpty()) {
-            events++;
-            forCallbackThread.add(event);
-            return;
+        if (!onLoop.isEmpty()) {
+            onEventLoop.add(new SessionOutput.Deliver(onLoop, event.event()));
         }
-        onEventLoop.add(new SessionOutput.Deliver(onLoop, event.event()));
-        if (onLoop.size() < event.watchers().size()) {
+        if (!others.isEmpty()) {
             events++;
-            List<Watcher> others = new ArrayList<>(event.watchers());
-            others.removeIf(ScopedWatcher::isOnLoop);
             forCallbackThread.add(new SessionOutput.Deliver(others, event.event()));
         }
     }

@@ -52,7 +52,11 @@ public final class SessionDriver {
      */
     private static final int TASKS_PER_TURN_MAX = 256;
 
-    private static final int CALLBACK_ITEMS_MAX = 65_536;
+    /** The number of waiting callbacks at which persistent watches drop events. */
+    private static final int CALLBACK_ITEMS_CONGESTED = 65_536;
+
+    /** The number of waiting callbacks at which the client stops reading. */
+    private static final int CALLBACK_ITEMS_MAX = 1 << 20;
 
     private final DriverConfig config;
     private final ApplicationThreads application = ApplicationThreads.current();
@@ -494,7 +498,7 @@ public final class SessionDriver {
                 ended |= changed.change().state() == ConnectionState.CLOSED;
                 callbacks.add(changed);
             } else if (output instanceof SessionOutput.Deliver deliver) {
-                callbacks.add(deliver);
+                callbacks.add(deliver, callbackExecutor.size() >= CALLBACK_ITEMS_CONGESTED);
             } else {
                 try {
                     actOnConnection(output);
@@ -605,8 +609,9 @@ public final class SessionDriver {
     }
 
     /**
-     * Stops reading while callbacks are falling behind, so that results do not fill the heap. Reading continues while a
-     * ping is outstanding, which keeps the session alive.
+     * Stops reading if callbacks that cannot be dropped, such as a recipe's listeners, would otherwise fill the heap.
+     * This is a last resort, because it suspends locks. Reading continues while a ping is outstanding, which keeps the
+     * session alive.
      */
     private void applyBackpressure() {
         readingPaused = callbackExecutor.size() > CALLBACK_ITEMS_MAX;
