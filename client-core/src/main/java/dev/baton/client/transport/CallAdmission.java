@@ -1,5 +1,6 @@
 package dev.baton.client.transport;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -39,6 +40,12 @@ public final class CallAdmission {
     /** Removes a call that has timed out or was cancelled. */
     public void withdraw(Runnable start) {
         waiting.remove(start);
+    }
+
+    /** Counts a call as a request in flight until its future completes, on the event loop. */
+    public void occupyUntil(CompletableFuture<?> call) {
+        requestStarted();
+        call.whenComplete((result, error) -> requestEnded());
     }
 
     void requestStarted() {

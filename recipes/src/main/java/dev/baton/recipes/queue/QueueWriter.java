@@ -146,6 +146,7 @@ final class QueueWriter {
             waiting.put(number, this);
             proceed();
             if (waiting.containsKey(number)) {
+                context.occupyRoomUntil(result);
                 context.onTimeout(result, view.operationTimeout(), () -> {
                     // A request that has been sent times out by itself, and knows whether it may have been applied.
                     if (waiting.containsKey(number) && chunks.isEmpty()) {

@@ -383,6 +383,11 @@ public final class RecipeContext {
                         : CompletableFuture.completedFuture(timedOut.get()));
     }
 
+    /** Makes a call that waits inside its recipe count like a request in flight, so that such calls cannot pile up. */
+    public void occupyRoomUntil(CompletableFuture<?> call) {
+        access().driver().admission().occupyUntil(call);
+    }
+
     /** Explains why a call found no room, for an error message. */
     public String describeBacklog() {
         return "client " + client().state() + "; the call waited behind too many other recipe requests";

@@ -251,6 +251,11 @@ public final class SimClient implements Host, Receiver {
         return outstanding;
     }
 
+    /** Returns whether the client is connected and has sent a request whose reply has not arrived. */
+    public boolean awaitsReply() {
+        return isConnected() && running().inFlightCount() > 0;
+    }
+
     /** Closes the session, and opens another one after a while. */
     public void close() {
         if (up) {

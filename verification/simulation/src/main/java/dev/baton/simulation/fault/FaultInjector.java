@@ -431,7 +431,7 @@ public final class FaultInjector {
 
     private void resetDuringRequest(SimClient client, long untilNanos) {
         // Look about once per write, so that the fault also meets the later requests of a call.
-        if (client.isConnected() && client.outstanding() > 0) {
+        if (client.awaitsReply()) {
             if (network.resetOne(client, false)) {
                 reached(CoveragePoint.FAULT_CLIENT_RESET);
             }

@@ -69,7 +69,7 @@ public final class FaultPlan {
                         default -> new Fault(at, FaultKind.CRASH, member(), 0, downMillis, 0);
                     });
         }
-        for (long at = start; at < millis; at += 1 + random.exponential(tickMillis)) {
+        for (long at = start; at < millis; at += 1 + random.exponential(tickMillis / 2)) {
             int client = clientBase + random.nextInt(clients);
             faults.add(new Fault(at, FaultKind.CLIENT_RESET, client, 0, tickMillis, FaultInjector.DURING_REQUEST));
         }

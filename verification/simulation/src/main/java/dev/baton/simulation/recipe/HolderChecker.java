@@ -26,9 +26,6 @@ final class HolderChecker implements RecipeChecker {
      */
     private static final long LONG_WAIT_NANOS = SimContext.SECOND;
 
-    /** How long a hold may be over before the program's callback has run. */
-    private static final long CALLBACK_NANOS = 10 * SimContext.MILLI;
-
     /** One holder of the resource. */
     static final class Hold {
         private final RecipeProgram program;
@@ -39,7 +36,7 @@ final class HolderChecker implements RecipeChecker {
         private int weight;
         private boolean ended;
         private long sinceNanos = Long.MAX_VALUE;
-        private long unprovenSinceNanos = Long.MAX_VALUE;
+        private boolean wasUnproven;
         private @Nullable String path;
 
         /**
@@ -210,15 +207,12 @@ final class HolderChecker implements RecipeChecker {
         holds.values().removeIf(List::isEmpty);
     }
 
+    /** Reports a hold that is valid again. The programs themselves report a hold that is lost for good. */
     private void checkNotSuspended(Hold hold) {
-        long now = recipeWorkloads.context.now();
-        if (!recipeWorkloads.workload.isRoutine() || hold.ended) {
-            return;
-        }
-        if (now - CALLBACK_NANOS > hold.unprovenSinceNanos) {
-            recipeWorkloads.noticed(hold, "it is not held");
-        } else if (!hold.isProven()) {
-            hold.unprovenSinceNanos = Math.min(hold.unprovenSinceNanos, now);
+        if (!hold.isProven()) {
+            hold.wasUnproven = true;
+        } else if (hold.wasUnproven) {
+            recipeWorkloads.noticed(hold, "it was suspended");
         }
     }
 

@@ -82,6 +82,9 @@ final class PartitionWorkload extends RecipeProgram {
 
     private void revoked(Partition partition, boolean lost, CompletableFuture<Void> ended) {
         recipeWorkloads.reached(lost ? CoveragePoint.RECIPE_PARTITION_LOST : CoveragePoint.RECIPE_PARTITION_MOVED);
+        if (lost) {
+            recipeWorkloads.noticed(this, partition + " is lost");
+        }
         Runnable end = () -> {
             Hold hold = mine.remove(partition.name());
             if (hold != null) {

@@ -91,6 +91,9 @@ final class SemaphoreWorkload extends KeyedProgram {
         }
         permits.lost().thenAccept(reason -> mine.forEach(Hold::end));
         soon(3, () -> {
+            if (!permits.isHeld()) {
+                recipeWorkloads.noticed(this, permits + " is not held");
+            }
             mine.forEach(Hold::end);
             track(permits.releaseAsync());
         });

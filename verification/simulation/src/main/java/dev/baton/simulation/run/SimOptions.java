@@ -147,7 +147,7 @@ public record SimOptions(
 
     /**
      * Draws a healthy ensemble that survives the restart of any member. As with the default settings, an election takes
-     * a small part of the session timeout.
+     * a small part of the session timeout. There are no local sessions, since they end with their connection.
      */
     private static SimOptions drawRoutine(long seed) {
         SeededRandom random = new SeededRandom(SeededRandom.mix(seed));
@@ -155,11 +155,11 @@ public record SimOptions(
         int observers = random.oneIn(4) ? 1 : 0;
         EnsembleConfig ensembleConfig = MemberPlan.ensembleConfig(voters, observers);
         long tickNanos = ROUTINE_TICK_MILLIS * SimContext.MILLI;
-        SimOptions options = new SimOptions(
+        return new SimOptions(
                         ensembleConfig,
                         nodes(random, ensembleConfig, voters + observers, ROUTINE_TICK_MILLIS),
                         ROUTINE_TICK_MILLIS,
-                        random.between(80, 160),
+                        random.between(50, 100),
                         tickNanos / random.of(List.of(100, 200)),
                         tickNanos / random.of(List.of(50, 100)),
                         ROUTINE_SESSION_TICKS * ROUTINE_TICK_MILLIS,
@@ -167,12 +167,11 @@ public record SimOptions(
                         0,
                         recipes(random),
                         random.between(2, 3),
-                        tickNanos * random.between(1, 4) / 4,
+                        tickNanos * random.between(1, 3) / 2,
                         false,
                         null)
                 .withNodes(node -> node.withEnsemble(
                         Objects.requireNonNull(node.ensemble()).withCounterMax(Zxid.COUNTER_MAX - 1)));
-        return random.oneIn(LOCAL_SESSIONS_ONE_IN) ? options.withNodes(SimOptions::withLocalSessions) : options;
     }
 
     private static SimOptions drawEnsemble(long seed, Mode mode) {
