@@ -12,6 +12,8 @@
   <!-- Closing a queue interrupts its consumer, which Curator logs as an error. -->
   <logger name="org.apache.curator.framework.recipes.queue" level="OFF"/>
   <logger name="org.apache.curator.framework.imps.CuratorFrameworkImpl" level="OFF"/>
+  <!-- Apache's client logs a stack trace for each attempt to reach a restarting server. -->
+  <logger name="org.apache.zookeeper.ClientCnxn" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="stderr"/>
   </root>

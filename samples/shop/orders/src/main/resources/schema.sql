@@ -11,3 +11,8 @@ create table if not exists shipments (
     instance varchar(100) not null,
     token bigint not null
 );
+
+create table if not exists sales (
+    item varchar(50) primary key,
+    quantity int not null
+);

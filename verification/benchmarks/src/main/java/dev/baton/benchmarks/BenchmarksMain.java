@@ -6,6 +6,7 @@ import dev.baton.benchmarks.compare.CompareCommand;
 import dev.baton.benchmarks.recipes.HoldersCommand;
 import dev.baton.benchmarks.recipes.KeysCommand;
 import dev.baton.benchmarks.recipes.RecipesCommand;
+import dev.baton.benchmarks.restarts.RestartsCommand;
 import dev.baton.benchmarks.scale.ScaleCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -21,6 +22,7 @@ import picocli.CommandLine.Command;
             RecipesCommand.class,
             KeysCommand.class,
             HoldersCommand.class,
+            RestartsCommand.class,
             BackupCommand.class,
             ScaleCommand.class
         })

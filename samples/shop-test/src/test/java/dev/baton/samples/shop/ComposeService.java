@@ -2,6 +2,7 @@ package dev.baton.samples.shop;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,5 +37,12 @@ record ComposeService(List<String> arguments, Map<String, String> environment) {
             throw new IllegalArgumentException(name + " does not start with java");
         }
         return new ComposeService(command, (Map<String, String>) service.getOrDefault("environment", Map.of()));
+    }
+
+    /** Returns this service with additional environment variables. */
+    ComposeService with(Map<String, String> variables) {
+        Map<String, String> all = new HashMap<>(environment);
+        all.putAll(variables);
+        return new ComposeService(arguments, all);
     }
 }

@@ -34,7 +34,7 @@ final class Shop implements AutoCloseable {
     private final JavaProcess database;
     private final Map<String, Instance> instances = new LinkedHashMap<>();
 
-    private Shop(Path folder, Path copy) throws IOException {
+    private Shop(Path folder, Path copy, Map<String, String> environment) throws IOException {
         String compose = Files.readString(copy.resolve("compose.yaml"))
                 .replace("zoo1:2181,zoo2:2181,zoo3:2181", servers.connectString())
                 .replace("//database/", "//127.0.0.1:" + databasePort + "/")
@@ -43,16 +43,23 @@ final class Shop implements AutoCloseable {
         ComposeService ofDatabase = ComposeService.read(compose, copy, "database");
         database = JavaProcess.start(folder.resolve("database.log"), Map.of(), ofDatabase.arguments());
         for (String name : INSTANCES) {
-            instances.put(name, new Instance(name, ComposeService.read(compose, copy, name), folder));
+            instances.put(
+                    name,
+                    new Instance(name, ComposeService.read(compose, copy, name).with(environment), folder));
         }
     }
 
-    /** Copies the sample to a folder, builds and tests both services there, and starts everything. */
-    static Shop start(Path folder) throws IOException, InterruptedException {
+    /**
+     * Copies the sample to a folder, builds and tests both services there, and starts everything.
+     *
+     * @param environment additional environment variables for the instances
+     */
+    static Shop start(Path folder, Map<String, String> environment, String... mavenOptions)
+            throws IOException, InterruptedException {
         Path copy = folder.resolve("shop");
         copy(CHECKOUT.resolve("samples/shop"), copy);
-        build(folder, copy);
-        Shop shop = new Shop(folder, copy);
+        build(folder, copy, mavenOptions);
+        Shop shop = new Shop(folder, copy, environment);
         try {
             await("the database").atMost(Instance.PATIENCE).ignoreExceptions().until(() -> {
                 shop.connect("inventory").close();
@@ -81,7 +88,7 @@ final class Shop implements AutoCloseable {
     }
 
     /** Builds the project in {@code copy} with its tests, and writes Maven's output to {@code build.log}. */
-    static void build(Path folder, Path copy) throws IOException, InterruptedException {
+    static void build(Path folder, Path copy, String... options) throws IOException, InterruptedException {
         try (LocalRepository repository = LocalRepository.create(folder.resolve("repository"), CHECKOUT)) {
             Path output = folder.resolve("build.log");
             ProcessBuilder maven = new ProcessBuilder(
@@ -95,6 +102,7 @@ final class Shop implements AutoCloseable {
                     .directory(copy.toFile())
                     .redirectErrorStream(true)
                     .redirectOutput(output.toFile());
+            maven.command().addAll(List.of(options));
             maven.environment().put("MAVEN_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
             Process process = maven.start();
             try {

@@ -11,6 +11,7 @@ import dev.baton.testing.TestMember;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -38,7 +39,7 @@ class ShopIT {
 
     @BeforeAll
     static void start() throws Exception {
-        shop = Shop.start(folder);
+        shop = Shop.start(folder, Map.of());
         inventory1 = shop.instance("inventory-1");
         inventory2 = shop.instance("inventory-2");
     }
