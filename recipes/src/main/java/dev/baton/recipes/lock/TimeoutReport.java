@@ -14,7 +14,9 @@ import dev.baton.recipes.internal.statemachine.QueuePosition;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -31,6 +33,11 @@ final class TimeoutReport {
     private static final Duration READ_TIMEOUT = Duration.ofMillis(250);
 
     private static final String REMEDY = "; raise the timeout, or find out why the holder takes so long";
+
+    /** A client's listings in flight, keyed by server path. Waiters that time out together share one. */
+    private static final class Listings {
+        final Map<String, CompletableFuture<List<String>>> inFlight = new HashMap<>();
+    }
 
     private TimeoutReport() {}
 
@@ -55,7 +62,9 @@ final class TimeoutReport {
                     }
                     List<String> queue = new ArrayList<>(listed);
                     queue.remove(own);
-                    int ahead = QueuePosition.of(own, queue).aheadCount(name -> true);
+                    // It only matters whether none, one or more are ahead.
+                    int ahead = QueuePosition.of(own, queue.subList(0, Math.min(2, queue.size())))
+                            .aheadCount(name -> true);
                     if (ahead == 0) {
                         return CompletableFuture.completedFuture("the lock became free just as the timeout expired");
                     }
@@ -173,8 +182,17 @@ final class TimeoutReport {
     }
 
     private static CompletableFuture<List<String>> list(BatonClient client, String parent) {
-        return client.getChildrenAsync(parent)
-                .thenApply(children -> QueuePosition.inOrder(AdmissionRule.participants(children.names())));
+        RecipeContext context = RecipeContext.of(client);
+        Map<String, CompletableFuture<List<String>>> inFlight = context.shared(Listings.class, Listings::new).inFlight;
+        String key = context.serverPath(parent);
+        CompletableFuture<List<String>> listing = inFlight.get(key);
+        if (listing == null) {
+            listing = client.getChildrenAsync(parent)
+                    .thenApply(children -> QueuePosition.inOrder(AdmissionRule.participants(children.names())));
+            inFlight.put(key, listing);
+            listing.whenComplete((names, error) -> inFlight.remove(key));
+        }
+        return listing;
     }
 
     private static CompletableFuture<String> holder(BatonClient client, String parent, String name) {

@@ -3,7 +3,6 @@ package dev.baton.recipes.internal.contention;
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
 import dev.baton.client.CreateResult;
-import dev.baton.client.NodeChildren;
 import dev.baton.client.NodeData;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.event.WatchedEvent;
@@ -17,12 +16,14 @@ import dev.baton.data.WatchEventType;
 import dev.baton.data.WatcherType;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.LostReason;
+import dev.baton.recipes.internal.contention.LocalParticipants.Listing;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.RejectedDeletion;
 import dev.baton.recipes.internal.node.Requests;
 import dev.baton.recipes.internal.node.SequenceExhaustedException;
 import dev.baton.recipes.internal.node.Waits;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
+import dev.baton.recipes.internal.statemachine.AdmissionRule.Decision;
 import dev.baton.recipes.internal.statemachine.ContentionCommands;
 import dev.baton.recipes.internal.statemachine.ContentionCommands.NotAdmittedReason;
 import dev.baton.recipes.internal.statemachine.ContentionMachine;
@@ -35,6 +36,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -97,10 +99,10 @@ public final class ContentionDriver {
     private @Nullable String ownName;
     private @Nullable Object thread;
 
-    /** The participants that this one saw when it first listed the queue. */
-    private List<String> firstListing = List.of();
+    /** The participants that this one saw when it was first ranked, or at least the first of them. */
+    private List<String> firstSeen = List.of();
 
-    private long firstListingNanos;
+    private long firstSeenNanos;
 
     /** The time at which a watched predecessor last left the queue. */
     private long lastDepartureNanos = startNanos;
@@ -316,8 +318,8 @@ public final class ContentionDriver {
      *     holder leave
      */
     public @Nullable Duration seenHolding(String holder, UnaryOperator<List<String>> holdersOf, boolean directlyAhead) {
-        if (holdersOf.apply(QueuePosition.inOrder(firstListing)).contains(holder)) {
-            return Duration.ofNanos(System.nanoTime() - firstListingNanos);
+        if (holdersOf.apply(QueuePosition.inOrder(firstSeen)).contains(holder)) {
+            return Duration.ofNanos(System.nanoTime() - firstSeenNanos);
         }
         return directlyAhead && lastDepartureNanos != startNanos
                 ? Duration.ofNanos(System.nanoTime() - lastDepartureNanos)
@@ -331,11 +333,23 @@ public final class ContentionDriver {
 
     /** Executes the commands of the state machine, on the event loop. */
     private final class Commands implements ContentionCommands, LocalParticipants.Follower {
+        /** The name prefix of the latest create. */
+        private String ownPrefix = "";
+
+        /** The ticket of a listing that waits for the reply to the create, or 0. */
+        private int ticketAfterCreate;
+
         @Override
         public void create(int ticket, String prefix, @Nullable String replaced) {
             leaveOwnNode();
+            ownPrefix = prefix;
+            ticketAfterCreate = 0;
             if (replaced == null) {
                 parents.createAhead();
+            } else if (!participants.downgrades(replaced)) {
+                // The writer is lost, or belongs to another client, whose participants would overlook the reader.
+                enqueue(participant -> participant.failed(ticket, NodeFailure.CONFLICT));
+                return;
             }
             String path = ZnodePath.child(parent, prefix);
             // futureOf also catches exceptions from the recipe's supplier of the znode's data
@@ -352,12 +366,20 @@ public final class ContentionDriver {
                 // Do not register the znode as belonging to this client if the participant has already finished,
                 // because nobody would remove the entry.
                 if (!finished.isDone()) {
-                    ownName = name;
-                    participants.appeared(name);
+                    adopt(name);
                 }
+                int listTicket = ticketAfterCreate;
                 machine.created(
                         ticket, name, created.stat().czxid(), created.stat().ephemeralOwner());
+                if (listTicket != 0 && name.equals(ownName) && !deleteSent) {
+                    list(listTicket, /* sync= */ false);
+                }
             });
+        }
+
+        private void adopt(String name) {
+            ownName = name;
+            participants.appeared(name);
         }
 
         /**
@@ -378,33 +400,69 @@ public final class ContentionDriver {
 
         @Override
         public void list(int ticket, boolean sync) {
-            var request = Requests.afterQuorumSyncIf(sync, client, parent, () -> client.getChildrenAsync(parent));
-            // Check the listing for participants from incompatible client libraries, except in two cases. After a sync,
-            // we are only looking for our own znode, and must find it so that we can delete it. And a lock downgrade
-            // admits no new holder.
-            if (!sync && spec.replaced() == null) {
-                request = request.thenCompose(children -> ParticipantLayout.check(client, spec, children));
+            if (!sync && ownName == null && participants.isCrowded()) {
+                // The create is in flight. Its reply will probably show that we are behind other local participants,
+                // in which case we need no listing.
+                ticketAfterCreate = ticket;
+            } else if (sync || ownName == null || !ranksByNeighbors() || !rankWithoutListing(ticket, ownName)) {
+                var request = participants.list(client, parent, sync);
+                // Check the listing for participants from incompatible client libraries, except in two cases. After a
+                // sync, we are only looking for our own znode, and must find it so that we can delete it. And a lock
+                // downgrade admits no new holder.
+                if (!sync && spec.replaced() == null) {
+                    request = request.thenCompose(this::checkLayouts);
+                }
+                onReply(ticket, request, listing -> {
+                    // A crowd would keep too many long listings in memory.
+                    saw(participants.isCrowded() ? participants.head() : listing.names());
+                    machine.listed(
+                            ticket,
+                            ownName != null && ranksByNeighbors() ? listing.excerptFor(ownName) : listing.names());
+                });
             }
-            onReply(ticket, request, children -> listed(ticket, children));
         }
 
-        private void listed(int ticket, NodeChildren children) {
-            List<String> names = AdmissionRule.participants(children.names());
-            if (firstListing.isEmpty()) {
-                firstListing = names;
-                firstListingNanos = System.nanoTime();
-            }
-            participants.listed(names);
-            machine.listed(ticket, names);
+        /**
+         * Returns whether the two nearest obstacles decide the admission, as for mutexes, readers and writers. An
+         * election also has the rule for writers, but needs a new listing to detect incompatible participants.
+         */
+        private boolean ranksByNeighbors() {
+            return spec.rule() == AdmissionRule.MUTEX
+                    || spec.rule() == AdmissionRule.READER
+                    || spec.label().equals(AdmissionRule.WRITER_LABEL);
         }
 
-        @Override
-        public void listLocally(int ticket) {
-            List<String> known = ownName == null ? null : participants.exactListingFor(ownName);
-            if (known == null) {
-                list(ticket, /* sync= */ false);
-            } else {
-                enqueue(participant -> participant.listed(ticket, known));
+        /** Answers a request for a listing from what the client already knows, or returns false if it cannot. */
+        private boolean rankWithoutListing(int ticket, String own) {
+            saw(participants.head());
+            // Other clients' participants do not matter yet if we wait for a local one, and rank again after that.
+            List<String> local = participants.localExcerptFor(own);
+            if (spec.rule().decide(QueuePosition.of(own, local)) instanceof Decision.Await await && !await.last()) {
+                enqueue(participant -> participant.listed(ticket, local));
+                return true;
+            }
+            Listing earlier = participants.earlierListingFor(own);
+            if (earlier == null) {
+                return false;
+            }
+            List<String> excerpt = earlier.excerptFor(own);
+            // An old listing does not show that our own znode still exists, so check that before an admission.
+            CompletableFuture<Boolean> present = checkLayouts(earlier)
+                    .thenCompose(checked -> excerpt.size() > 1
+                            ? CompletableFuture.completedFuture(true)
+                            : client.existsAsync(ZnodePath.child(parent, own)).thenApply(Optional::isPresent));
+            onReply(ticket, present, exists -> machine.listed(ticket, exists ? excerpt : List.of()));
+            return true;
+        }
+
+        private CompletableFuture<Listing> checkLayouts(Listing listing) {
+            return ParticipantLayout.check(client, spec, listing.foreign()).thenApply(checked -> listing);
+        }
+
+        private void saw(List<String> names) {
+            if (firstSeen.isEmpty()) {
+                firstSeen = names;
+                firstSeenNanos = System.nanoTime();
             }
         }
 
@@ -412,11 +470,18 @@ public final class ContentionDriver {
         public void watchChildren(int ticket) {
             Watch watch = new Watch(ContentionDriver.this, ticket, parent, WatcherType.CHILDREN);
             var request = watch.setBy(client.getChildrenAsync(parent, watch));
-            onReply(ticket, request, children -> listed(ticket, children));
+            onReply(ticket, request, children -> {
+                List<String> names = AdmissionRule.participants(children.names());
+                saw(names);
+                machine.listed(ticket, names);
+            });
         }
 
         @Override
         public void watchNode(int ticket, String name, boolean sync) {
+            if (ownName == null && name.startsWith(ownPrefix)) {
+                adopt(name); // the reply to the create was lost, and the state machine has found the znode
+            }
             // If another participant of this client owns the znode, it notifies us directly, and no watch is needed.
             if (!name.equals(ownName) && participants.follow(name, ticket, this)) {
                 followed.add(name);
@@ -427,11 +492,11 @@ public final class ContentionDriver {
                 HoldConfirmations.of(context).request(parent, synced -> {
                     if (!finished.isDone()) { // skip the read if already finished, or its watch would leak
                         CompletableFuture<NodeData> read = readAndWatch(ticket, path);
-                        onNodeRead(ticket, synced.thenCompose(done -> read));
+                        onNodeRead(ticket, name, synced.thenCompose(done -> read));
                     }
                 });
             } else {
-                onNodeRead(ticket, readAndWatch(ticket, path));
+                onNodeRead(ticket, name, readAndWatch(ticket, path));
             }
         }
 
@@ -441,13 +506,14 @@ public final class ContentionDriver {
             return watch.setBy(client.getDataAsync(path, watch));
         }
 
-        private void onNodeRead(int ticket, CompletableFuture<NodeData> request) {
+        private void onNodeRead(int ticket, String name, CompletableFuture<NodeData> request) {
             request.whenComplete((node, error) -> enqueue(participant -> {
                 if (error == null) {
                     boolean revoked = ParticipantInspector.isRevocationRequested(node.data());
                     participant.nodeSeen(
                             ticket, node.stat().czxid(), node.stat().ephemeralOwner(), revoked);
                 } else if (CallbackFuture.unwrapped(error) instanceof NoNodeException) {
+                    participants.gone(name);
                     participant.nodeGone(ticket);
                 } else {
                     failed(ticket, error);
@@ -661,7 +727,11 @@ public final class ContentionDriver {
             ContentionDriver owner = driver;
             if (owner != null) {
                 owner.watches.remove(this);
-                owner.watchEnded(ticket, type == WatcherType.DATA && event.type() == WatchEventType.NODE_DELETED);
+                boolean deleted = type == WatcherType.DATA && event.type() == WatchEventType.NODE_DELETED;
+                if (deleted) {
+                    owner.participants.gone(ZnodePath.name(path));
+                }
+                owner.watchEnded(ticket, deleted);
             }
         }
 

@@ -1,15 +1,22 @@
 package dev.baton.recipes.internal.contention;
 
+import dev.baton.client.BatonClient;
+import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.recipes.internal.node.Requests;
+import dev.baton.recipes.internal.statemachine.AdmissionRule;
+import dev.baton.recipes.internal.statemachine.ParticipantQueue;
 import dev.baton.recipes.internal.statemachine.QueuePosition;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,6 +29,10 @@ import org.slf4j.Logger;
  * <p>The server still decides each admission. A znode counts as deleted only when the server has replied to the delete.
  * That reply also proves that the session, which owns the other znodes, was alive at the time. If a participant loses
  * its znode in any other way, those behind it must ask the server.
+ *
+ * <p>The participants also share their listings. Nobody can join ahead of an existing znode, so any listing that
+ * contains a participant, however old, contains all those ahead of it. The exception is a writer that downgrades, which
+ * puts a reader in its place.
  *
  * <p>Confined to the event loop. Replies can arrive in any order; a late one merely makes a participant ask the server.
  */
@@ -37,7 +48,35 @@ final class LocalParticipants {
         void localNodeEnded(int ticket, boolean deleted);
     }
 
-    private record Following(int ticket, Follower follower) {}
+    /**
+     * The children of the parent.
+     *
+     * @param names the participants, in any order
+     * @param foreign the children that {@link ParticipantLayout#check} needs
+     * @param queue the participants in order, minus those known to have left since; null if no other local participant
+     *     could use it
+     */
+    record Listing(
+            List<String> names,
+            List<String> foreign,
+            @Nullable ParticipantQueue queue) {
+
+        /** Returns at least the participants that a mutex, a reader or a writer needs to decide. */
+        List<String> excerptFor(String own) {
+            return queue == null ? names : queue.excerptFor(own);
+        }
+    }
+
+    /** The number of local participants above which they wait for a shared listing rather than send their own. */
+    private static final int CROWD = 16;
+
+    /**
+     * An old listing may contain other clients' participants that have left, and finding that out takes one read for
+     * each. That is cheaper than a new listing only if they are few and the queue is long.
+     */
+    private static final int UNCERTAIN_MAX = 8;
+
+    private static final int NAMES_PER_READ = 64;
 
     private static final Logger LOG = SafeLogger.of(LocalParticipants.class);
 
@@ -58,14 +97,22 @@ final class LocalParticipants {
     /** The participants, in the order in which they joined. */
     private final Set<ContentionDriver> drivers = new LinkedHashSet<>();
 
-    /** The znodes of local participants, each with the participants that are waiting for it. */
-    private final Map<String, List<Following>> followersByNode = new HashMap<>();
+    /** The znodes of local participants, each with the participants that are waiting for it and their tickets. */
+    private final Map<String, Map<Follower, Integer>> followersByNode = new HashMap<>();
 
-    /**
-     * The latest child listing, minus the local participants that have left since. Null while there are no other local
-     * participants.
-     */
-    private @Nullable List<String> children;
+    /** The keys of {@link #followersByNode}, in order. */
+    private final ParticipantQueue local = new ParticipantQueue();
+
+    /** The local writers that have begun a downgrade. */
+    private final Set<String> downgrading = new HashSet<>();
+
+    private @Nullable Listing latest;
+
+    /** The requests for the next shared listing, which is sent when the previous one has arrived. */
+    private final List<CompletableFuture<Listing>> nextRound = new ArrayList<>();
+
+    private boolean nextRoundSyncs;
+    private CompletableFuture<?> lastRound = CompletableFuture.completedFuture(this);
 
     /** Notifies each waiting participant in a separate event loop task, so that the calls do not nest. */
     private final Executor loop;
@@ -126,31 +173,55 @@ final class LocalParticipants {
 
     /** Records that a local participant has created its znode. */
     void appeared(String name) {
-        followersByNode.putIfAbsent(name, new ArrayList<>(2));
+        followersByNode.putIfAbsent(name, new LinkedHashMap<>(2));
+        local.add(name);
     }
 
-    /** Reports that the server has deleted a znode, or that it did not exist. */
-    void removed(String name) {
-        for (Following following : forget(name, true)) {
-            loop.execute(() -> following.follower().localNodeEnded(following.ticket(), true));
+    /** Records that a reader is about to replace a writer. Returns false if the writer is not, or no longer, local. */
+    boolean downgrades(String writer) {
+        if (!followersByNode.containsKey(writer)) {
+            return false;
         }
+        downgrading.add(writer);
+        return true;
+    }
+
+    /** Reports that the server has deleted a local participant's znode, or that it did not exist. */
+    void removed(String name) {
+        gone(name);
+        forget(name, true);
     }
 
     /** Reports that a participant no longer tracks its znode, which may still exist. */
     void abandoned(String name) {
-        for (Following following : forget(name, false)) {
-            loop.execute(() -> following.follower().localNodeEnded(following.ticket(), false));
+        forget(name, false);
+    }
+
+    private void forget(String name, boolean deleted) {
+        local.remove(name);
+        downgrading.remove(name);
+        Map<Follower, Integer> followers = followersByNode.remove(name);
+        if (followers != null) {
+            followers.forEach((follower, ticket) -> loop.execute(() -> follower.localNodeEnded(ticket, deleted)));
         }
     }
 
-    private List<Following> forget(String name, boolean gone) {
-        List<Following> followers = followersByNode.remove(name);
-        if (followersByNode.isEmpty()) {
-            children = null;
-        } else if (gone && children != null) {
-            children.remove(name);
+    /** Reports that the znode of any client's participant no longer exists. */
+    void gone(String name) {
+        ParticipantQueue queue = latestQueue();
+        if (queue == null || !queue.contains(name)) {
+            return;
         }
-        return followers == null ? List.of() : followers;
+        if (mayHaveDowngraded(name)) {
+            latest = null;
+        } else {
+            queue.remove(name);
+        }
+    }
+
+    private boolean mayHaveDowngraded(String name) {
+        return name.contains(AdmissionRule.WRITER_LABEL)
+                && (!followersByNode.containsKey(name) || downgrading.contains(name));
     }
 
     /**
@@ -158,36 +229,93 @@ final class LocalParticipants {
      * case the participant must ask the server.
      */
     boolean follow(String name, int ticket, Follower follower) {
-        unfollow(name, follower);
-        List<Following> followers = followersByNode.get(name);
-        return followers != null && followers.add(new Following(ticket, follower));
+        Map<Follower, Integer> followers = followersByNode.get(name);
+        if (followers != null) {
+            followers.put(follower, ticket);
+        }
+        return followers != null;
     }
 
     /** Stops notifying a participant. */
     void unfollow(String name, Follower follower) {
-        List<Following> followers = followersByNode.get(name);
+        Map<Follower, Integer> followers = followersByNode.get(name);
         if (followers != null) {
-            followers.removeIf(following -> following.follower() == follower);
+            followers.remove(follower);
         }
     }
 
-    /** Stores a child listing received from the server. */
-    void listed(List<String> names) {
-        children = followersByNode.size() > 1 ? new ArrayList<>(names) : null;
+    boolean isCrowded() {
+        return drivers.size() > CROWD;
     }
 
-    /**
-     * Returns a cached child listing that shows exactly who is ahead of one of this client's znodes, or null if the
-     * server has to be asked. The cached listing is exact if all participants ahead belong to this client, because
-     * nobody can join ahead of an existing znode, and this client knows when its own participants leave.
-     */
+    /** Lists the children with a request that is sent after this call. A crowd has only one listing in flight. */
+    CompletableFuture<Listing> list(BatonClient client, String parent, boolean sync) {
+        if (!isCrowded()) {
+            return read(client, parent, sync);
+        }
+        CompletableFuture<Listing> listing = new CompletableFuture<>();
+        nextRound.add(listing);
+        nextRoundSyncs |= sync;
+        if (nextRound.size() == 1) {
+            lastRound.whenComplete((done, error) -> loop.execute(() -> startRound(client, parent)));
+        }
+        return listing;
+    }
+
+    private void startRound(BatonClient client, String parent) {
+        List<CompletableFuture<Listing>> round = List.copyOf(nextRound);
+        CompletableFuture<Listing> listing = read(client, parent, nextRoundSyncs);
+        nextRound.clear();
+        nextRoundSyncs = false;
+        // Answer in the order of the requests, so that participants that must rejoin the queue keep their order.
+        lastRound = listing.whenComplete((done, error) -> round.forEach(one -> Futures.forward(listing, one)));
+    }
+
+    private CompletableFuture<Listing> read(BatonClient client, String parent, boolean sync) {
+        return Requests.afterQuorumSyncIf(sync, client, parent, () -> client.getChildrenAsync(parent))
+                .thenApply(children -> listed(children.names(), drivers.size() > 1));
+    }
+
+    /** Prepares a listing from the server, and keeps it if there are other local participants to share it with. */
+    Listing listed(List<String> children, boolean shared) {
+        List<String> names = AdmissionRule.participants(children);
+        ParticipantQueue queue = null;
+        if (shared) {
+            queue = new ParticipantQueue();
+            names.forEach(queue::add);
+        }
+        Listing listing = new Listing(names, ParticipantLayout.foreignAmong(children), queue);
+        latest = shared ? listing : null;
+        return listing;
+    }
+
+    /** Returns the {@linkplain ParticipantQueue#excerptFor excerpt} that considers only local participants. */
+    List<String> localExcerptFor(String own) {
+        return local.excerptFor(own);
+    }
+
+    /** Returns an earlier listing that is good enough to rank a participant, or null if it needs a new one. */
     @Nullable
-    List<String> exactListingFor(String own) {
-        if (children == null) {
+    Listing earlierListingFor(String own) {
+        ParticipantQueue queue = latestQueue();
+        if (queue == null || !queue.contains(own)) {
             return null;
         }
-        QueuePosition position = QueuePosition.of(own, children);
-        boolean known = position.present() && position.predecessor(name -> !followersByNode.containsKey(name)) == null;
-        return known ? List.copyOf(children) : null;
+        int allowed = Math.min(UNCERTAIN_MAX, queue.size() / NAMES_PER_READ);
+        long uncertain = queue.obstaclesOf(own)
+                .filter(name -> !followersByNode.containsKey(name))
+                .limit(allowed + 1L)
+                .count();
+        return uncertain <= allowed ? latest : null;
+    }
+
+    /** Returns the first participant as far as this client knows, if it knows one. */
+    List<String> head() {
+        ParticipantQueue queue = latestQueue();
+        return queue == null ? List.of() : queue.head();
+    }
+
+    private @Nullable ParticipantQueue latestQueue() {
+        return latest == null ? null : latest.queue();
     }
 }

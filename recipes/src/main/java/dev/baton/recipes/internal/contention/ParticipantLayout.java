@@ -1,7 +1,6 @@
 package dev.baton.recipes.internal.contention;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.NodeChildren;
 import dev.baton.client.error.NoAuthException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.internal.CallbackFuture;
@@ -9,7 +8,10 @@ import dev.baton.recipes.LayoutMismatchException;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
 import dev.baton.wire.path.ZnodePath;
+import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -91,16 +93,29 @@ public enum ParticipantLayout {
         return null;
     }
 
+    /** Returns the children that {@link #check} needs: one for each foreign layout, and a semaphore's permits. */
+    static List<String> foreignAmong(List<String> children) {
+        Set<ParticipantLayout> seen = EnumSet.noneOf(ParticipantLayout.class);
+        List<String> samples = new ArrayList<>();
+        for (String name : children) {
+            ParticipantLayout layout = ofForeign(name);
+            if (layout == null ? name.equals(LEASES) : seen.add(layout)) {
+                samples.add(name);
+            }
+        }
+        return samples;
+    }
+
     /**
-     * Checks a child listing for participants from an incompatible client library. Completes with the listing, or fails
-     * with a {@link LayoutMismatchException}. Sends a request only if the path looks like a semaphore's.
+     * Checks children for participants from an incompatible client library. Completes with them, or fails with a
+     * {@link LayoutMismatchException}. Sends a request only if the path looks like a semaphore's.
      */
-    static CompletableFuture<NodeChildren> check(BatonClient client, ContentionSpec spec, NodeChildren children) {
-        LayoutMismatchException mismatch = findMismatch(client, spec, children.names());
+    static CompletableFuture<List<String>> check(BatonClient client, ContentionSpec spec, List<String> children) {
+        LayoutMismatchException mismatch = findMismatch(client, spec, children);
         if (mismatch != null) {
             return CompletableFuture.failedFuture(mismatch);
         }
-        if (!children.names().contains(LEASES)) {
+        if (!children.contains(LEASES)) {
             return CompletableFuture.completedFuture(children);
         }
         // A child named "leases" may belong to a semaphore, so look for permits under it. The name alone proves

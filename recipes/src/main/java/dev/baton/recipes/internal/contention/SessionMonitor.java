@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * last participant has left.
  */
 public final class SessionMonitor {
+    private static final long TICK_GAP_NANOS_PER_PARTICIPANT = 10_000;
+    private static final long TICK_GAP_NANOS_MAX = 50_000_000;
+
     private final RecipeContext context;
     private final BatonClient client;
     private final Set<ContentionDriver> drivers = new LinkedHashSet<>();
@@ -129,7 +132,9 @@ public final class SessionMonitor {
                 driver.checkClock();
             }
         }
-        tickBy(next);
+        // Each tick visits every participant, so leave a gap between ticks that grows with their number.
+        long gap = Math.min(TICK_GAP_NANOS_MAX, drivers.size() * TICK_GAP_NANOS_PER_PARTICIPANT);
+        tickBy(now + Math.max(next - now, gap));
     }
 
     private static long earlier(long left, long right) {

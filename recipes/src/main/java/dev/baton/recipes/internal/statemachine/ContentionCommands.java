@@ -44,14 +44,13 @@ public interface ContentionCommands {
     void createParents(int ticket);
 
     /**
-     * Lists the children; the reply is {@link ContentionMachine#listed}.
+     * Lists the children; the reply is {@link ContentionMachine#listed}. Without a sync, the driver may answer from what
+     * it already knows, and may leave out participants, as long as that cannot lead to a wrong admission. If the
+     * preceding create fails, it need not answer.
      *
      * @param sync whether a sync must come first, so that the list shows all earlier transactions
      */
     void list(int ticket, boolean sync);
-
-    /** Lists the children, without asking the server if the driver knows all participants ahead of this one. */
-    void listLocally(int ticket);
 
     /**
      * Reads a child, and watches it if it exists. The reply is {@link ContentionMachine#nodeSeen} or

@@ -429,8 +429,7 @@ public final class ContentionMachine implements SessionEvents {
             // The participant ahead of our predecessor has left, so we may be next. List the children now, so that the
             // predecessor's deletion can admit us without another round trip.
             if (phase == Phase.WAITING && !stalled) {
-                listTicket = ++lastTicket;
-                commands.listLocally(listTicket);
+                list();
             }
         }
     }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class LocalParticipantsTest {
@@ -109,46 +110,72 @@ class LocalParticipantsTest {
         assertThat(participants.follow(STRANGER, 7, listener)).isFalse();
     }
 
+    private @Nullable List<String> rankingOf(String own) {
+        LocalParticipants.Listing earlier = participants.earlierListingFor(own);
+        return earlier == null ? null : earlier.excerptFor(own);
+    }
+
     @Test
     void knowsAQueueOfLocalParticipants() {
         standing(FIRST, SECOND);
-        participants.listed(List.of(SECOND, FIRST, STRANGER));
+        participants.listed(List.of(SECOND, FIRST, STRANGER), true);
+        assertThat(rankingOf(SECOND)).containsExactly(SECOND, FIRST);
 
         participants.removed(FIRST);
 
-        assertThat(participants.exactListingFor(SECOND)).containsExactlyInAnyOrder(SECOND, STRANGER);
+        assertThat(rankingOf(SECOND)).containsExactly(SECOND);
     }
 
     @Test
-    void doesNotKnowAQueueWithOtherClients() {
+    void doesNotKnowAShortQueueWithOtherClientsUntilTheyHaveLeft() {
         standing(FIRST, SECOND, LAST);
-        participants.listed(List.of(FIRST, SECOND, STRANGER, LAST));
+        participants.listed(List.of(FIRST, SECOND, STRANGER, LAST), true);
+        assertThat(rankingOf(LAST)).isNull();
 
-        assertThat(participants.exactListingFor(LAST)).isNull();
-        assertThat(participants.exactListingFor(SECOND)).isNotNull();
+        participants.gone(STRANGER);
+
+        assertThat(rankingOf(LAST)).containsExactly(LAST, SECOND, FIRST);
     }
 
-    /**
-     * The cached queue must not be used after a participant has abandoned its znode, which may exist for as long as the
-     * session does.
-     */
+    /** An abandoned znode may exist for as long as the session does. */
     @Test
     void doesNotKnowAQueueWithAnAbandonedNode() {
         standing(FIRST, SECOND);
-        participants.listed(List.of(FIRST, SECOND));
+        participants.listed(List.of(FIRST, SECOND), true);
 
         participants.abandoned(FIRST);
 
-        assertThat(participants.exactListingFor(SECOND)).isNull();
+        assertThat(rankingOf(SECOND)).isNull();
     }
 
     @Test
     void doesNotUseAListWithoutTheOwnNode() {
         standing(FIRST, SECOND);
-        participants.listed(List.of(FIRST, SECOND));
+        participants.listed(List.of(FIRST, SECOND), true);
         standing(LAST);
 
-        assertThat(participants.exactListingFor(LAST)).isNull();
+        assertThat(rankingOf(LAST)).isNull();
+    }
+
+    @Test
+    void needsANewListingAfterAWriterThatMayHaveLeftAReaderInItsPlace() {
+        String foreign = "_c_s-__WRIT__0000000001";
+        String releasing = "_c_a-__WRIT__0000000002";
+        String downgrading = "_c_b-__WRIT__0000000003";
+        String own = "_c_c-__WRIT__0000000004";
+        standing(releasing, downgrading, own);
+
+        participants.listed(List.of(foreign, releasing, downgrading, own), true);
+        participants.gone(foreign);
+        assertThat(rankingOf(own)).isNull();
+
+        participants.listed(List.of(releasing, downgrading, own), true);
+        participants.removed(releasing);
+        assertThat(rankingOf(own)).containsExactly(own, downgrading);
+
+        participants.downgrades(downgrading);
+        participants.removed(downgrading);
+        assertThat(rankingOf(own)).isNull();
     }
 
     @Test

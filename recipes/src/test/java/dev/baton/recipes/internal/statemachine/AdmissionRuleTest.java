@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests the state of a lock as seen by its participants and by other clients. */
@@ -69,6 +71,27 @@ class AdmissionRuleTest {
         assertThat(AdmissionRule.holderCount(List.of())).isZero();
         assertThat(AdmissionRule.holderCount(List.of("_c_1-lock-0000000001", "_c_2-lock-0000000002")))
                 .isEqualTo(1);
+    }
+
+    @Test
+    void anExcerptOfTheQueueLeadsToTheSameDecisionAsAllOfIt() {
+        Map<String, AdmissionRule> rules = Map.of(
+                "lock-", AdmissionRule.MUTEX, "__READ__", AdmissionRule.READER, "__WRIT__", AdmissionRule.WRITER);
+        List<String> labels = List.of("lock-", "__READ__", "__READ__", "__WRIT__");
+        for (long seed = 0; seed < SEEDS; seed++) {
+            Random random = new Random(seed);
+            List<String> names = IntStream.range(0, 8)
+                    .mapToObj(i -> "_c_%d-%s%010d".formatted(i, labels.get(random.nextInt(4)), random.nextInt(20)))
+                    .toList();
+            ParticipantQueue queue = new ParticipantQueue();
+            names.forEach(queue::add);
+            for (String own : names) {
+                AdmissionRule rule = rules.get(AdmissionRule.labelOf(own));
+                assertThat(rule.decide(QueuePosition.of(own, queue.excerptFor(own))))
+                        .as("%s in %s", own, names)
+                        .isEqualTo(rule.decide(QueuePosition.of(own, names)));
+            }
+        }
     }
 
     @Test

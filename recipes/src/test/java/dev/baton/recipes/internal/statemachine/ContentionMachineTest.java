@@ -28,7 +28,6 @@ import dev.baton.recipes.internal.statemachine.ContentionOutput.HoldLost;
 import dev.baton.recipes.internal.statemachine.ContentionOutput.HoldResumed;
 import dev.baton.recipes.internal.statemachine.ContentionOutput.HoldSuspended;
 import dev.baton.recipes.internal.statemachine.ContentionOutput.ListChildren;
-import dev.baton.recipes.internal.statemachine.ContentionOutput.ListLocally;
 import dev.baton.recipes.internal.statemachine.ContentionOutput.Pause;
 import dev.baton.recipes.internal.statemachine.ContentionOutput.RemoveNode;
 import dev.baton.recipes.internal.statemachine.ContentionOutput.RevocationRequested;
@@ -106,7 +105,7 @@ class ContentionMachineTest {
     void theEndOfTheSecondPredecessorCausesAList() {
         waitBehind(LONG_BEFORE, BEFORE);
         tell(new NodeSeen(5, 11, 0xE));
-        assertThat(tell(new NodeDeleted(5))).containsExactly(new ListLocally(6));
+        assertThat(tell(new NodeDeleted(5))).containsExactly(new ListChildren(6, false));
         assertThat(tell(new Listed(6, List.of(BEFORE, OWN)))).isEmpty();
         assertThat(tell(new NodeDeleted(4))).containsExactly(new Admitted(OWN, 33, SESSION));
     }
@@ -119,7 +118,7 @@ class ContentionMachineTest {
         assertThat(tell(new Listed(2, List.of(LONG_BEFORE, BEFORE, OWN))))
                 .containsExactly(new WatchNode(3, BEFORE, false), new WatchNode(4, LONG_BEFORE, false));
         tell(new NodeSeen(3, 22, 0xF));
-        assertThat(tell(new NodeMissing(4))).containsExactly(new ListLocally(5));
+        assertThat(tell(new NodeMissing(4))).containsExactly(new ListChildren(5, false));
         tell(new Listed(5, List.of(BEFORE, OWN)));
         assertThat(tell(new NodeDeleted(3))).containsExactly(new Admitted(OWN, 33, SESSION));
         assertThat(tell(new OwnWatchDue())).containsExactly(new WatchNode(6, OWN, false));
@@ -133,7 +132,7 @@ class ContentionMachineTest {
     @Test
     void theEndOfThePredecessorDuringAListNeedsNoOtherList() {
         waitBehind(LONG_BEFORE, BEFORE);
-        assertThat(tell(new NodeDeleted(5))).containsExactly(new ListLocally(6));
+        assertThat(tell(new NodeDeleted(5))).containsExactly(new ListChildren(6, false));
         assertThat(tell(new NodeDeleted(4))).isEmpty();
         assertThat(tell(new Listed(6, List.of(OWN)))).containsExactly(new Admitted(OWN, 33, SESSION));
     }

@@ -13,8 +13,6 @@ sealed interface ContentionOutput {
 
     record ListChildren(int ticket, boolean sync) implements ContentionOutput {}
 
-    record ListLocally(int ticket) implements ContentionOutput {}
-
     record WatchNode(int ticket, String name, boolean sync) implements ContentionOutput {}
 
     record WatchChildren(int ticket) implements ContentionOutput {}
@@ -64,11 +62,6 @@ sealed interface ContentionOutput {
         @Override
         public void list(int ticket, boolean sync) {
             calls.add(new ListChildren(ticket, sync));
-        }
-
-        @Override
-        public void listLocally(int ticket) {
-            calls.add(new ListLocally(ticket));
         }
 
         @Override

@@ -109,16 +109,10 @@ final class ContentionSide {
         } else if (output instanceof ContentionOutput.Finished) {
             finished = true;
             holds = false;
+        } else if (connected) {
+            requests.add(output);
         } else {
-            // Each participant has its own client, so a local listing always goes to the server.
-            ContentionOutput request = output instanceof ContentionOutput.ListLocally list
-                    ? new ContentionOutput.ListChildren(list.ticket(), false)
-                    : output;
-            if (connected) {
-                requests.add(request);
-            } else {
-                fail(request);
-            }
+            fail(output);
         }
     }
 

@@ -72,11 +72,6 @@ abstract class SimContentionRequestSender implements ContentionCommands {
     }
 
     @Override
-    public void listLocally(int ticket) {
-        list(ticket, false);
-    }
-
-    @Override
     public void list(int ticket, boolean sync) {
         BatonException[] syncError = syncIf(sync);
         ReplyCallback listed = answer(
