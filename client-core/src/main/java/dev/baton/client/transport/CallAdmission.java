@@ -1,9 +1,9 @@
 package dev.baton.client.transport;
 
-import java.util.concurrent.CompletableFuture;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 

@@ -61,7 +61,8 @@ public final class DistributedBarrier {
     @CheckReturnValue
     public CompletableFuture<Void> setBarrierAsync() {
         CreateOptions options = CreateOptions.of(CreateMode.PERSISTENT).withParents();
-        return context.call(view -> Requests.ensureExists(view, path, new byte[0], options));
+        return context.call(
+                call -> Requests.retryUnapplied(call, view -> Requests.ensureExists(view, path, new byte[0], options)));
     }
 
     /** Removes the barrier, if it is set, releasing all waiting clients. */
@@ -72,8 +73,8 @@ public final class DistributedBarrier {
     /** Asynchronous version of {@link #removeBarrier()}. */
     @CheckReturnValue
     public CompletableFuture<Void> removeBarrierAsync() {
-        return context.call(
-                view -> view.deleteAsync(path).exceptionally(error -> Failures.ignoring(NoNodeException.class, error)));
+        return context.call(call -> Requests.retryUnapplied(call, view -> view.deleteAsync(path))
+                .exceptionally(error -> Failures.ignoring(NoNodeException.class, error)));
     }
 
     /**

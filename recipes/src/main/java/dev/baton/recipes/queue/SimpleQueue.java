@@ -308,17 +308,8 @@ public final class SimpleQueue<T> implements AutoCloseable {
     private CompletableFuture<?> recreate(String name, byte[] item) {
         int suffix = name.indexOf(RESTORED);
         String restored = (suffix < 0 ? name : name.substring(0, suffix)) + RESTORED + UUID.randomUUID();
-        BatonClient view = context.clientForCall(() -> false).withTimeout(RESTORE_TIMEOUT);
-        // Do not retry after an unknown outcome. Another client may have taken the item, which would duplicate it.
-        return Requests.retry(
-                        client,
-                        RESTORE_TIMEOUT,
-                        () -> writer.restore(view, restored, item)
-                                .exceptionallyCompose(error -> CompletableFuture.failedFuture(
-                                        Failures.isOutcomeUnknown(error)
-                                                ? new ItemOutcomeUnknownException(
-                                                        Failures.context("restore", path, client), item)
-                                                : error)))
+        BatonClient patient = context.clientForCall(() -> false).withTimeout(RESTORE_TIMEOUT);
+        return Requests.retryUnapplied(patient, view -> writer.restore(view, restored, item))
                 .whenComplete((done, error) -> {
                     if (error != null) {
                         LOG.warn(

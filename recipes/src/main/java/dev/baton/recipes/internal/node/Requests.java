@@ -75,18 +75,37 @@ public final class Requests {
      */
     public static <T> CompletableFuture<T> retry(
             BatonClient client, Duration timeout, Supplier<CompletableFuture<T>> request) {
-        return retry(client, timeout, limit -> request.get());
+        return retry(client, timeout, left -> request.get());
     }
 
     /**
      * Retries a request for a caller that is waiting, so that the timeout also limits each attempt.
      *
-     * @param request receives the timeout for the attempt
+     * @param request receives the time that is left
      */
     public static <T> CompletableFuture<T> retry(
             BatonClient client, Duration timeout, Function<Duration, CompletableFuture<T>> request) {
         CompletableFuture<T> result = new CompletableFuture<>();
         attempt(RecipeContext.of(client), System.nanoTime() + RecipeContext.nanos(timeout), 1, false, request, result);
+        return result;
+    }
+
+    /**
+     * Retries a call's write until the client's operation timeout, but only while it is known not to have been applied.
+     *
+     * @param write receives a view of the client whose timeout is the time that is left
+     */
+    public static <T> CompletableFuture<T> retryUnapplied(
+            BatonClient client, Function<BatonClient, CompletableFuture<T>> write) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        Function<Duration, CompletableFuture<T>> request =
+                left -> write.apply(client.withTimeout(left)).whenComplete((value, error) -> {
+                    if (error != null && Failures.isOutcomeUnknown(CallbackFuture.unwrapped(error))) {
+                        result.completeExceptionally(CallbackFuture.unwrapped(error));
+                    }
+                });
+        long deadlineNanos = System.nanoTime() + client.operationTimeout().toNanos();
+        attempt(RecipeContext.of(client), deadlineNanos, 1, false, request, result);
         return result;
     }
 
@@ -100,7 +119,8 @@ public final class Requests {
         if (result.isDone()) {
             return; // cancelled during the backoff
         }
-        request.apply(requestLimit(deadlineNanos - System.nanoTime())).whenComplete((value, wrapped) -> {
+        Duration left = Duration.ofNanos(Math.max(REQUEST_NANOS_MIN, deadlineNanos - System.nanoTime()));
+        request.apply(left).whenComplete((value, wrapped) -> {
             if (wrapped == null) {
                 result.complete(value);
                 return;

@@ -46,6 +46,8 @@ class SimulationTest {
 
     private static final int LIVENESS_SEEDS = Boolean.getBoolean("baton.extended") ? 100 : 4;
 
+    private static final int ROUTINE_SEEDS = Boolean.getBoolean("baton.extended") ? 50 : 2;
+
     private static final int SHRINK_RUNS_MAX = 200;
 
     /** The coverage points that more than half of all seeds reach. */
@@ -169,6 +171,12 @@ class SimulationTest {
     @Test
     void aQuorumCommitsWhileTheOtherMembersStayDown() throws InterruptedException {
         assertNoRuleIsBroken(Mode.LIVENESS, LIVENESS_SEEDS, SEEDS_TWICE);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ROUTINE", "ROUTINE_APACHE"})
+    void shortFaultsDoNotReachTheApplication(Mode mode) throws InterruptedException {
+        assertNoRuleIsBroken(mode, ROUTINE_SEEDS, 0);
     }
 
     private static void assertNoRuleIsBroken(Mode mode, int seeds, int seedsTwice) throws InterruptedException {
