@@ -8,6 +8,7 @@ import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LockState;
+import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.node.Failures;
 import java.time.Duration;
 import java.util.List;
@@ -20,13 +21,15 @@ final class CohortHandle extends DerivedHandle implements LockHandle {
     private final Runnable leave;
     private final AtomicBoolean released = new AtomicBoolean();
     private final ListenerRegistration sharedStates;
+    private final CompletableFuture<LostReason> sharedLoss;
 
     CohortHandle(String lockPath, RecipeContext context, LockHandle shared, Runnable leave) {
         super(lockPath, context, List.of(shared));
         this.shared = shared;
         this.leave = leave;
         this.sharedStates = follow(shared, Runnable::run, this::publish);
-        CallbackFuture.sourceOf(shared.lost()).thenAccept(reason -> {
+        this.sharedLoss = shared.lost();
+        CallbackFuture.awaited(sharedLoss).thenAccept(reason -> {
             if (!released.get()) {
                 lost.complete(reason);
             }
@@ -98,6 +101,10 @@ final class CohortHandle extends DerivedHandle implements LockHandle {
     public void release() {
         if (state() != LockState.LOST && released.compareAndSet(false, true)) {
             sharedStates.close();
+            // Detach this handle from the shared one, but leave the future of an application's own lock alone.
+            if (sharedLoss instanceof CallbackFuture) {
+                sharedLoss.cancel(false);
+            }
             publish(LockState.RELEASED);
         }
         leave.run();

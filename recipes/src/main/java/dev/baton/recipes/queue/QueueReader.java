@@ -72,7 +72,9 @@ abstract sealed class QueueReader permits SimpleQueueReader, WorkQueueReader {
     /** Whether the index may have missed a change. */
     private boolean dirty = true;
 
-    private int failures;
+    private int failedListings;
+    private int failedTakes;
+    private Timer backoff = Timer.NONE;
     private @Nullable ListenerRegistration states;
     private ListenerRegistration credentials = () -> {};
     private Timer relistTimer = Timer.NONE;
@@ -190,6 +192,7 @@ abstract sealed class QueueReader permits SimpleQueueReader, WorkQueueReader {
     /** Reports that an offered item is no longer in the queue, or that another client has claimed it. */
     void removed(String name) {
         context.execute(() -> {
+            failedTakes = 0;
             unreserve(name, /* lostRace= */ false);
             // Watch events arrive before replies, so the index normally already shows that the item is gone or claimed.
             // If it still shows the item as free, list the queue again rather than offer the same item in a loop.
@@ -236,9 +239,17 @@ abstract sealed class QueueReader permits SimpleQueueReader, WorkQueueReader {
     void putBackAndOfferAnother(String name, Taker taker) {
         context.execute(() -> {
             unreserve(name, /* lostRace= */ false);
-            dirty = true; // list the queue again, with backoff; offering the item again would be a busy loop
+            backOff(++failedTakes);
             enqueue(taker, takers::addFirst);
         });
+    }
+
+    /** Lists the queue again after a backoff, and offers nothing until then. */
+    private void backOff(int attempt) {
+        dirty = true;
+        if (backoff == Timer.NONE) {
+            backoff = context.scheduleNanos(Requests.backoffNanos(attempt), this::refresh);
+        }
     }
 
     /** Ends this client's reservation of an offered item. */
@@ -265,6 +276,8 @@ abstract sealed class QueueReader permits SimpleQueueReader, WorkQueueReader {
 
     private void refresh() {
         context.execute(() -> {
+            backoff.cancel();
+            backoff = Timer.NONE;
             invalidate();
             serve();
         });
@@ -297,7 +310,7 @@ abstract sealed class QueueReader permits SimpleQueueReader, WorkQueueReader {
             failAll(new IllegalStateException("this queue instance for " + path + " is closed; create a new one"));
             return;
         }
-        if (!hasTaker() || listing) {
+        if (!hasTaker() || listing || backoff != Timer.NONE) {
             return;
         }
         listenToStates();
@@ -442,7 +455,7 @@ abstract sealed class QueueReader permits SimpleQueueReader, WorkQueueReader {
 
     /** Replaces the index with that of a new listing. */
     void listed(QueueIndex found) {
-        failures = 0;
+        failedListings = 0;
         relistAtNanos = System.nanoTime() + RECHECK.toNanos();
         found.inherit(index);
         index = found;
@@ -459,7 +472,7 @@ abstract sealed class QueueReader permits SimpleQueueReader, WorkQueueReader {
             failAll(error);
         } else if (!closed) {
             failureLog.failed("cannot list the items of a queue; consumers keep waiting", error);
-            context.scheduleNanos(Requests.backoffNanos(++failures), this::refresh);
+            backOff(++failedListings);
         }
     }
 

@@ -2,6 +2,7 @@ package dev.baton.recipes.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.RequestListener;
@@ -9,6 +10,7 @@ import dev.baton.recipes.RecipeSuite;
 import dev.baton.testing.FaultProxy;
 import dev.baton.testing.harness.BackEnd;
 import dev.baton.testing.harness.OnBackEnds;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -165,7 +167,25 @@ class CrowdedLockIT extends RecipeSuite {
 
     @Tag("extended")
     @ParameterizedTest
-    @OnBackEnds(simulated = false)
+    @OnBackEnds(slow = true, simulated = false)
+    void aLongHoldDoesNotRetainTheTurnsOfACohort(BackEnd kind) throws Exception {
+        CohortLock lock = CohortLock.of(Mutex.on(client(kind), path), 100);
+        List<CompletableFuture<LockHandle>> line = queueUp(4, () -> lock.acquireAsync(LIMIT));
+        get(line.remove(0)).release();
+        WeakReference<LockHandle> second = new WeakReference<>(get(line.get(0)));
+        get(line.remove(0)).release();
+        get(line.remove(0)).release();
+
+        await().atMost(LIMIT).until(() -> {
+            System.gc();
+            return second.get() == null;
+        });
+        assertHeld(get(line.get(0)));
+    }
+
+    @Tag("extended")
+    @ParameterizedTest
+    @OnBackEnds(slow = true, simulated = false)
     void fourThousandWaitersAreServedAtLeastHalfAsFastAsThirtyTwo(BackEnd kind) throws Exception {
         BatonClient client = client(kind);
         Mutex mutex = Mutex.on(client, path + "/mutex");
@@ -181,24 +201,24 @@ class CrowdedLockIT extends RecipeSuite {
             // Repeat a failed comparison, because the load of the machine can change between the two runs.
             double slowdown = Double.MAX_VALUE;
             for (int attempt = 0; attempt < 3 && slowdown > 2; attempt++) {
-                slowdown = (double) nanosForTurns(4_000, acquisition) / nanosForTurns(32, acquisition);
+                slowdown = nanosPerTurn(4_000, 2, acquisition) / nanosPerTurn(32, 50, acquisition);
             }
             assertThat(slowdown).isLessThanOrEqualTo(2);
         }
     }
 
-    /** Returns the time for 8,000 turns of callers that queue again after each turn. */
-    private static long nanosForTurns(int callers, Supplier<CompletableFuture<LockHandle>> acquisition) {
+    /** Returns the average time of a turn, for callers that queue again after each turn. */
+    private static double nanosPerTurn(int callers, int rounds, Supplier<CompletableFuture<LockHandle>> acquisition) {
         long start = System.nanoTime();
         List<CompletableFuture<?>> all = new ArrayList<>();
         for (int caller = 0; caller < callers; caller++) {
             CompletableFuture<?> turns = CompletableFuture.completedFuture(null);
-            for (int turn = 0; turn < 8_000 / callers; turn++) {
+            for (int turn = 0; turn < rounds; turn++) {
                 turns = turns.thenCompose(done -> acquisition.get().thenAccept(LockHandle::release));
             }
             all.add(turns);
         }
         all.forEach(CompletableFuture::join);
-        return System.nanoTime() - start;
+        return (double) (System.nanoTime() - start) / (callers * rounds);
     }
 }

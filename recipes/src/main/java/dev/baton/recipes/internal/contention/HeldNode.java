@@ -114,15 +114,15 @@ public final class HeldNode {
 
     /**
      * Returns a future that completes on the event loop, with the reason, when the znode is lost. It never completes
-     * after a release.
+     * after a release. The future is shared, because a copy would be retained for each call; do not complete it.
      */
     public CompletableFuture<LostReason> lost() {
-        return lost.copy();
+        return lost;
     }
 
-    /** Returns a future that completes on the event loop when another client requests revocation. */
+    /** Returns a shared future that completes on the event loop when another client requests revocation. */
     public CompletableFuture<Void> revocation() {
-        return revocation.copy();
+        return revocation;
     }
 
     /** Adds a listener as {@link Listeners#add} does. It receives the current state first and then each change. */

@@ -11,6 +11,7 @@ import dev.baton.client.error.ServerErrorException;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.FailureLog;
+import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.client.internal.recipe.RecipeContext.Timer;
@@ -200,6 +201,10 @@ public final class EphemeralNode implements MaintainedNode {
         context.checkOnLoop();
         CompletableFuture<Void> done = new CompletableFuture<>();
         desired = data;
+        // Forget the cancelled updates that this one supersedes, or they would pile up during an outage.
+        while (!pending.isEmpty() && pending.get(pending.size() - 1).done().isDone()) {
+            pending.remove(pending.size() - 1);
+        }
         pending.add(new Pending(data, done));
         tell(events -> events.setData(desired));
         if (finished.isDone()) {
@@ -227,12 +232,12 @@ public final class EphemeralNode implements MaintainedNode {
             closing = true;
             events.stop(finalData);
         });
-        return finished.copy();
+        return Futures.copyOf(finished);
     }
 
     /** Returns a future that completes when the znode is no longer maintained, including when the client is closed. */
     public CompletableFuture<Void> finished() {
-        return finished.copy();
+        return Futures.copyOf(finished);
     }
 
     private Throwable refusal() {

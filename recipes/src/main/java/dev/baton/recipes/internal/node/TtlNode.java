@@ -135,6 +135,10 @@ public final class TtlNode extends SessionTask implements MaintainedNode {
     public CompletableFuture<Void> updateAsync(byte[] data) {
         Update update = new Update(data, new CompletableFuture<>());
         tell(() -> {
+            // Forget the cancelled updates that this one supersedes, or they would pile up during an outage.
+            while (!pending.isEmpty() && pending.getLast().done().isDone()) {
+                pending.removeLast();
+            }
             pending.add(update);
             wanted = update;
             roundDue = true;
@@ -144,7 +148,7 @@ public final class TtlNode extends SessionTask implements MaintainedNode {
                 Futures.forward(ended, update.done());
             }
         });
-        return Futures.unwrapFailures(update.done());
+        return update.done();
     }
 
     @Override
@@ -252,8 +256,11 @@ public final class TtlNode extends SessionTask implements MaintainedNode {
         stored = update;
         storedIn = in;
         storedAt = at;
-        while (!update.done().isDone() && !pending.isEmpty()) {
-            pending.remove().done().complete(null); // newer data supersedes earlier updates
+        boolean isPending = pending.contains(update);
+        while (isPending) {
+            Update first = pending.remove();
+            first.done().complete(null); // newer data supersedes earlier updates
+            isPending = !first.equals(update);
         }
     }
 

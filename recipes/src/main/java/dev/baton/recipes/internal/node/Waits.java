@@ -121,8 +121,7 @@ public final class Waits {
             BatonClient client, String operation, String path, Supplier<CompletableFuture<Void>> change) {
         RecipeContext context = RecipeContext.of(client);
         return context.awaitWrite(operation, path, () -> {
-            CompletableFuture<Boolean> result =
-                    Futures.unwrapFailures(CallbackFuture.awaited(change.get()).thenApply(done -> true));
+            CompletableFuture<Boolean> result = Futures.mapped(CallbackFuture.awaited(change.get()), done -> true);
             context.onTimeout(result, client.operationTimeout(), () -> result.complete(false));
             return result;
         });
