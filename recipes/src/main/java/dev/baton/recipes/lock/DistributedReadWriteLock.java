@@ -86,7 +86,7 @@ public final class DistributedReadWriteLock {
      * @return the handle of the read lock, which keeps the writer's fencing token
      * @throws IllegalArgumentException if the handle belongs to another lock, including a {@link CohortLock} that
      *     wraps the write lock
-     * @throws LockLostException if the write lock was lost
+     * @throws LockLostException if the write lock was lost, or is held by another client
      * @throws LockTimeoutException if no server replies within the client's timeout
      */
     @CheckReturnValue
