@@ -10,6 +10,7 @@ import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.ExponentialBackoff;
 import dev.baton.client.internal.FailureLog;
+import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.client.internal.recipe.RecipeContext.Timer;
@@ -37,7 +38,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -671,14 +671,14 @@ public final class ScheduledJob implements AutoCloseable {
 
     /** Waits while the lock is suspended. The run is already recorded, so no instance would make up for it. */
     private static void awaitEndOfSuspension(LockHandle held) throws InterruptedException {
-        CountDownLatch over = new CountDownLatch(1);
+        CompletableFuture<LockState> over = new CompletableFuture<>();
         ListenerRegistration states = held.addListener(state -> {
             if (state != LockState.SUSPENDED) {
-                over.countDown();
+                over.complete(state);
             }
         });
         try {
-            over.await();
+            Futures.await(over);
         } finally {
             states.close();
         }

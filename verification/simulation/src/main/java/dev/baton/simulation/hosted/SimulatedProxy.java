@@ -270,7 +270,10 @@ public final class SimulatedProxy implements Host, AutoCloseable {
                     way.bytesLeft -= way.bytesLeft == Long.MAX_VALUE ? 0 : packet.length;
                     to.send(SimulatedProxy.this, packet);
                 } else {
-                    to.send(SimulatedProxy.this, wholeFrames(packet, way.bytesLeft));
+                    byte[] passed = wholeFrames(packet, way.bytesLeft);
+                    if (passed.length > 0) {
+                        to.send(SimulatedProxy.this, passed);
+                    }
                     way.bytesLeft = Long.MAX_VALUE;
                     finish();
                 }
