@@ -38,12 +38,10 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class DistributedBarrier {
     private final RecipeContext context;
-    private final BatonClient client;
     private final String path;
 
     private DistributedBarrier(BatonClient client, String path) {
         this.context = RecipeContext.of(client);
-        this.client = context.client();
         this.path = path;
     }
 
