@@ -184,7 +184,7 @@ public final class ConfigStore {
      *
      * <p>Interrupting the thread, or cancelling the future, rolls the version back in the background, unless its
      * promotion has already begun. Closing the client afterwards waits for the rollback, up to the close timeout. If the
-     * rollback does not succeed by then, or within the plan's step timeout, the client logs a warning.
+     * rollback does not succeed in time, the client logs a warning.
      *
      * @throws ConfigRefusedException for the same reasons as {@link #publish(ConfigUpdate)}
      */
@@ -198,9 +198,9 @@ public final class ConfigStore {
     @Incubating
     public CompletableFuture<RolloutResult> rollOutAsync(ConfigUpdate update, RolloutPlan plan) {
         Objects.requireNonNull(update, "update");
-        // Give each write the timeout of a rollout step, so that a short outage does not leave the version staged.
-        ConfigStateUpdater patient =
-                new ConfigStateUpdater(updater.client().withTimeout(plan.stepTimeout()), updater.path());
+        // Give each write at least the timeout of a step, so that a short outage does not leave the version staged.
+        Duration patience = plan.stepTimeout().compareTo(timeout()) > 0 ? plan.stepTimeout() : timeout();
+        ConfigStateUpdater patient = new ConfigStateUpdater(updater.client().withTimeout(patience), updater.path());
         ConfigStore steps = new ConfigStore(patient, validator, maxHistory);
         return updater.context()
                 .call(() -> Futures.composed(
