@@ -3,6 +3,7 @@ package dev.baton.client;
 import dev.baton.client.error.NoAuthException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.NodeExistsException;
+import dev.baton.client.error.OutcomeUnknownException;
 import dev.baton.client.error.UnimplementedException;
 import dev.baton.data.CreateMode;
 import dev.baton.data.Stat;
@@ -36,6 +37,7 @@ final class ParentCreator {
     private final CompletableFuture<CreateResult> result = new CompletableFuture<>();
     private CreateMode parentMode = CreateMode.CONTAINER;
     private int rounds;
+    private int lostReplies;
 
     /** The requests that this class sends. */
     interface Requests {
@@ -84,6 +86,8 @@ final class ParentCreator {
         requests.createOnce(parent, null, CreateOptions.of(mode)).whenComplete((created, error) -> {
             if (error == null || error instanceof NodeExistsException) {
                 then.run();
+            } else if (error instanceof OutcomeUnknownException && lostReplies++ < ROUNDS_MAX) {
+                make(parent, then); // it does not matter which attempt creates a parent
             } else if (error instanceof UnimplementedException && mode == CreateMode.CONTAINER) {
                 parentMode = CreateMode.PERSISTENT;
                 make(parent, then);

@@ -308,7 +308,7 @@ final class RequestSender implements ParentCreator.Requests {
 
     private void submit(Operation operation) {
         if (receipts && Receipts.supports(operation.request())) {
-            operation.requireReceipt(new Receipts.Location(chroot.toServer(Receipts.PARENT), aclOfReceipts()));
+            operation.requireReceipt(aclOfReceipts());
         }
         driver.submit(operation);
     }

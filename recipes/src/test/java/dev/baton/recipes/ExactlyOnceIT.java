@@ -243,7 +243,10 @@ class ExactlyOnceIT extends RecipeSuite {
     @OnBackEnds(calm = true, simulated = false)
     void withoutPermissionForReceiptsOnlyALostReplyIsAnError(BackEnd kind) throws Exception {
         connect(kind);
-        other.create(RECEIPTS, null, CreateOptions.DEFAULT.withAcl(Acl.READ_ONLY));
+        other.create(QUEUE, null);
+        other.create(QUEUE + "-claims", null);
+        other.create(QUEUE + "-state", null);
+        other.setAcl("/", Acl.READ_ONLY);
         CapturedLog log = closing(new CapturedLog("dev.baton.client"));
         WorkQueue<String> queue = queueOf(client);
         WorkQueue<String> consumer = queueOf(other);
@@ -260,13 +263,31 @@ class ExactlyOnceIT extends RecipeSuite {
     }
 
     @ParameterizedTest
-    @OnBackEnds
-    void theFirstWriteCreatesAMissingChroot(BackEnd kind) throws Exception {
-        BatonClient rooted = client(kind.connectString() + path, LONG_SESSION);
+    @OnBackEnds(calm = true, simulated = false)
+    void receiptsWorkIfAnotherIdentityOwnsTheirParent(BackEnd kind) throws Exception {
+        connect(kind);
+        other.create(RECEIPTS, null, CreateOptions.DEFAULT.withAcl(Acl.READ_ONLY));
+        WorkQueue<String> queue = queueOf(client);
+        WorkQueue<String> consumer = queueOf(other);
+        queue.put("a");
 
-        assertThat(DistributedCounter.on(rooted, "/counter").addAndGet(1)).isOne();
-        queueOf(rooted).put("a");
+        var put = withLostReply(() -> queue.putAsync("b"), () -> consumer.size() == 2);
+        link.heal();
 
-        assertThat(childCount(kind, path + RECEIPTS)).isPositive();
+        get(put);
+        assertThat(drain(consumer)).containsExactly("a", "b");
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void theFirstCallCreatesAMissingChrootWhicheverReplyIsLost(BackEnd kind) throws Exception {
+        observer(kind).create(path, null, CreateOptions.DEFAULT.withParents());
+        for (int write = 1; write <= 6; write++) {
+            FaultProxy lossy = link(kind);
+            lossy.loseReply(write);
+            BatonClient rooted = client(lossy.connectString() + path + "/" + write, LONG_SESSION);
+
+            assertThat(DistributedCounter.on(rooted, "/counter").addAndGet(1)).isOne();
+        }
     }
 }

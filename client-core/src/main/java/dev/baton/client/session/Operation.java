@@ -2,6 +2,7 @@ package dev.baton.client.session;
 
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.ErrorContext;
+import dev.baton.data.Acl;
 import dev.baton.wire.op.Auth;
 import dev.baton.wire.op.CloseSession;
 import dev.baton.wire.op.CreateRequest;
@@ -12,6 +13,7 @@ import dev.baton.wire.op.OpRequest;
 import dev.baton.wire.op.SetWatches;
 import dev.baton.wire.op.SetWatches2;
 import dev.baton.wire.path.ZnodePath;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -107,8 +109,9 @@ public final class Operation {
     @Nullable
     String resolvedPath;
 
-    /** Where to create receipts, or null if this is not a write that needs one. */
-    Receipts.@Nullable Location receiptLocation;
+    /** The ACL for new receipts, or null if this is not a write that needs one. */
+    @Nullable
+    List<Acl> receiptAcl;
 
     /** The receipt of a write whose outcome is not known yet, or the receipt that an internal request concerns. */
     Receipts.@Nullable Receipt receipt;
@@ -173,8 +176,8 @@ public final class Operation {
     }
 
     /** Makes this write take effect exactly once while the session lasts; see {@link Receipts}. */
-    public void requireReceipt(Receipts.Location location) {
-        receiptLocation = location;
+    public void requireReceipt(List<Acl> acl) {
+        receiptAcl = acl;
     }
 
     public OpRequest request() {

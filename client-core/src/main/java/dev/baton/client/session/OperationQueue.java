@@ -5,6 +5,7 @@ import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.error.OutcomeUnknownException;
 import dev.baton.client.error.RequestTooLargeException;
 import dev.baton.client.error.UnimplementedException;
+import dev.baton.data.Acl;
 import dev.baton.data.ErrorCode;
 import dev.baton.wire.io.WireWriter;
 import dev.baton.wire.op.OpCode;
@@ -86,14 +87,14 @@ final class OperationQueue {
     }
 
     OperationQueue(
-            int maxFrameBytes,
+            SessionConfig config,
             WatchIndex watches,
             ReadBatcher batcher,
             ServerFeatures features,
             SessionCredentials session) {
-        this.receipts = new Receipts(session, features, priority::addLast);
+        this.receipts = new Receipts(config.chroot(), session, features, priority::addLast);
         this.features = features;
-        this.maxFrameBytes = maxFrameBytes;
+        this.maxFrameBytes = config.maxFrameBytes();
         this.watches = watches;
         this.batcher = batcher;
     }
@@ -249,14 +250,14 @@ final class OperationQueue {
 
     /** Like {@link #admit}, for a write that needs a receipt. */
     private boolean admitWithReceipt(Operation operation, long nowNanos, long zxid, SessionOutbox out) {
-        Receipts.Location location = operation.receiptLocation;
-        if (readOnly && location != null && operation.receipt != null) {
+        List<Acl> acl = operation.receiptAcl;
+        if (readOnly && acl != null && operation.receipt != null) {
             // The lookup needs a quorum, and waiting for one would hold up the reads that this server can answer.
             String why = "the reply was lost, and the client has only reached a read-only server";
             fail(operation, new OutcomeUnknownException(operation.context(zxid), why), out);
             return false;
         }
-        if (readOnly || location == null || receipts.assign(operation, location, nowNanos)) {
+        if (readOnly || acl == null || receipts.assign(operation, acl, nowNanos)) {
             return true;
         }
         waiting.addFirst(operation);

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * round trip. If the server refuses them, writes are sent as they are, and a lost reply leaves their outcome unknown.
  */
 public final class Receipts {
-    /** The parent of all sessions' receipts, relative to the root of the client that writes. */
+    /** The parent of all sessions' receipts, relative to the client's chroot. */
     public static final String PARENT = "/baton-receipts";
 
     /** The maximum number of receipts of a session, and thus of writes with a receipt that are in flight. */
@@ -55,17 +55,10 @@ public final class Receipts {
     private static final byte[] APPLIED = {'1'};
     private static final byte[] VOID = {'0'};
 
-    /**
-     * Where and how to create receipts for a write.
-     *
-     * @param parent the server path of {@link #PARENT}
-     */
-    public record Location(String parent, List<Acl> acl) {}
-
     /** One receipt znode. */
     static final class Receipt {
         private final String path;
-        private final Location location;
+        private final List<Acl> acl;
         private int version;
 
         /** The result of creating the znode, or null if that is not known yet. */
@@ -74,9 +67,9 @@ public final class Receipts {
         /** The write that is using the receipt. */
         private @Nullable Operation write;
 
-        private Receipt(String path, Location location) {
+        private Receipt(String path, List<Acl> acl) {
             this.path = path;
-            this.location = location;
+            this.acl = acl;
         }
 
         private boolean isCreated() {
@@ -84,6 +77,7 @@ public final class Receipts {
         }
     }
 
+    private final String sharedParent;
     private final SessionCredentials session;
     private final ServerFeatures features;
     private final Consumer<Operation> sendFirst;
@@ -94,6 +88,9 @@ public final class Receipts {
 
     /** Whether the connection of the writes in {@link #used} was lost, and their lookups have not been sent yet. */
     private boolean inDoubt;
+
+    /** Whether the shared parent belongs to a client with another identity, so that each session needs its own. */
+    private boolean needsOwnParent;
 
     private boolean blocking;
     private int limit = COUNT_MAX;
@@ -107,7 +104,8 @@ public final class Receipts {
      *
      * @param sendFirst queues an internal request ahead of all user requests
      */
-    Receipts(SessionCredentials session, ServerFeatures features, Consumer<Operation> sendFirst) {
+    Receipts(Chroot chroot, SessionCredentials session, ServerFeatures features, Consumer<Operation> sendFirst) {
+        this.sharedParent = chroot.toServer(PARENT);
         this.session = session;
         this.features = features;
         this.sendFirst = sendFirst;
@@ -134,7 +132,7 @@ public final class Receipts {
      * @return false if the write must wait: behind the creation of a receipt, for a free one, or for the outcome of its
      *     previous attempt
      */
-    boolean assign(Operation write, Location location, long nowNanos) {
+    boolean assign(Operation write, List<Acl> acl, long nowNanos) {
         if (inDoubt) {
             lookUp();
         }
@@ -150,8 +148,9 @@ public final class Receipts {
                 return true;
             }
             if (used.size() < limit) {
-                String name = Long.toHexString(session.id()) + "-" + nextNumber++;
-                free.add(new Receipt(ZnodePath.child(location.parent(), name), location));
+                String id = Long.toHexString(session.id());
+                String parent = needsOwnParent ? sharedParent + "-" + id : sharedParent;
+                free.add(new Receipt(ZnodePath.child(parent, id + "-" + nextNumber++), acl));
                 create(free.element());
                 return false;
             }
@@ -168,8 +167,8 @@ public final class Receipts {
     }
 
     private void create(Receipt receipt) {
-        String parent = receipt.location.parent();
-        List<Acl> acl = receipt.location.acl();
+        String parent = ZnodePath.parent(receipt.path);
+        List<Acl> acl = receipt.acl;
         // The parent is a container, so that nothing remains after the last session, unless the server lacks them.
         boolean container =
                 !features.isMissing(OpCode.CREATE_CONTAINER) && !features.isSuspect(OpCode.CREATE_CONTAINER);
@@ -218,21 +217,26 @@ public final class Receipts {
             return;
         }
         free.remove(receipt);
+        if (code == ErrorCode.NO_AUTH && ZnodePath.parent(receipt.path).equals(sharedParent)) {
+            needsOwnParent = true;
+            return;
+        }
         long existing = Stream.concat(free.stream(), used.stream())
                 .filter(Receipt::isCreated)
                 .count();
         if (existing > 0) {
             limit = (int) existing;
         } else {
-            pause(receipt, cause, nowNanos, out);
+            pause(cause, nowNanos, out);
         }
     }
 
-    private void pause(Receipt receipt, ErrorCode cause, long nowNanos, SessionOutbox out) {
+    private void pause(ErrorCode cause, long nowNanos, SessionOutbox out) {
         pausedUntilNanos = nowNanos + RETRY_REFUSED_NANOS;
+        needsOwnParent = false; // an operator may have opened the shared one by then
         if (!warned) {
             warned = true;
-            out.add(SessionOutput.Trace.warn("cannot write receipts below " + receipt.location.parent() + " ("
+            out.add(SessionOutput.Trace.warn("cannot write receipts below " + sharedParent + " ("
                     + cause + "), so a recipe's write fails with OutcomeUnknownException if its reply is lost."
                     + " Create that znode with an ACL that lets all clients add children, and check its quota"));
         }
@@ -290,12 +294,12 @@ public final class Receipts {
         if (code == ErrorCode.NO_NODE || code == ErrorCode.BAD_VERSION) {
             // It was never created, or another client has deleted or changed it.
             detach(receipt);
-            if (receipt.creation == ErrorCode.NO_NODE) {
-                write.receiptLocation = null; // the chroot does not exist yet, so this write must be creating it
+            if (write.request() instanceof CreateRequest create && ZnodePath.isWithin(receipt.path, create.path())) {
+                write.receiptAcl = null; // the write creates the chroot, so there is no place for a receipt yet
             }
         } else {
             release(write, /* written= */ false);
-            pause(receipt, code, nowNanos, out);
+            pause(code, nowNanos, out);
         }
     }
 

@@ -81,7 +81,7 @@ public final class SessionMachine {
         connection = new ConnectionLifecycle(hosts, config.connectTimeoutNanos());
         watches = new WatchManager(config.chroot(), config.maxFrameBytes());
         ReadBatcher batcher = new ReadBatcher(config.maxFrameBytes());
-        operations = new OperationQueue(config.maxFrameBytes(), watches, batcher, features, credentials);
+        operations = new OperationQueue(config, watches, batcher, features, credentials);
         replies = new ReplyHandler(operations, batcher, watches, keepalive, features, credentials, config);
         frames = new FrameDispatcher(hosts, keepalive, replies, watches);
         rebalancer = new Rebalancer(hosts, config.rebalanceNanos());
