@@ -90,8 +90,10 @@ public final class InstrumentingClassLoader extends ClassLoader {
         if (setup == null) {
             programs = "dev.baton.simulation.recipe.";
             bender = new CallRewriter(CALLS, Map.of(), RENAMED);
-            withThreads =
-                    new CallRewriter(CALLS, Map.of(), and(RENAMED, Map.of("java/lang/Thread", HOME + "SimThread")));
+            withThreads = new CallRewriter(
+                    and(CALLS, Map.of("dev/baton/client/internal/Futures.await", HOME + "SimThread")),
+                    Map.of(),
+                    and(RENAMED, Map.of("java/lang/Thread", HOME + "SimThread")));
         } else {
             programs = setup.tree();
             bender = new CallRewriter(and(CALLS, setup.calls()), setup.made(), and(RENAMED, setup.renamed()));

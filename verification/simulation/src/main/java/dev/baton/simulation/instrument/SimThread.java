@@ -1,6 +1,7 @@
 package dev.baton.simulation.instrument;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,8 @@ public final class SimThread {
     private static final SimThread MAIN = new SimThread(() -> {}, "main");
 
     private static final ThreadLocal<SimThread> CURRENT = ThreadLocal.withInitial(() -> MAIN);
+
+    private static final long POLL_NANOS = 10_000_000;
 
     private final Runnable work;
     private final String name;
@@ -66,6 +69,16 @@ public final class SimThread {
             throw new InterruptedException();
         }
         return !current.runIsOver;
+    }
+
+    /** Replaces {@code Futures.await}, which would block the whole simulation. */
+    public static <T> T await(CompletableFuture<T> future) throws InterruptedException {
+        while (!future.isDone()) {
+            if (!pass(POLL_NANOS)) {
+                throw new InterruptedException("the run is over");
+            }
+        }
+        return future.join();
     }
 
     private void await(long nanos) {
