@@ -1,4 +1,5 @@
-# Alert rules for Prometheus, for applications that have JobMetrics. The Spring Boot starter registers them.
+# Alert rules for Prometheus, for applications that have JobMetrics or OutboxMetrics. The Spring Boot starter
+# registers them.
 #
 # All instances report the same value for a job. The rules take the smallest one, because an instance that has lost
 # its connection does not learn of new runs. If all instances are down there is no value, so also alert on "up".
@@ -20,3 +21,15 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: No instance can read the state of the job {{ $labels.path }}. Check their connections and permissions.
+      - alert: OutboxStuck
+        expr: max by (job, table) (baton_outbox_oldest_age_seconds) > 300
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: Committed items wait in {{ $labels.table }}. The log says whether a queue is full or the ensemble is down.
+      - alert: OutboxStateUnknown
+        expr: max by (job, table) (baton_outbox_rows) != max by (job, table) (baton_outbox_rows)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: No instance can read {{ $labels.table }}. Check the database and the permissions on the table.

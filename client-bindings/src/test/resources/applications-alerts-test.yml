@@ -36,3 +36,20 @@ tests:
     promql_expr_test:
       - {expr: *firing, eval_time: 14m, exp_samples: []}
       - {expr: *firing, eval_time: 17m, exp_samples: [{labels: '{alertname="JobStateUnknown"}', value: 1}]}
+  - name: a row waits in the outbox, and one instance cannot read the table
+    interval: 1m
+    input_series:
+      - {series: 'baton_outbox_oldest_age_seconds{job="shop",instance="1",table="baton_outbox"}', values: 0+60x10 0x10}
+      - {series: 'baton_outbox_rows{job="shop",instance="1",table="baton_outbox"}', values: 1x10 0x10}
+      - {series: 'baton_outbox_oldest_age_seconds{job="shop",instance="2",table="baton_outbox"}', values: NaN+0x20}
+      - {series: 'baton_outbox_rows{job="shop",instance="2",table="baton_outbox"}', values: NaN+0x20}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 5m, exp_samples: []}
+      - {expr: *firing, eval_time: 8m, exp_samples: [{labels: '{alertname="OutboxStuck"}', value: 1}]}
+      - {expr: *firing, eval_time: 13m, exp_samples: []}
+  - name: no instance can read the outbox
+    interval: 1m
+    input_series:
+      - {series: 'baton_outbox_rows{job="shop",instance="1",table="baton_outbox"}', values: NaN+0x10}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 7m, exp_samples: [{labels: '{alertname="OutboxStateUnknown"}', value: 1}]}

@@ -28,6 +28,7 @@ module dev.baton.client {
     exports dev.baton.client.internal.mirror to
             dev.baton.recipes;
     exports dev.baton.client.internal.recipe to
+            dev.baton.bindings,
             dev.baton.recipes,
             dev.baton.spring,
             dev.baton.testing;

@@ -15,6 +15,9 @@ baton:
   fence:
     enabled: true # the database rejects an instance that has lost its lock or leadership
     initialize-schema: always
+  outbox:
+    enabled: true # putAfterCommit adds an item if and only if its transaction commits
+    initialize-schema: always
 management:
   endpoints:
     web:

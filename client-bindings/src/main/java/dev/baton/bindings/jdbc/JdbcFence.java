@@ -3,28 +3,21 @@ package dev.baton.bindings.jdbc;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.internal.Arguments;
+import dev.baton.client.internal.Durations;
 import dev.baton.recipes.DistributedLease;
 import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.LockLostException;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import javax.sql.DataSource;
 
 /**
@@ -45,7 +38,7 @@ import javax.sql.DataSource;
  * or is rejected. As a consequence, transactions under one lease run one at a time, and a paused holder's open
  * transaction blocks its successor until the holder resumes or the database aborts the transaction.
  *
- * <p>Rows can be deleted at any time; see {@link #removeUnused}. A holder that finds no row asks the ensemble to
+ * <p>Old rows can be deleted; see {@link #removeUnused}. A holder that finds no row asks the ensemble to
  * {@linkplain ExclusiveHold#confirm() confirm} its lease, so do not use the fence on the client's callback thread.
  * If the client is disconnected, that call waits for the connection as long as the lease lasts.
  *
@@ -54,20 +47,12 @@ import javax.sql.DataSource;
  */
 @SuppressWarnings("exports") // applications that use this class depend on the recipes themselves
 public final class JdbcFence {
-    private static final String DEFAULT_TABLE = "baton_fence";
-    private static final Pattern TABLE_NAME = Pattern.compile("([A-Za-z_]\\w*\\.)?[A-Za-z_]\\w*");
     private static final int PATH_COLUMN_LENGTH = 500;
     private static final int DELETE_BATCH = 500;
-    private static final int ATTEMPTS = 5;
-    private static final String DUPLICATE_KEY = "23505";
     private static final String ROW = " WHERE id = ? AND nesting = ?";
-    private static final int MYSQL_LOCK_TIMEOUT = 1205;
 
-    /**
-     * The SQL states with which PostgreSQL fails a concurrent {@code CREATE TABLE IF NOT EXISTS}: duplicate key, table
-     * or type.
-     */
-    private static final Set<String> CONCURRENT_CREATION = Set.of(DUPLICATE_KEY, "42P07", "42710");
+    /** How much longer than the timeout a row is kept at least, for the transaction itself and for clock skew. */
+    private static final Duration RETENTION_MARGIN = Duration.ofMinutes(1);
 
     /**
      * The placeholder token of a newly inserted row, which says nothing about earlier holders. Real tokens are
@@ -78,14 +63,12 @@ public final class JdbcFence {
     private static final long NO_ROW = -1;
 
     /** The default fence, which uses the table {@code baton_fence} and a timeout of one minute. */
-    public static final JdbcFence DEFAULT = new JdbcFence(DEFAULT_TABLE, 60);
+    public static final JdbcFence DEFAULT = new JdbcFence(Table.of("fence"));
 
-    private final String table;
-    private final int timeoutSeconds;
+    private final Table table;
 
-    private JdbcFence(String table, int timeoutSeconds) {
+    private JdbcFence(Table table) {
         this.table = table;
-        this.timeoutSeconds = timeoutSeconds;
     }
 
     /**
@@ -95,11 +78,7 @@ public final class JdbcFence {
      * @throws IllegalArgumentException if the name has any other form
      */
     public JdbcFence withTable(String name) {
-        if (!TABLE_NAME.matcher(name).matches()) {
-            throw new IllegalArgumentException(
-                    "invalid table name '" + name + "': expected a name such as baton_fence or shop.baton_fence");
-        }
-        return new JdbcFence(name, timeoutSeconds);
+        return new JdbcFence(table.withName(name));
     }
 
     /**
@@ -111,12 +90,18 @@ public final class JdbcFence {
      */
     public JdbcFence withTimeout(Duration timeout) {
         Arguments.between("timeout", timeout, Duration.ofSeconds(1), Duration.ofDays(1));
-        return new JdbcFence(table, (int) timeout.plusSeconds(1).minusNanos(1).toSeconds());
+        return new JdbcFence(table.withTimeoutSeconds(
+                (int) timeout.plusSeconds(1).minusNanos(1).toSeconds()));
     }
 
     /** Returns the name of the table. */
     public String table() {
-        return table;
+        return table.name();
+    }
+
+    /** Returns the smallest age that {@link #removeUnused} accepts: one minute more than the timeout. */
+    public Duration minRetention() {
+        return RETENTION_MARGIN.plusSeconds(table.timeoutSeconds());
     }
 
     /**
@@ -174,7 +159,7 @@ public final class JdbcFence {
      */
     public void takeOver(DataSource database, DistributedLease lease) throws SQLException {
         for (ExclusiveHold hold : lease.exclusiveHolds()) {
-            inTransaction(database, connection -> {
+            Table.inTransaction(database, connection -> {
                 store(connection, lease, hold, 0, lockOrInsert(connection, hold, 0));
                 // Lock the rows of nested transactions too. A former holder's nested transaction can still be running
                 // if the database has aborted its outer transaction.
@@ -193,7 +178,7 @@ public final class JdbcFence {
     public void prepareNested(DataSource database, DistributedLease lease, int nesting) throws SQLException {
         Arguments.atLeast("nesting", nesting, 0);
         for (ExclusiveHold hold : lease.exclusiveHolds()) {
-            inTransaction(database, connection -> lockOrInsert(connection, hold, nesting));
+            Table.inTransaction(database, connection -> lockOrInsert(connection, hold, nesting));
         }
     }
 
@@ -202,26 +187,30 @@ public final class JdbcFence {
      * path, such as each item of a queue, leaves a row behind. It skips rows that are in use, and any number of
      * processes can run it concurrently.
      *
-     * <p>Any age is safe, even zero: the next holder of a deleted row just needs one more request to the ensemble.
+     * <p>The next holder of a deleted row just needs one more request to the ensemble. But a row must outlive the
+     * transactions that overlap with its last use. With PostgreSQL's {@code REPEATABLE READ}, a successor takes its
+     * snapshot before it waits at the fence, and only the row tells it that the snapshot is out of date.
+     *
+     * @param age longer than any fenced transaction, for example one hour
+     * @throws IllegalArgumentException if the age is less than {@link #minRetention()}
      */
     public void removeUnused(DataSource database, Duration age) throws SQLException {
-        Arguments.notNegative("age", age);
+        if (age.compareTo(minRetention()) < 0) {
+            throw new IllegalArgumentException("age is " + Durations.format(age) + "; it must be at least "
+                    + Durations.format(minRetention()) + ", so that a row outlives the transactions that wait for it");
+        }
         // convert() saturates instead of overflowing, unlike toMillis()
         long cutoff = System.currentTimeMillis() - TimeUnit.MILLISECONDS.convert(age);
         List<Object[]> batch = new ArrayList<>();
         do {
-            inTransaction(database, connection -> {
+            Table.inTransaction(database, connection -> {
                 batch.clear();
                 String select = "SELECT id, nesting FROM " + table + " WHERE used_at <= ? LIMIT " + DELETE_BATCH
                         + " FOR UPDATE SKIP LOCKED";
-                try (PreparedStatement statement = prepare(connection, select, cutoff);
-                        ResultSet rows = statement.executeQuery()) {
-                    while (rows.next()) {
-                        batch.add(new Object[] {rows.getString(1), rows.getInt(2)});
-                    }
-                }
+                batch.addAll(
+                        table.query(connection, select, row -> new Object[] {row.getString(1), row.getInt(2)}, cutoff));
                 for (Object[] key : batch) {
-                    execute(connection, "DELETE FROM " + table + ROW, key);
+                    table.execute(connection, "DELETE FROM " + table + ROW, key);
                 }
             });
         } while (batch.size() == DELETE_BATCH);
@@ -229,34 +218,27 @@ public final class JdbcFence {
 
     /**
      * Creates the table if it does not exist. To create it with a migration tool instead, copy the script for your
-     * database from this jar: {@code dev/baton/bindings/jdbc/schema-postgresql.sql}, {@code schema-mysql.sql} or
-     * {@code schema-h2.sql}.
+     * database from this jar: {@code dev/baton/bindings/jdbc/fence-postgresql.sql}, {@code fence-mysql.sql} or
+     * {@code fence-h2.sql}.
      */
     public void createTable(DataSource database) throws SQLException {
-        inTransaction(database, connection -> {
-            String script = resource(FenceDialect.of(connection).schema)
-                    .replaceAll("\\b" + DEFAULT_TABLE + "\\b", table)
-                    .replace("EXISTS " + DEFAULT_TABLE + "_used_at", "EXISTS " + table.replace('.', '_') + "_used_at");
-            for (String statement : script.strip().split(";", -1)) {
-                if (!statement.isEmpty()) {
-                    execute(connection, statement);
-                }
-            }
-        });
+        table.create(database);
     }
 
     /** Locks a row, inserting it if necessary, and returns its token. */
     private long lockOrInsert(Connection connection, ExclusiveHold hold, int nesting) throws SQLException {
-        FenceDialect dialect = FenceDialect.of(connection);
-        String insert = "INSERT INTO " + table + " (id, nesting, recipe_path, token, used_at) VALUES (?, ?, ?, ?, ?)"
-                + dialect.onConflict;
+        Dialect dialect = Dialect.of(connection);
+        String insert = "INSERT INTO " + table + " (id, nesting, recipe_path, token, used_at) VALUES (?, ?, ?, ?, ?)";
         Object[] row = {idOf(hold), nesting, shortPath(hold), UNKNOWN, System.currentTimeMillis()};
-        if (dialect == FenceDialect.POSTGRESQL) {
+        if (dialect == Dialect.POSTGRESQL) {
             // At the SERIALIZABLE level, a SELECT would take a predicate lock that also covers the rows of other keys.
-            return queryToken(connection, insert + " RETURNING token", row);
+            String upsert = insert + " ON CONFLICT (id, nesting) DO UPDATE SET used_at = EXCLUDED.used_at";
+            return queryToken(connection, upsert + " RETURNING token", row);
         }
-        if (dialect == FenceDialect.MYSQL) {
-            execute(connection, insert, row);
+        if (dialect == Dialect.MYSQL) {
+            // Use an upsert, because an UPDATE that finds no row would take a gap lock and block unrelated keys until
+            // the transaction ends.
+            table.execute(connection, insert + " ON DUPLICATE KEY UPDATE used_at = VALUES(used_at)", row);
             return storedToken(connection, hold, nesting);
         }
         for (int attempt = 1; ; attempt++) {
@@ -265,11 +247,11 @@ public final class JdbcFence {
                 return stored;
             }
             try {
-                execute(connection, insert, row);
+                table.execute(connection, insert, row);
                 return UNKNOWN;
             } catch (SQLException e) {
                 // Another transaction has inserted the row first. In H2, that does not abort this transaction.
-                if (!DUPLICATE_KEY.equals(e.getSQLState()) || attempt == ATTEMPTS) {
+                if (!Table.DUPLICATE_KEY.equals(e.getSQLState()) || attempt == Table.ATTEMPTS) {
                     throw e;
                 }
             }
@@ -279,7 +261,7 @@ public final class JdbcFence {
     /** Locks a row and returns its token, or {@link #NO_ROW}. */
     private long lockIfPresent(Connection connection, ExclusiveHold hold, int nesting) throws SQLException {
         String update = "UPDATE " + table + " SET used_at = ?" + ROW;
-        execute(connection, update, System.currentTimeMillis(), idOf(hold), nesting);
+        table.execute(connection, update, System.currentTimeMillis(), idOf(hold), nesting);
         return storedToken(connection, hold, nesting);
     }
 
@@ -295,7 +277,7 @@ public final class JdbcFence {
             // still the holder, the tokens must have restarted from a lower value. If the lease has expired, there is
             // no need to ask the ensemble.
             RuntimeException rejection = lease.isHeld() && confirm(lease, hold)
-                    ? new TokensRestartedException(hold, stored, table)
+                    ? new TokensRestartedException(hold, stored, table.name())
                     : stale(hold, "the table " + table + " has the newer token " + stored);
             rejection.fillInStackTrace();
             throw rejection;
@@ -309,7 +291,7 @@ public final class JdbcFence {
             throw rejection;
         }
         if (stored < token) {
-            execute(connection, "UPDATE " + table + " SET token = ?" + ROW, token, idOf(hold), nesting);
+            table.execute(connection, "UPDATE " + table + " SET token = ?" + ROW, token, idOf(hold), nesting);
         }
     }
 
@@ -336,22 +318,13 @@ public final class JdbcFence {
     }
 
     private long queryToken(Connection connection, String sql, Object... parameters) throws SQLException {
-        try (PreparedStatement statement = prepare(connection, sql, parameters);
-                ResultSet row = statement.executeQuery()) {
-            return row.next() ? row.getLong(1) : NO_ROW;
-        }
+        List<Long> tokens = table.query(connection, sql, row -> row.getLong(1), parameters);
+        return tokens.isEmpty() ? NO_ROW : tokens.get(0);
     }
 
     private List<Integer> nestedRows(Connection connection, ExclusiveHold hold) throws SQLException {
         String select = "SELECT nesting FROM " + table + " WHERE id = ? AND nesting > 0 ORDER BY nesting";
-        List<Integer> levels = new ArrayList<>();
-        try (PreparedStatement statement = prepare(connection, select, idOf(hold));
-                ResultSet rows = statement.executeQuery()) {
-            while (rows.next()) {
-                levels.add(rows.getInt(1));
-            }
-        }
-        return levels;
+        return table.query(connection, select, row -> row.getInt(1), idOf(hold));
     }
 
     /**
@@ -370,80 +343,6 @@ public final class JdbcFence {
     private static String shortPath(ExclusiveHold hold) {
         String path = hold.serverPath();
         return path.substring(0, Math.min(path.length(), PATH_COLUMN_LENGTH));
-    }
-
-    private int execute(Connection connection, String sql, Object... parameters) throws SQLException {
-        try (PreparedStatement statement = prepare(connection, sql, parameters)) {
-            return statement.executeUpdate();
-        }
-    }
-
-    private PreparedStatement prepare(Connection connection, String sql, Object... parameters) throws SQLException {
-        PreparedStatement statement = connection.prepareStatement(sql);
-        try {
-            // H2 would apply a query timeout to all later statements on the connection. Its own lock timeout is short
-            // anyway.
-            if (FenceDialect.of(connection) != FenceDialect.H2) {
-                statement.setQueryTimeout(timeoutSeconds);
-            }
-            for (int i = 0; i < parameters.length; i++) {
-                statement.setObject(i + 1, parameters[i]);
-            }
-            return statement;
-        } catch (SQLException | RuntimeException e) {
-            statement.close();
-            throw e;
-        }
-    }
-
-    @FunctionalInterface
-    private interface Work {
-        void run(Connection connection) throws SQLException;
-    }
-
-    /** Runs work in a new transaction, and retries it if it conflicts with another one. */
-    private static void inTransaction(DataSource database, Work work) throws SQLException {
-        try (Connection connection = database.getConnection()) {
-            boolean autoCommit = connection.getAutoCommit();
-            connection.setAutoCommit(false);
-            for (int attempt = 1; ; attempt++) {
-                try {
-                    work.run(connection);
-                    connection.commit();
-                    connection.setAutoCommit(autoCommit);
-                    return;
-                } catch (Throwable failure) {
-                    boolean retry = attempt < ATTEMPTS && isConflict(failure);
-                    try {
-                        connection.rollback();
-                        connection.setAutoCommit(autoCommit && !retry);
-                    } catch (SQLException e) {
-                        failure.addSuppressed(e);
-                        retry = false;
-                    }
-                    if (!retry) {
-                        throw failure;
-                    }
-                }
-            }
-        }
-    }
-
-    /** Recognizes deadlocks and serialization failures (SQLSTATE class 40), and a race to create the table. */
-    private static boolean isConflict(Throwable failure) {
-        // MySQL's driver also reports a lock timeout with SQLSTATE class 40. Do not treat that as a conflict, since
-        // retrying would multiply the wait for a paused holder.
-        String state =
-                failure instanceof SQLException e && e.getErrorCode() != MYSQL_LOCK_TIMEOUT ? e.getSQLState() : null;
-        return state != null && (state.startsWith("40") || CONCURRENT_CREATION.contains(state));
-    }
-
-    private static String resource(String name) {
-        try (InputStream in = Objects.requireNonNull(JdbcFence.class.getResourceAsStream(name), name)) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     @Override

@@ -1,4 +1,7 @@
-/** Fencing for relational databases, which keeps former lock holders out. Requires {@code baton-recipes}. */
+/**
+ * Support for relational databases: a fence that keeps former lock holders out, and a transactional outbox for work
+ * queues. Requires {@code baton-recipes}.
+ */
 @NullMarked
 package dev.baton.bindings.jdbc;
 

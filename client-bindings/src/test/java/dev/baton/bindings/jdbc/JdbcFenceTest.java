@@ -201,7 +201,7 @@ class JdbcFenceTest {
         try {
             await().atMost(PATIENCE).until(() -> !client.state().isConnected());
             raise(lease);
-            FENCE.removeUnused(database, Duration.ZERO); // the next transaction has to ask the ensemble
+            execute("DELETE FROM baton_fence"); // the next transaction has to ask the ensemble
             new Thread(withoutRow).start();
         } finally {
             startServerOn(port);
@@ -315,7 +315,7 @@ class JdbcFenceTest {
         try (LockHandle next = Mutex.on(connect(""), root).acquire(PATIENCE)) {
             raise(next);
         }
-        FENCE.removeUnused(database, Duration.ZERO);
+        execute("DELETE FROM baton_fence");
         assertThat(tokens()).isEmpty();
 
         assertThatThrownBy(() -> raise(former))
@@ -329,7 +329,7 @@ class JdbcFenceTest {
         Leadership leader = (Leadership) acquire(Kind.LEADERSHIP, client);
         raise(leader);
         raise(Mutex.on(client, root + "-newer").acquire(PATIENCE));
-        FENCE.removeUnused(database, Duration.ZERO);
+        execute("DELETE FROM baton_fence");
 
         raise(leader);
 
@@ -348,12 +348,18 @@ class JdbcFenceTest {
     }
 
     @Test
-    void negativeAgesAndNestingLevelsAreRejected() throws Exception {
+    void rejectsAnAgeAtWhichATransactionMayStillWaitForTheRow() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> FENCE.removeUnused(database, Duration.ZERO))
+                .withMessageContaining("it must be at least 2m");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> FENCE.withTimeout(Duration.ofHours(1)).removeUnused(database, Duration.ofHours(1)));
+    }
+
+    @Test
+    void negativeNestingLevelsAreRejected() throws Exception {
         DistributedLease lease = acquire(Kind.MUTEX, connect(""));
 
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> FENCE.removeUnused(database, Duration.ofSeconds(-1)))
-                .withMessage("age is -1s; it must not be negative");
         assertThatIllegalArgumentException().isThrownBy(() -> FENCE.prepareNested(database, lease, -1));
         try (Connection connection = database.getConnection()) {
             connection.setAutoCommit(false);

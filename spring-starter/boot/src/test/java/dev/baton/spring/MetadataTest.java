@@ -11,6 +11,7 @@ import dev.baton.spring.config.BatonConfigProperties;
 import dev.baton.spring.discovery.BatonDiscoveryProperties;
 import dev.baton.spring.embedded.BatonEmbeddedProperties;
 import dev.baton.spring.lock.BatonLockRegistryProperties;
+import dev.baton.spring.queue.BatonOutboxProperties;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.RecordComponent;
@@ -90,6 +91,11 @@ class MetadataTest {
             Map.entry("baton.fence.timeout", "7s"),
             Map.entry("baton.fence.retention", "7m"),
             Map.entry("baton.fence.transaction-managers", "orders"),
+            Map.entry("baton.outbox.enabled", "true"),
+            Map.entry("baton.outbox.initialize-schema", "always"),
+            Map.entry("baton.outbox.table-name", "outbox"),
+            Map.entry("baton.outbox.poll-interval", "7s"),
+            Map.entry("baton.outbox.transaction-manager", "orders"),
             Map.entry("baton.election.root", "/leaders"),
             Map.entry("baton.election.layout", "selector"),
             Map.entry("baton.lock-registry.enabled", "false"),
@@ -181,6 +187,7 @@ class MetadataTest {
                 "baton.election", binder.bindOrCreate("baton.election", BatonElectionProperties.class),
                 "baton.embedded", binder.bindOrCreate("baton.embedded", BatonEmbeddedProperties.class),
                 "baton.fence", binder.bindOrCreate("baton.fence", BatonFenceProperties.class),
+                "baton.outbox", binder.bindOrCreate("baton.outbox", BatonOutboxProperties.class),
                 "baton.lock-registry", binder.bindOrCreate("baton.lock-registry", BatonLockRegistryProperties.class));
     }
 

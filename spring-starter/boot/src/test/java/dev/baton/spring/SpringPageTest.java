@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.baton.bindings.metrics.JobMetrics;
 import dev.baton.bindings.metrics.LockMetrics;
+import dev.baton.bindings.metrics.OutboxMetrics;
 import dev.baton.bindings.metrics.QueueMetrics;
 import dev.baton.bindings.metrics.RequestMetrics;
 import dev.baton.client.BatonClient;
@@ -71,6 +72,7 @@ class SpringPageTest {
             new LockMetrics(registry, "x");
             new QueueMetrics(WorkQueue.on(client, "/x", DataCodec.bytes()), "x").bindTo(registry);
             new JobMetrics("/x", Optional::empty).bindTo(registry);
+            new OutboxMetrics("x", Optional::empty).bindTo(registry);
             registry.forEachMeter(meter -> sorted.put(meter.getId().getName(), meter));
         }
         StringBuilder table = new StringBuilder("\n| Meter | Tags | Description |\n|---|---|---|\n");

@@ -7,6 +7,7 @@ import java.util.UUID;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
 import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.web.bind.annotation.CrossOrigin;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -21,12 +22,15 @@ import org.springframework.web.client.RestClientResponseException;
 @RestController
 class OrderController {
     private final JdbcClient database;
+    private final TransactionTemplate transactions;
     private final RestClient inventory;
     private final QueueTemplate queues;
 
-    OrderController(JdbcClient database, RestClient.Builder services, QueueTemplate queues) {
+    OrderController(
+            JdbcClient database, TransactionTemplate transactions, RestClient.Builder services, QueueTemplate queues) {
         this.queues = queues;
         this.database = database;
+        this.transactions = transactions;
         this.inventory = services.baseUrl("http://inventory").build();
     }
 
@@ -44,10 +48,13 @@ class OrderController {
             take(item, quantity);
         }
         String id = UUID.randomUUID().toString();
-        database.sql("insert into orders(id, item, quantity) values (?, ?, ?)")
-                .params(id, item, quantity)
-                .update();
-        queues.put("orders", new Warehouse.Order(id, item, quantity));
+        // With the outbox, the order and its queue item commit together, even while the ensemble is down.
+        transactions.executeWithoutResult(transaction -> {
+            database.sql("insert into orders(id, item, quantity) values (?, ?, ?)")
+                    .params(id, item, quantity)
+                    .update();
+            queues.putAfterCommit("orders", new Warehouse.Order(id, item, quantity));
+        });
         return id;
     }
 

@@ -1,5 +1,6 @@
 package dev.baton.spring.annotation;
 
+import dev.baton.spring.autoconfigure.SchemaInitialization;
 import java.time.Duration;
 import java.util.List;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -13,7 +14,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param initializeSchema When to create the fence table: embedded (in-memory databases only), always or never.
  * @param tableName Name of the fence table, optionally with its schema.
  * @param timeout How long a transaction waits for another transaction under the same lock, such as a paused holder's.
- * @param retention How long an unused row stays in the fence table. Any value is safe.
+ * @param retention How long an unused row stays in the fence table. It must exceed the timeout by at least a
+ *     minute, and should be longer than any transaction.
  * @param transactionManagers Bean names of the transaction managers to fence. By default, all of them.
  */
 @ConfigurationProperties("baton.fence")
@@ -23,14 +25,4 @@ public record BatonFenceProperties(
         @DefaultValue("baton_fence") String tableName,
         @DefaultValue("1m") Duration timeout,
         @DefaultValue("1h") Duration retention,
-        @DefaultValue List<String> transactionManagers) {
-    /** Determines when the fence table is created. */
-    public enum SchemaInitialization {
-        /** Create the table only in an in-memory database. */
-        EMBEDDED,
-        /** Create the table in any database, unless it already exists. */
-        ALWAYS,
-        /** Never create the table; a migration tool or an administrator does. */
-        NEVER
-    }
-}
+        @DefaultValue List<String> transactionManagers) {}

@@ -2,12 +2,11 @@ package dev.baton.spring.annotation;
 
 import dev.baton.bindings.jdbc.JdbcFence;
 import dev.baton.recipes.FencedLease;
-import dev.baton.spring.annotation.BatonFenceProperties.SchemaInitialization;
-import dev.baton.spring.autoconfigure.BatonConfigurationException;
+import dev.baton.spring.autoconfigure.SchemaInitialization;
+import dev.baton.spring.internal.RequiredTable;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
@@ -15,16 +14,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.WeakHashMap;
 import javax.sql.DataSource;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The fence table of one data source. Thread-safe. */
 final class FenceTable {
-    private static final Logger LOG = LoggerFactory.getLogger(FenceTable.class);
-
     final DataSource source;
     final JdbcFence fence;
-    private final SchemaInitialization initialization;
+    final RequiredTable schema;
     private final Collection<FenceTable> all;
 
     /**
@@ -32,8 +27,6 @@ final class FenceTable {
      * {@link #locate}.
      */
     private final Map<FencedLease, Object> takenOver = Collections.synchronizedMap(new WeakHashMap<>());
-
-    private volatile boolean initialized;
 
     /**
      * Creates an instance without connecting to the database.
@@ -44,64 +37,13 @@ final class FenceTable {
         this.all = all;
         this.source = source;
         this.fence = fence;
-        this.initialization = initialization;
-    }
-
-    /** Fails if the table is missing, but lets the application start while its database is unavailable. */
-    void initializeAtStartup() {
-        try {
-            initialize();
-        } catch (SQLException | RuntimeException e) {
-            if (e instanceof BatonConfigurationException missing) {
-                throw missing;
-            }
-            LOG.warn("cannot check the fence table {}; will retry in the first fenced transaction", fence.table(), e);
-        }
-    }
-
-    private void initialize() throws SQLException {
-        if (initialized) {
-            return;
-        }
-        boolean inMemory;
-        try (Connection connection = source.getConnection()) {
-            inMemory = String.valueOf(connection.getMetaData().getURL()).startsWith("jdbc:h2:mem:");
-        }
-        try {
-            if (initialization == SchemaInitialization.ALWAYS
-                    || (initialization == SchemaInitialization.EMBEDDED && inMemory)) {
-                createIfMissing();
-            }
-            probe();
-        } catch (SQLException e) {
-            throw new BatonConfigurationException(
-                    TransactionFences.ENABLED,
-                    "true",
-                    "cannot use the table " + fence.table() + ": " + e.getMessage(),
-                    "Set baton.fence.initialize-schema=always, or add the script for your database to your migrations:"
-                            + " dev/baton/bindings/jdbc/schema-*.sql in baton-client-bindings.",
-                    e);
-        }
-        initialized = true;
-    }
-
-    /**
-     * Creates the table if it is missing. Checks first, because PostgreSQL's CREATE INDEX IF NOT EXISTS would block on
-     * a paused holder's transaction.
-     */
-    private void createIfMissing() throws SQLException {
-        try {
-            probe();
-        } catch (SQLException missing) {
-            fence.createTable(source);
-        }
-    }
-
-    private void probe() throws SQLException {
-        try (Connection connection = source.getConnection();
-                Statement statement = connection.createStatement()) {
-            statement.execute("SELECT token FROM " + fence.table() + " WHERE 1 = 0");
-        }
+        this.schema = new RequiredTable(
+                "fence",
+                source,
+                fence.table(),
+                "SELECT token FROM " + fence.table() + " WHERE 1 = 0",
+                initialization,
+                () -> fence.createTable(source));
     }
 
     /**
@@ -113,7 +55,7 @@ final class FenceTable {
         if (takenOver.containsKey(lease)) {
             return;
         }
-        initialize();
+        schema.initialize();
         // Identify the database for each lease, because a routing data source can point to different databases over
         // time.
         Object database = all.size() == 1 ? source : locate(connections);

@@ -2,7 +2,7 @@ package dev.baton.spring.annotation;
 
 import dev.baton.bindings.jdbc.JdbcFence;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
-import java.lang.reflect.Method;
+import dev.baton.spring.internal.ManagedDataSource;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
@@ -15,18 +15,14 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.env.Environment;
-import org.springframework.jdbc.core.JdbcOperations;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 import org.springframework.transaction.ReactiveTransactionManager;
 import org.springframework.transaction.TransactionManager;
-import org.springframework.transaction.support.AbstractPlatformTransactionManager;
-import org.springframework.util.ReflectionUtils;
 
 /** Adds a {@link TransactionFence} to each transaction manager, and removes unused rows from the fence tables. */
 final class TransactionFences implements BeanPostProcessor, SmartInitializingSingleton, SmartLifecycle {
@@ -34,8 +30,6 @@ final class TransactionFences implements BeanPostProcessor, SmartInitializingSin
     private static final String MANAGERS = "baton.fence.transaction-managers";
     private static final String OPEN_IN_VIEW = "spring.jpa.open-in-view";
     private static final Logger LOG = LoggerFactory.getLogger(TransactionFences.class);
-    private static final long CLEANUP_MILLIS_MIN = 100;
-    private static final long CLEANUP_MILLIS_MAX = 60_000;
     private static final long SHUTDOWN_WAIT_SECONDS = 5;
 
     private final ListableBeanFactory beans;
@@ -54,9 +48,13 @@ final class TransactionFences implements BeanPostProcessor, SmartInitializingSin
                 () -> JdbcFence.DEFAULT.withTable(properties.tableName()));
         this.fence = BatonConfigurationException.checked(
                 "baton.fence.timeout", properties.timeout(), () -> inTable.withTimeout(properties.timeout()));
-        if (properties.retention().isNegative()) {
+        if (properties.retention().compareTo(fence.minRetention()) < 0) {
             throw new BatonConfigurationException(
-                    "baton.fence.retention", null, "must not be negative", "Set a duration such as 1h.");
+                    "baton.fence.retention",
+                    null,
+                    "it must exceed baton.fence.timeout by at least a minute, so that a row outlives the transactions"
+                            + " that wait for it",
+                    "Set at least " + fence.minRetention().toSeconds() + "s.");
         }
     }
 
@@ -67,36 +65,15 @@ final class TransactionFences implements BeanPostProcessor, SmartInitializingSin
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        Object target = bean instanceof TransactionManager ? AopProxyUtils.getSingletonTarget(bean) : null;
-        if (target != null) {
-            postProcessAfterInitialization(target, name);
-        } else if (bean instanceof AbstractPlatformTransactionManager manager && isSelected(name)) {
-            DataSource source = dataSourceOf(manager);
-            if (source != null) {
-                FenceTable table = tables.computeIfAbsent(
-                        source, key -> new FenceTable(key, fence, properties.initializeSchema(), tables.values()));
-                // Add only one fence per transaction manager. A manager can be registered under several bean names, and
-                // a second fence would treat each transaction as nested.
-                if (manager.getTransactionExecutionListeners().stream().noneMatch(TransactionFence.class::isInstance)) {
-                    manager.addListener(new TransactionFence(manager, table));
-                }
-                fenced.add(name);
-            }
+        ManagedDataSource managed = ManagedDataSource.of(bean);
+        if (managed != null && isSelected(name)) {
+            FenceTable table = tables.computeIfAbsent(
+                    managed.source(),
+                    key -> new FenceTable(key, fence, properties.initializeSchema(), tables.values()));
+            managed.addListenerOnce(new TransactionFence(managed.manager(), table));
+            fenced.add(name);
         }
         return bean;
-    }
-
-    /**
-     * Calls {@code getDataSource} by reflection. The JDBC, JPA and Hibernate transaction managers all have this method,
-     * but no common supertype declares it.
-     */
-    private static @Nullable DataSource dataSourceOf(TransactionManager manager) {
-        Method getter = ReflectionUtils.findMethod(manager.getClass(), "getDataSource");
-        if (getter == null || getter.getReturnType() != DataSource.class) {
-            return null;
-        }
-        ReflectionUtils.makeAccessible(getter); // the manager's class may not be public
-        return (DataSource) ReflectionUtils.invokeMethod(getter, manager);
     }
 
     /** Runs after Flyway, Liquibase and SQL scripts, which may create the table or expect an empty schema. */
@@ -126,10 +103,7 @@ final class TransactionFences implements BeanPostProcessor, SmartInitializingSin
                     "Configure a DataSource, or remove the property.");
         }
         rejectImplicitOpenInView();
-        // With lazy initialization, the migrations have not run yet. Requesting the JdbcTemplate beans triggers them,
-        // because Spring Boot makes those beans depend on the migrations.
-        beans.getBeansOfType(JdbcOperations.class, /* includeNonSingletons= */ false, /* allowEagerInit= */ true);
-        tables.values().forEach(FenceTable::initializeAtStartup);
+        tables.values().forEach(table -> table.schema.initializeAtStartup(beans));
     }
 
     /**
@@ -169,12 +143,9 @@ final class TransactionFences implements BeanPostProcessor, SmartInitializingSin
         threads.setDaemon(true);
         ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor(threads);
         cleaner = executor;
-        long period = Math.max(
-                CLEANUP_MILLIS_MIN,
-                Math.min(CLEANUP_MILLIS_MAX, properties.retention().toMillis()));
         Runnable cleanup = () -> tables.keySet().forEach(this::removeUnused);
         executor.execute(cleanup); // clean up now, since a batch application may exit before the first period
-        executor.scheduleWithFixedDelay(cleanup, period, period, TimeUnit.MILLISECONDS);
+        executor.scheduleWithFixedDelay(cleanup, 1, 1, TimeUnit.MINUTES);
     }
 
     private void removeUnused(DataSource source) {

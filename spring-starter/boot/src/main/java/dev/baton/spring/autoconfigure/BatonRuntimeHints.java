@@ -19,7 +19,7 @@ final class BatonRuntimeHints implements RuntimeHintsRegistrar {
             "reactor.core.publisher.Flux",
             "kotlinx.coroutines.reactor.MonoKt");
 
-    /** The transaction managers whose {@code getDataSource} method the fence calls by reflection. */
+    /** The transaction managers whose {@code getDataSource} method the fence and the outbox call by reflection. */
     private static final List<String> TRANSACTION_MANAGERS = List.of(
             "org.springframework.jdbc.datasource.DataSourceTransactionManager",
             "org.springframework.orm.jpa.JpaTransactionManager",
@@ -30,7 +30,7 @@ final class BatonRuntimeHints implements RuntimeHintsRegistrar {
     public void registerHints(RuntimeHints hints, @Nullable ClassLoader loader) {
         hints.resources().registerPattern(SpringBootVersionCheck.STARTER_FILE);
         OPTIONAL_CLASSES.forEach(name -> hints.reflection().registerTypeIfPresent(loader, name));
-        hints.resources().registerPattern("dev/baton/bindings/jdbc/schema-*.sql");
+        hints.resources().registerPattern("dev/baton/bindings/jdbc/*.sql");
         TRANSACTION_MANAGERS.forEach(
                 name -> hints.reflection().registerTypeIfPresent(loader, name, MemberCategory.INVOKE_PUBLIC_METHODS));
         // Queues call the JSON mapper by reflection.
@@ -49,6 +49,7 @@ final class BatonRuntimeHints implements RuntimeHintsRegistrar {
                         BatonProperties.class,
                         SslProperties.class,
                         ClassUtils.resolveClassName("dev.baton.spring.annotation.BatonFenceProperties", loader),
+                        ClassUtils.resolveClassName("dev.baton.spring.queue.BatonOutboxProperties", loader),
                         ClassUtils.resolveClassName("dev.baton.spring.config.BatonConfigProperties", loader))
                 .registerHints(hints);
     }

@@ -3,7 +3,7 @@ package dev.baton.spring.queue;
 import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.spring.workqueue.WorkQueues;
 import java.time.Duration;
-import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -16,9 +16,8 @@ import org.springframework.util.ClassUtils;
  * <p>A queue is a name below {@code /queues}, or an absolute path. A {@code byte[]} is stored as is, a {@code String}
  * as UTF-8, and any other payload as JSON from the application's Jackson mapper.
  *
- * <p>The queue does not participate in database transactions. An item from {@link #put} stays in the queue if the
- * surrounding transaction rolls back, and a listener can get it before that transaction commits.
- * {@link #putAfterCommit} avoids both.
+ * <p>An item from {@link #put} stays in the queue if the surrounding transaction rolls back, and a listener can get it
+ * before that transaction commits. {@link #putAfterCommit} avoids both.
  */
 public class QueueTemplate {
     private static final boolean TRANSACTIONS = ClassUtils.isPresent(
@@ -26,9 +25,16 @@ public class QueueTemplate {
             QueueTemplate.class.getClassLoader());
 
     private final WorkQueues queues;
+    private final @Nullable Outbox outbox;
 
-    QueueTemplate(WorkQueues queues) {
+    /** Hides the outbox's class, which needs spring-jdbc. */
+    interface Outbox {
+        void put(String queue, byte[] item, Duration delay);
+    }
+
+    QueueTemplate(WorkQueues queues, @Nullable Outbox outbox) {
         this.queues = queues;
+        this.outbox = outbox;
     }
 
     /**
@@ -45,26 +51,43 @@ public class QueueTemplate {
      * Adds a delayed item, which listeners receive only after the delay; see {@link WorkQueue#put(Object, Duration)}.
      */
     public String put(String queue, Object payload, Duration delay) {
-        return queues.preparePut(queue, payload, delay).get();
+        return queues.put(queue, queues.encode(payload), delay);
     }
 
     /**
      * Adds an item after this thread's transaction has committed, and not at all if it rolls back. If there is no
-     * transaction, or only a reactive one, the item is added immediately. The payload is serialized during this call.
+     * transaction, or only a reactive one, the item does not wait for a commit. The payload is serialized during this
+     * call.
      *
-     * <p>The commit and the put are not atomic. If the process dies between them, the item is lost. If the put fails,
-     * the caller of the transactional method gets the exception, although the transaction has committed.
+     * <p>With {@code baton.outbox.enabled=true}, this method writes a row in the transaction, which therefore must not
+     * be read-only. It never waits for the ensemble, and every committed item reaches the queue at least once.
+     *
+     * <p>Without the outbox, the item is lost if the process dies after the commit, or if the put fails. The caller of
+     * the transactional method then gets the exception, although the transaction has committed. The transaction also
+     * keeps its database connection while the put waits for the ensemble.
+     *
+     * @throws IllegalStateException if the outbox is enabled, but the transaction is not one of its database
      */
     public void putAfterCommit(String queue, Object payload) {
         putAfterCommit(queue, payload, Duration.ZERO);
     }
 
-    /** Like {@link #putAfterCommit(String, Object)}, but with a delay that starts after the commit. */
+    /**
+     * Like {@link #putAfterCommit(String, Object)}, but with a delay. It starts with this call if the outbox is
+     * enabled, and otherwise after the commit.
+     */
     public void putAfterCommit(String queue, Object payload, Duration delay) {
-        Supplier<String> prepared = queues.preparePut(queue, payload, delay);
-        Runnable put = () -> {
-            String unused = prepared.get();
-        };
+        // Report bad arguments now, while the transaction can still roll back.
+        var unused = queues.raw(queue);
+        if (delay.isNegative()) {
+            throw new IllegalArgumentException("delay is " + delay.toMillis() + "ms; it must not be negative");
+        }
+        byte[] item = queues.encode(payload);
+        if (outbox != null) {
+            outbox.put(queue, item, delay);
+            return;
+        }
+        Runnable put = () -> queues.put(queue, item, delay);
         if (!TRANSACTIONS || !PendingPuts.defer(put)) {
             put.run();
         }

@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.util.function.SingletonSupplier;
@@ -113,7 +114,8 @@ public final class WorkQueues {
         return codecs.of(type);
     }
 
-    private BatonClient client() {
+    /** Returns the client, or throws an {@link IllegalStateException} that explains the fix. */
+    public BatonClient client() {
         BatonClient client = beans.getBeanProvider(BatonClient.class).getIfAvailable();
         if (client == null) {
             throw new IllegalStateException(
@@ -123,30 +125,31 @@ public final class WorkQueues {
         return client;
     }
 
-    /** Validates and serializes an item, and returns the action that adds it. */
-    public Supplier<String> preparePut(String queue, Object payload, Duration delay) {
-        if (delay.isNegative()) {
-            throw new IllegalArgumentException("delay is " + delay.toMillis() + "ms; it must not be negative");
-        }
+    /** Serializes a payload. */
+    public byte[] encode(Object payload) {
+        return codecs.encode(Objects.requireNonNull(payload, "payload"));
+    }
+
+    /** Adds a serialized item, and returns its id. */
+    public String put(String queue, byte[] item, Duration delay) {
         WorkQueue<byte[]> target = raw(queue);
-        byte[] data = codecs.encode(Objects.requireNonNull(payload, "payload"));
-        return () -> {
-            Map<String, String> headers = new LinkedHashMap<>();
-            SenderContext<Map<String, String>> context =
-                    new SenderContext<>((carrier, key, value) -> headers.put(key, value), Kind.PRODUCER);
-            context.setCarrier(headers);
-            Observation observation = observation("put", queue, context).start();
-            try (Observation.Scope scope = observation.openScope()) {
-                TRACE_OF_PUT.set(format(headers));
-                return target.put(data, delay);
-            } catch (RuntimeException e) {
-                observation.error(e);
-                throw e;
+        return observePut(queue, trace -> {
+            TRACE_OF_PUT.set(trace);
+            try {
+                return target.put(item, delay);
             } finally {
                 TRACE_OF_PUT.remove();
-                observation.stop();
             }
-        };
+        });
+    }
+
+    /** Runs a put in its observation, and passes it the trace context to store with the item. */
+    public <T> T observePut(String queue, Function<String, T> put) {
+        Map<String, String> headers = new LinkedHashMap<>();
+        SenderContext<Map<String, String>> context =
+                new SenderContext<>((carrier, key, value) -> headers.put(key, value), Kind.PRODUCER);
+        context.setCarrier(headers);
+        return observation("put", queue, context).observe(() -> put.apply(format(headers)));
     }
 
     /** Returns the observation for one call of a listener, which continues the trace of the item's put. */

@@ -97,25 +97,14 @@ class BatonFenceAutoConfigurationTest {
     }
 
     @Test
-    void removesUnusedRows() {
-        with(inMemory)
-                .withPropertyValues("baton.fence.retention=100ms", "baton.fence.table-name=fences")
-                .run(context -> {
-                    JdbcTemplate database = new JdbcTemplate(inMemory);
-                    database.update("insert into fences values ('id', 0, '/locks/old', 1, 1)");
-                    await().atMost(PATIENCE)
-                            .until(() -> database.queryForList("select id from fences")
-                                    .isEmpty());
-                });
-    }
-
-    @Test
     void anApplicationThatExitsImmediatelyStillRemovesUnusedRows() throws SQLException {
-        JdbcFence.DEFAULT.createTable(inMemory);
+        JdbcFence.DEFAULT.withTable("fences").createTable(inMemory);
         JdbcTemplate database = new JdbcTemplate(inMemory);
-        database.update("insert into baton_fence select x, 0, '/locks/old', 1, 1 from system_range(1, 600)");
-        with(inMemory).run(context -> assertThat(context).hasNotFailed());
-        assertThat(database.queryForObject("select count(*) from baton_fence", Integer.class))
+        database.update("insert into fences select x, 0, '/locks/old', 1, 1 from system_range(1, 600)");
+        with(inMemory)
+                .withPropertyValues("baton.fence.table-name=fences")
+                .run(context -> assertThat(context).hasNotFailed());
+        assertThat(database.queryForObject("select count(*) from fences", Integer.class))
                 .isZero();
     }
 
@@ -146,8 +135,8 @@ class BatonFenceAutoConfigurationTest {
     }
 
     @Test
-    void rejectsANegativeRetention() {
-        failsWith(with(inMemory).withPropertyValues("baton.fence.retention=-1"), "baton.fence.retention");
+    void rejectsARetentionThatIsTooShort() {
+        failsWith(with(inMemory).withPropertyValues("baton.fence.retention=1m"), "baton.fence.retention");
     }
 
     @Test

@@ -22,6 +22,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -44,6 +45,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
@@ -273,8 +275,25 @@ abstract class FenceSuite {
 
     private void removeRowsIf(boolean cleanUp) throws SQLException {
         if (cleanUp) {
-            JdbcFence.DEFAULT.removeUnused(source, Duration.ZERO);
+            removeAllUnusedRows();
         }
+    }
+
+    /** Runs the cleanup as if every row that is not in use had been unused for long enough. */
+    void removeAllUnusedRows() throws SQLException {
+        try (Connection connection = source.getConnection()) {
+            JdbcTemplate rows = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
+            connection.setAutoCommit(false);
+            for (Map<String, Object> row :
+                    rows.queryForList("select id, nesting from baton_fence for update skip locked")) {
+                rows.update(
+                        "update baton_fence set used_at = 0 where id = ? and nesting = ?",
+                        row.get("id"),
+                        row.get("nesting"));
+            }
+            connection.commit();
+        }
+        JdbcFence.DEFAULT.removeUnused(source, Duration.ofHours(1));
     }
 
     /** Deletes the holder's znode, as the expiry of its session does. */

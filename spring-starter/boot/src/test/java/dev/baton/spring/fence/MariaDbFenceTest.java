@@ -1,14 +1,12 @@
 package dev.baton.spring.fence;
 
-import static org.junit.jupiter.api.Assumptions.abort;
-
+import dev.baton.spring.DatabaseServer;
 import java.nio.file.Path;
 
 class MariaDbFenceTest extends ServerFenceSuite {
     @Override
     String startDatabase(Path dir) throws Exception {
-        Path program = DatabaseServer.find("mariadbd").orElseGet(() -> abort("MariaDB is not installed"));
-        return closeAtEnd(DatabaseServer.startMariaDb(program, dir)).url();
+        return closeAtEnd(DatabaseServer.startMariaDb(dir)).url();
     }
 
     @Override

@@ -2,9 +2,9 @@ package dev.baton.spring.fence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.abort;
 
 import dev.baton.bindings.jdbc.JdbcFence;
+import dev.baton.spring.DatabaseServer;
 import dev.baton.spring.annotation.CurrentLease;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -17,8 +17,7 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 class MySqlFenceTest extends ServerFenceSuite {
     @Override
     String startDatabase(Path dir) throws Exception {
-        Path program = DatabaseServer.find("mysqld").orElseGet(() -> abort("MySQL is not installed"));
-        return closeAtEnd(DatabaseServer.startMySql(program, dir)).url();
+        return closeAtEnd(DatabaseServer.startMySql(dir)).url();
     }
 
     @Override

@@ -1,14 +1,12 @@
 package dev.baton.spring.fence;
 
-import static org.junit.jupiter.api.Assumptions.abort;
-
+import dev.baton.spring.DatabaseServer;
 import java.nio.file.Path;
 
 class PostgresFenceTest extends ServerFenceSuite {
     @Override
     String startDatabase(Path dir) throws Exception {
-        Path program = DatabaseServer.find("initdb").orElseGet(() -> abort("PostgreSQL is not installed"));
-        return closeAtEnd(DatabaseServer.startPostgres(program, dir)).url();
+        return closeAtEnd(DatabaseServer.startPostgres(dir)).url();
     }
 
     @Override

@@ -68,7 +68,7 @@ abstract class ServerFenceSuite extends FenceSuite {
         concurrently(6, thread -> {
             for (int i = 0; i < 300; i++) {
                 if (thread < 2) {
-                    JdbcFence.DEFAULT.removeUnused(database.getDataSource(), Duration.ZERO);
+                    removeAllUnusedRows();
                 } else {
                     first.stock()
                             .withItem("item" + (thread * i) % 20, () -> transactions.execute(status -> quantity()));

@@ -1,6 +1,7 @@
-package dev.baton.spring.fence;
+package dev.baton.spring;
 
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.abort;
 
 import dev.baton.server.PortReservation;
 import java.io.File;
@@ -14,11 +15,10 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A locally installed database server, started as a child process with its data in a test directory. */
-final class DatabaseServer implements AutoCloseable {
+public final class DatabaseServer implements AutoCloseable {
     private static final boolean IS_ROOT = System.getProperty("user.name").equals("root");
 
     private final Process process;
@@ -37,8 +37,8 @@ final class DatabaseServer implements AutoCloseable {
         }
     }
 
-    /** Searches the PATH, and the directories in which Debian installs database servers. */
-    static Optional<Path> find(String program) {
+    /** Searches the PATH, and the directories in which Debian installs database servers. Aborts the test if the program is missing. */
+    private static Path find(String program) {
         File[] versions = new File("/usr/lib/postgresql").listFiles();
         return Stream.of(
                         Stream.of(System.getenv("PATH").split(File.pathSeparator)),
@@ -49,7 +49,8 @@ final class DatabaseServer implements AutoCloseable {
                 .filter(Files::isExecutable)
                 .map(DatabaseServer::realPath)
                 .filter(path -> path.endsWith(program)) // MariaDB installs a link named mysqld
-                .findFirst();
+                .findFirst()
+                .orElseGet(() -> abort(program + " is not installed"));
     }
 
     private static Path realPath(Path path) {
@@ -60,7 +61,8 @@ final class DatabaseServer implements AutoCloseable {
         }
     }
 
-    static DatabaseServer startPostgres(Path initdb, Path dir) throws IOException, InterruptedException {
+    public static DatabaseServer startPostgres(Path dir) throws IOException, InterruptedException {
+        Path initdb = find("initdb");
         Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString("rwxrwxrwx"));
         Path log = dir.resolve("log");
         String data = "--pgdata=" + dir.resolve("data");
@@ -85,7 +87,8 @@ final class DatabaseServer implements AutoCloseable {
     }
 
     /** Starts MariaDB without grant tables, so that it runs on an empty directory and needs no installation step. */
-    static DatabaseServer startMariaDb(Path mariadbd, Path dir) throws IOException {
+    public static DatabaseServer startMariaDb(Path dir) throws IOException {
+        Path mariadbd = find("mariadbd");
         Path log = dir.resolve("log");
         Files.createDirectories(dir.resolve("data/shop"));
         try (PortReservation reservation = PortReservation.open()) {
@@ -103,7 +106,8 @@ final class DatabaseServer implements AutoCloseable {
         }
     }
 
-    static DatabaseServer startMySql(Path mysqld, Path dir) throws IOException, InterruptedException {
+    public static DatabaseServer startMySql(Path dir) throws IOException, InterruptedException {
+        Path mysqld = find("mysqld");
         Path log = dir.resolve("log");
         if (run(log, mySqlCommand(mysqld, dir, "--initialize-insecure")).waitFor() != 0) {
             throw new IllegalStateException("cannot initialize MySQL: " + Files.readString(log));
@@ -156,7 +160,7 @@ final class DatabaseServer implements AutoCloseable {
         }
     }
 
-    String url() {
+    public String url() {
         return url;
     }
 

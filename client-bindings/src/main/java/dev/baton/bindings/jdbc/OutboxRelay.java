@@ -1,0 +1,265 @@
+package dev.baton.bindings.jdbc;
+
+import dev.baton.client.DataCodec;
+import dev.baton.client.event.ConnectionState;
+import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.FailureLog;
+import dev.baton.client.internal.SafeLogger;
+import dev.baton.recipes.queue.WorkQueue;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Moves the committed items of a {@link JdbcOutbox} to their queues, on a daemon thread of its own. Thread-safe.
+ *
+ * <p>In one transaction, the relay locks a batch of rows, puts their items and deletes them. Other relays skip those
+ * rows until the transaction ends. A relay uses at most one connection, and locks no rows while its client is
+ * disconnected. If a put fails, for example because the queue is full, the row stays and is retried with a backoff of
+ * up to 30 seconds. New rows go first, so such rows do not delay them.
+ */
+public final class OutboxRelay implements AutoCloseable {
+    /** Also bounds the memory of a batch, since each item fits into a frame. */
+    private static final int BATCH_ROWS = 50;
+
+    private static final int QUEUES_MAX = 100;
+    private static final long BACKOFF_MILLIS_MIN = 500;
+    private static final long BACKOFF_MILLIS_MAX = 30_000;
+    private static final long CLOSE_WAIT_MILLIS = 5_000;
+
+    /** Longer than the query timeout, so that it ends only the wait for a database that has gone silent. */
+    private static final int NETWORK_TIMEOUT_MILLIS = 90_000;
+
+    private final JdbcOutbox outbox;
+    private final Table table;
+    private final FailureLog failures;
+    private final Thread thread = new Thread(this::run, "baton-outbox");
+    private final BlockingQueue<Boolean> wakeUps = new ArrayBlockingQueue<>(1);
+    private volatile boolean closing;
+    private volatile boolean stopped;
+    private volatile Optional<OutboxStatus> status = Optional.empty();
+
+    // confined to the relay's thread
+    private final Map<String, WorkQueue<byte[]>> queues = new HashMap<>();
+    private String traceOfPut = "";
+    private long nextStatusNanos = System.nanoTime();
+    private boolean moreRows;
+
+    @SuppressWarnings("ArrayRecordComponent") // rows are never compared
+    private record Row(
+            long id, String queue, byte[] item, String trace, long delayMillis, long createdMillis, boolean isNew) {
+        static final String COLUMNS = "id, queue_path, payload, trace_context, delay_millis, created_at, retry_at";
+
+        static Row read(ResultSet row) throws SQLException {
+            return new Row(
+                    row.getLong(1),
+                    row.getString(2),
+                    row.getBytes(3),
+                    row.getString(4),
+                    row.getLong(5),
+                    row.getLong(6),
+                    row.getLong(7) == 0);
+        }
+
+        long ageMillis() {
+            return Math.max(0, System.currentTimeMillis() - createdMillis); // the producer's clock may be ahead
+        }
+    }
+
+    private OutboxRelay(JdbcOutbox outbox) {
+        this.outbox = outbox;
+        this.table = outbox.table;
+        this.failures = new FailureLog(SafeLogger.of(OutboxRelay.class), table.name());
+    }
+
+    static OutboxRelay start(JdbcOutbox outbox) {
+        OutboxRelay relay = new OutboxRelay(outbox);
+        relay.thread.setDaemon(true);
+        relay.thread.start();
+        return relay;
+    }
+
+    /** Makes the relay look for rows now instead of at its next poll. Call it after a commit. Does not block. */
+    public void wakeUp() {
+        var unused = wakeUps.offer(true); // one pending wake-up is enough
+    }
+
+    /**
+     * Returns the state of the table as of the last poll, or an empty value if the relay could not read it or is
+     * closed. Does not block.
+     */
+    public Optional<OutboxStatus> lastKnownStatus() {
+        return stopped ? Optional.empty() : status;
+    }
+
+    private void run() {
+        try (ListenerRegistration unused = outbox.client.addConnectionStateListener(change -> wakeUp())) {
+            while (!stopped) {
+                // Read the flag first, so that the last round sees everything that was committed before close().
+                boolean last = closing;
+                if (relayBatch()) {
+                    continue;
+                }
+                if (last) {
+                    return;
+                }
+                var woken = wakeUps.poll(outbox.pollInterval.toNanos(), TimeUnit.NANOSECONDS);
+            }
+        } catch (InterruptedException e) {
+            failures.warn("the relay was interrupted and has stopped; other instances relay its rows");
+        } finally {
+            stopped = true;
+        }
+    }
+
+    /** Relays one batch, and returns whether to go on with the next one immediately. */
+    private boolean relayBatch() {
+        moreRows = false;
+        boolean connected = outbox.client.state() == ConnectionState.CONNECTED;
+        boolean statusDue = System.nanoTime() - nextStatusNanos >= 0;
+        if (!connected && !statusDue) {
+            return false;
+        }
+        try (Connection connection = outbox.database.getConnection()) {
+            int networkTimeout = connection.getNetworkTimeout();
+            int isolation = connection.getTransactionIsolation();
+            // At a higher level, InnoDB would lock the gaps between the rows too, so producers could not insert while
+            // the relay waits for the ensemble. PostgreSQL would fail concurrent relays.
+            configure(connection, NETWORK_TIMEOUT_MILLIS, isolation, Connection.TRANSACTION_READ_COMMITTED);
+            try {
+                if (connected) {
+                    Table.inTransaction(connection, this::moveRows);
+                }
+                if (statusDue) {
+                    Table.inTransaction(connection, this::readStatus);
+                }
+            } finally {
+                if (!connection.isClosed()) {
+                    configure(connection, networkTimeout, Connection.TRANSACTION_READ_COMMITTED, isolation);
+                }
+            }
+            return moreRows;
+        } catch (SQLException | RuntimeException | Error e) {
+            status = Optional.empty();
+            nextStatusNanos = System.nanoTime();
+            if (!stopped) { // a later failure only means that the pool is closed
+                failures.failed("cannot use the outbox table; will retry", e);
+            }
+            return false;
+        }
+    }
+
+    private static void configure(Connection connection, int networkTimeout, int oldIsolation, int newIsolation)
+            throws SQLException {
+        connection.setNetworkTimeout(Runnable::run, networkTimeout);
+        if (newIsolation != oldIsolation) {
+            connection.setTransactionIsolation(newIsolation);
+        }
+    }
+
+    private void moveRows(Connection connection) throws SQLException {
+        List<Row> rows = table.query(
+                connection,
+                "SELECT " + Row.COLUMNS + " FROM " + table + " WHERE retry_at <= ? AND chroot = ?"
+                        + " ORDER BY retry_at, id LIMIT " + BATCH_ROWS + " FOR UPDATE SKIP LOCKED",
+                Row::read,
+                System.currentTimeMillis(),
+                outbox.chroot);
+        List<CompletableFuture<String>> puts = rows.stream().map(this::putAsync).toList();
+        List<Long> relayed = new ArrayList<>();
+        for (int i = 0; i < rows.size(); i++) {
+            try {
+                puts.get(i).join(); // ends with the client's operation timeout
+                relayed.add(rows.get(i).id());
+            } catch (CompletionException e) {
+                postpone(connection, rows.get(i), e);
+            }
+        }
+        if (!relayed.isEmpty()) {
+            String placeholders = String.join(", ", Collections.nCopies(relayed.size(), "?"));
+            table.execute(
+                    connection, "DELETE FROM " + table + " WHERE id IN (" + placeholders + ")", relayed.toArray());
+        }
+        // Stop at a batch of failed retries, so that the backlog of a full queue does not keep the database busy.
+        moreRows = rows.size() == BATCH_ROWS
+                && (!relayed.isEmpty() || rows.get(BATCH_ROWS - 1).isNew());
+    }
+
+    private CompletableFuture<String> putAsync(Row row) {
+        try {
+            if (queues.size() >= QUEUES_MAX) {
+                queues.clear(); // paths may come from application data, and a producer needs no closing
+            }
+            WorkQueue<byte[]> queue = queues.computeIfAbsent(
+                    row.queue(),
+                    path -> WorkQueue.on(
+                            outbox.client,
+                            path,
+                            DataCodec.bytes(),
+                            outbox.queueOptions.apply(path).withTraceContext(() -> traceOfPut)));
+            traceOfPut = row.trace();
+            return queue.putAsync(row.item(), Duration.ofMillis(Math.max(0, row.delayMillis() - row.ageMillis())));
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private void postpone(Connection connection, Row row, CompletionException failure) throws SQLException {
+        failures.warn("cannot put row " + row.id() + " of the outbox into the queue " + row.queue() + " ("
+                + failure.getCause() + "); will retry");
+        // A backoff that is proportional to the age grows exponentially, without a count of attempts.
+        long backoffMillis = Math.max(BACKOFF_MILLIS_MIN, Math.min(row.ageMillis() / 2, BACKOFF_MILLIS_MAX));
+        table.execute(
+                connection,
+                "UPDATE " + table + " SET retry_at = ? WHERE id = ?",
+                System.currentTimeMillis() + backoffMillis,
+                row.id());
+    }
+
+    private void readStatus(Connection connection) throws SQLException {
+        status =
+                table
+                        .query(connection, "SELECT COUNT(*), MIN(created_at) FROM " + table, OutboxRelay::statusOf)
+                        .stream()
+                        .findFirst();
+        nextStatusNanos = System.nanoTime() + outbox.pollInterval.toNanos();
+    }
+
+    private static OutboxStatus statusOf(ResultSet row) throws SQLException {
+        long rows = row.getLong(1);
+        return new OutboxStatus(rows, rows == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(row.getLong(2))));
+    }
+
+    /**
+     * Relays what has been committed, for at most five seconds, and stops. The remaining rows wait for another relay.
+     */
+    @Override
+    public void close() {
+        closing = true;
+        wakeUp();
+        try {
+            thread.join(CLOSE_WAIT_MILLIS); // do not interrupt: that would close the files of an H2 database
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        stopped = true;
+    }
+
+    @Override
+    public String toString() {
+        return "OutboxRelay[" + table + "]";
+    }
+}

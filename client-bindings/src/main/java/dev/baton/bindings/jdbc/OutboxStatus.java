@@ -1,0 +1,12 @@
+package dev.baton.bindings.jdbc;
+
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * The committed rows in the table of a {@link JdbcOutbox}, whichever instance wrote them.
+ *
+ * @param rows the number of items that have not reached their queues yet
+ * @param oldest when the oldest of them was written, by its producer's clock; empty if there is none
+ */
+public record OutboxStatus(long rows, Optional<Instant> oldest) {}

@@ -1,0 +1,165 @@
+package dev.baton.bindings.jdbc;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import javax.sql.DataSource;
+
+/**
+ * One of Baton's tables, and the JDBC calls with which it is used.
+ *
+ * @param kind {@code fence} or {@code outbox}, which names the scripts and the default table
+ * @param timeoutSeconds the query timeout of each statement
+ */
+record Table(String kind, String name, int timeoutSeconds) {
+    static final int ATTEMPTS = 5;
+    static final String DUPLICATE_KEY = "23505";
+
+    private static final Pattern NAME = Pattern.compile("([A-Za-z_]\\w*\\.)?[A-Za-z_]\\w*");
+    private static final int MYSQL_LOCK_TIMEOUT = 1205;
+
+    /**
+     * The SQL states with which PostgreSQL fails a concurrent {@code CREATE TABLE IF NOT EXISTS}: duplicate key, table
+     * or type.
+     */
+    private static final Set<String> CONCURRENT_CREATION = Set.of(DUPLICATE_KEY, "42P07", "42710");
+
+    @FunctionalInterface
+    interface Work {
+        void run(Connection connection) throws SQLException;
+    }
+
+    @FunctionalInterface
+    interface RowMapper<T> {
+        T map(ResultSet row) throws SQLException;
+    }
+
+    /** Returns the default table of a kind, with a timeout of one minute. */
+    static Table of(String kind) {
+        return new Table(kind, "baton_" + kind, 60);
+    }
+
+    Table withName(String newName) {
+        if (!NAME.matcher(newName).matches()) {
+            throw new IllegalArgumentException("invalid table name '" + newName + "': expected a name such as baton_"
+                    + kind + " or shop.baton_" + kind);
+        }
+        return new Table(kind, newName, timeoutSeconds);
+    }
+
+    Table withTimeoutSeconds(int seconds) {
+        return new Table(kind, name, seconds);
+    }
+
+    void create(DataSource database) throws SQLException {
+        inTransaction(database, connection -> {
+            String script = resource(kind + "-" + Dialect.of(connection).name().toLowerCase(Locale.ROOT) + ".sql")
+                    // The name of an index cannot be qualified with a schema.
+                    .replace("EXISTS baton_" + kind + "_", "EXISTS " + name.replace('.', '_') + "_")
+                    .replaceAll("\\bbaton_" + kind + "\\b", name);
+            for (String statement : script.strip().split(";", -1)) {
+                if (!statement.isEmpty()) {
+                    execute(connection, statement);
+                }
+            }
+        });
+    }
+
+    void execute(Connection connection, String sql, Object... parameters) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            bind(connection, statement, parameters);
+            statement.executeUpdate();
+        }
+    }
+
+    <T> List<T> query(Connection connection, String sql, RowMapper<T> mapper, Object... parameters)
+            throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            bind(connection, statement, parameters);
+            try (ResultSet rows = statement.executeQuery()) {
+                List<T> result = new ArrayList<>();
+                while (rows.next()) {
+                    result.add(mapper.map(rows));
+                }
+                return result;
+            }
+        }
+    }
+
+    private void bind(Connection connection, PreparedStatement statement, Object[] parameters) throws SQLException {
+        // H2 would apply a query timeout to all later statements on the connection. Its own lock timeout is short
+        // anyway.
+        if (Dialect.of(connection) != Dialect.H2) {
+            statement.setQueryTimeout(timeoutSeconds);
+        }
+        for (int i = 0; i < parameters.length; i++) {
+            statement.setObject(i + 1, parameters[i]);
+        }
+    }
+
+    /** Runs work in a new transaction, and retries it if it conflicts with another one. */
+    static void inTransaction(DataSource database, Work work) throws SQLException {
+        try (Connection connection = database.getConnection()) {
+            inTransaction(connection, work);
+        }
+    }
+
+    static void inTransaction(Connection connection, Work work) throws SQLException {
+        boolean autoCommit = connection.getAutoCommit();
+        connection.setAutoCommit(false);
+        for (int attempt = 1; ; attempt++) {
+            try {
+                work.run(connection);
+                connection.commit();
+                connection.setAutoCommit(autoCommit);
+                return;
+            } catch (Throwable failure) {
+                boolean retry = attempt < ATTEMPTS && isConflict(failure);
+                try {
+                    connection.rollback();
+                    connection.setAutoCommit(autoCommit && !retry);
+                } catch (SQLException e) {
+                    failure.addSuppressed(e);
+                    retry = false;
+                }
+                if (!retry) {
+                    throw failure;
+                }
+            }
+        }
+    }
+
+    /** Recognizes deadlocks and serialization failures (SQLSTATE class 40), and a race to create the table. */
+    private static boolean isConflict(Throwable failure) {
+        // MySQL's driver also reports a lock timeout with SQLSTATE class 40. Do not treat that as a conflict, since
+        // retrying would multiply the wait for a paused holder.
+        String state =
+                failure instanceof SQLException e && e.getErrorCode() != MYSQL_LOCK_TIMEOUT ? e.getSQLState() : null;
+        return state != null && (state.startsWith("40") || CONCURRENT_CREATION.contains(state));
+    }
+
+    private static String resource(String file) {
+        try (InputStream in = Objects.requireNonNull(Table.class.getResourceAsStream(file), file)) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns the name, for use in statements and messages. */
+    @Override
+    public String toString() {
+        return name;
+    }
+}

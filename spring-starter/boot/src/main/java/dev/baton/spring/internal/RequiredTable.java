@@ -1,0 +1,118 @@
+package dev.baton.spring.internal;
+
+import dev.baton.spring.autoconfigure.BatonConfigurationException;
+import dev.baton.spring.autoconfigure.SchemaInitialization;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import javax.sql.DataSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.jdbc.core.JdbcOperations;
+
+/** Creates or checks the table of the fence or the outbox in one database. Thread-safe. */
+public final class RequiredTable {
+    private static final Logger LOG = LoggerFactory.getLogger(RequiredTable.class);
+
+    private final String kind;
+    private final DataSource source;
+    private final String name;
+    private final String probe;
+    private final SchemaInitialization initialization;
+    private final Creation creation;
+    private volatile boolean initialized;
+
+    /** Creates the table. */
+    @FunctionalInterface
+    public interface Creation {
+        /** Runs the script. */
+        void run() throws SQLException;
+    }
+
+    /**
+     * Creates an instance without connecting to the database.
+     *
+     * @param kind {@code fence} or {@code outbox}, as in the names of the properties and the scripts
+     * @param probe a statement that changes nothing, and fails if the table cannot be used
+     */
+    public RequiredTable(
+            String kind,
+            DataSource source,
+            String name,
+            String probe,
+            SchemaInitialization initialization,
+            Creation creation) {
+        this.kind = kind;
+        this.source = source;
+        this.name = name;
+        this.probe = probe;
+        this.initialization = initialization;
+        this.creation = creation;
+    }
+
+    /** Fails if the table is missing, but lets the application start while its database is unavailable. */
+    public void initializeAtStartup(ListableBeanFactory beans) {
+        // With lazy initialization, the migrations have not run yet. Requesting the JdbcTemplate beans triggers them,
+        // because Spring Boot makes those beans depend on the migrations.
+        beans.getBeansOfType(JdbcOperations.class, /* includeNonSingletons= */ false, /* allowEagerInit= */ true);
+        try {
+            initialize();
+        } catch (BatonConfigurationException missing) {
+            throw missing;
+        } catch (SQLException | RuntimeException e) {
+            LOG.warn("cannot check the {} table {}; will retry when it is first used", kind, name, e);
+        }
+    }
+
+    /**
+     * Creates or checks the table, unless that has already succeeded.
+     *
+     * @throws SQLException if the database is unavailable
+     * @throws BatonConfigurationException if the table cannot be used
+     */
+    public void initialize() throws SQLException {
+        if (initialized) {
+            return;
+        }
+        boolean inMemory;
+        try (Connection connection = source.getConnection()) {
+            inMemory = String.valueOf(connection.getMetaData().getURL()).startsWith("jdbc:h2:mem:");
+        }
+        try {
+            if (initialization == SchemaInitialization.ALWAYS
+                    || (initialization == SchemaInitialization.EMBEDDED && inMemory)) {
+                createIfMissing();
+            }
+            probe();
+        } catch (SQLException e) {
+            throw new BatonConfigurationException(
+                    "baton." + kind + ".enabled",
+                    "true",
+                    "cannot use the table " + name + ": " + e.getMessage(),
+                    "Set baton." + kind + ".initialize-schema=always, or add the script for your database to your"
+                            + " migrations: dev/baton/bindings/jdbc/" + kind + "-*.sql in baton-client-bindings.",
+                    e);
+        }
+        initialized = true;
+    }
+
+    /**
+     * Creates the table if it is missing. Checks first, because PostgreSQL's CREATE INDEX IF NOT EXISTS would block on
+     * the open transaction of a paused instance.
+     */
+    private void createIfMissing() throws SQLException {
+        try {
+            probe();
+        } catch (SQLException missing) {
+            creation.run();
+        }
+    }
+
+    private void probe() throws SQLException {
+        try (Connection connection = source.getConnection();
+                Statement statement = connection.createStatement()) {
+            statement.execute(probe);
+        }
+    }
+}

@@ -1,0 +1,25 @@
+package dev.baton.spring.queue;
+
+import dev.baton.spring.autoconfigure.SchemaInitialization;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+
+/**
+ * Configuration properties for the transactional outbox.
+ *
+ * @param enabled Whether putAfterCommit writes its item to an outbox table in the caller's transaction.
+ * @param initializeSchema When to create the outbox table: embedded (in-memory databases only), always or never.
+ * @param tableName Name of the outbox table, optionally with its schema.
+ * @param pollInterval How often to look for rows that another instance has left, or that wait for a retry.
+ * @param transactionManager Bean name of the transaction manager whose database has the outbox. By default, the
+ *     primary one.
+ */
+@ConfigurationProperties("baton.outbox")
+public record BatonOutboxProperties(
+        @DefaultValue("false") boolean enabled,
+        @DefaultValue("embedded") SchemaInitialization initializeSchema,
+        @DefaultValue("baton_outbox") String tableName,
+        @DefaultValue("1s") Duration pollInterval,
+        @Nullable String transactionManager) {}

@@ -1,0 +1,171 @@
+package dev.baton.spring.queue;
+
+import static dev.baton.spring.autoconfigure.BatonConfigurationException.checked;
+
+import dev.baton.bindings.jdbc.JdbcOutbox;
+import dev.baton.bindings.jdbc.OutboxRelay;
+import dev.baton.bindings.jdbc.OutboxStatus;
+import dev.baton.client.BatonClient;
+import dev.baton.spring.autoconfigure.BatonConfigurationException;
+import dev.baton.spring.internal.ManagedDataSource;
+import dev.baton.spring.internal.RequiredTable;
+import dev.baton.spring.workqueue.WorkQueues;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.function.Supplier;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.jdbc.core.ConnectionCallback;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.TransactionManager;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.util.function.SingletonSupplier;
+
+/** Writes items to a {@link JdbcOutbox} in Spring's transactions, and runs its relay. Thread-safe. */
+final class TransactionalOutbox
+        implements QueueTemplate.Outbox, BeanPostProcessor, SmartInitializingSingleton, SmartLifecycle {
+    static final String ENABLED = "baton.outbox.enabled";
+
+    private static final String MANAGER = "baton.outbox.transaction-manager";
+
+    private final ListableBeanFactory beans;
+    private final BatonOutboxProperties properties;
+
+    /** Looked up on first use, because a post-processor is created before the beans that it needs. */
+    private final Supplier<Parts> parts = SingletonSupplier.of(this::lookUp);
+
+    private volatile @Nullable OutboxRelay relay;
+
+    private record Parts(WorkQueues queues, DataSource source, JdbcOutbox outbox, RequiredTable schema) {}
+
+    TransactionalOutbox(ListableBeanFactory beans, BatonOutboxProperties properties) {
+        this.beans = beans;
+        this.properties = properties;
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        ManagedDataSource managed = ManagedDataSource.of(bean);
+        if (managed != null) {
+            managed.addListenerOnce(new OpenTransaction.Tracker(managed.source()));
+        }
+        return bean;
+    }
+
+    private Parts lookUp() {
+        WorkQueues queues = beans.getBean(WorkQueues.class);
+        DataSource source = dataSource();
+        JdbcOutbox byDefault = JdbcOutbox.on(queues.client(), source);
+        JdbcOutbox inTable = checked("baton.outbox.table-name", table(), () -> byDefault.withTable(table()));
+        Duration interval = properties.pollInterval();
+        JdbcOutbox outbox = checked("baton.outbox.poll-interval", interval, () -> inTable.withPollInterval(interval));
+        // Probe with a DELETE: a relay without that permission would put the same items again and again.
+        String probe = "DELETE FROM " + table() + " WHERE 1 = 0";
+        return new Parts(
+                queues,
+                source,
+                outbox,
+                new RequiredTable(
+                        "outbox", source, table(), probe, properties.initializeSchema(), outbox::createTable));
+    }
+
+    private DataSource dataSource() {
+        String name = properties.transactionManager();
+        Object manager = name == null
+                ? beans.getBeanProvider(TransactionManager.class).getIfUnique()
+                : beans.getBeansOfType(TransactionManager.class).get(name);
+        ManagedDataSource managed = manager == null ? null : ManagedDataSource.of(manager);
+        if (managed == null
+                || managed.manager().getTransactionSynchronization()
+                        == AbstractPlatformTransactionManager.SYNCHRONIZATION_NEVER) {
+            throw new BatonConfigurationException(
+                    MANAGER,
+                    name,
+                    "the outbox needs one JDBC or JPA transaction manager with transaction synchronization",
+                    "Configure a DataSource, or name one of the transaction managers "
+                            + Arrays.toString(beans.getBeanNamesForType(TransactionManager.class)) + ".");
+        }
+        return managed.source();
+    }
+
+    @Override
+    public void put(String queue, byte[] item, Duration delay) {
+        Parts found = parts.get();
+        OpenTransaction transaction = OpenTransaction.on(found.source());
+        if (transaction == null && OpenTransaction.isElsewhere(found.source())) {
+            throw new IllegalStateException("cannot put an item into " + queue + " after the commit, because this"
+                    + " transaction is not on the outbox's database. Use the transaction manager bean of that database,"
+                    + " or set " + MANAGER);
+        }
+        found.queues().observePut(queue, trace -> {
+            ConnectionCallback<Boolean> insert = connection -> {
+                found.schema().initialize(); // if the application is still starting, or started without its database
+                found.outbox().put(connection, WorkQueues.pathOf(queue), item, delay, trace);
+                if (transaction == null && !connection.getAutoCommit()) {
+                    connection.commit();
+                }
+                return true;
+            };
+            return new JdbcTemplate(found.source()).execute(insert);
+        });
+        if (transaction == null) {
+            wakeUp();
+        } else {
+            transaction.runAfterCommit(this::wakeUp);
+        }
+    }
+
+    private void wakeUp() {
+        Optional.ofNullable(relay).ifPresent(OutboxRelay::wakeUp);
+    }
+
+    String table() {
+        return properties.tableName();
+    }
+
+    Optional<OutboxStatus> lastKnownStatus() {
+        return Optional.ofNullable(relay).flatMap(OutboxRelay::lastKnownStatus);
+    }
+
+    /** Returns false with {@code baton.enabled=false}, where queues are not available at all. */
+    private boolean hasClient() {
+        return beans.getBeanNamesForType(BatonClient.class).length > 0;
+    }
+
+    /** Runs after Flyway, Liquibase and SQL scripts, which may create the table or expect an empty schema. */
+    @Override
+    public void afterSingletonsInstantiated() {
+        if (hasClient()) {
+            parts.get().schema().initializeAtStartup(beans);
+        }
+    }
+
+    @Override
+    public void start() {
+        if (hasClient()) {
+            relay = parts.get().outbox().startRelay();
+        }
+    }
+
+    @Override
+    public void stop() {
+        Optional.ofNullable(relay).ifPresent(OutboxRelay::close);
+        relay = null;
+    }
+
+    @Override
+    public boolean isRunning() {
+        return relay != null;
+    }
+
+    /** Stops after the web server, the jobs and the listeners, so that their last items are still relayed. */
+    @Override
+    public int getPhase() {
+        return -1;
+    }
+}

@@ -1,0 +1,10 @@
+package dev.baton.spring.queue;
+
+import java.nio.file.Path;
+
+class H2OutboxTest extends OutboxSuite {
+    @Override
+    String startDatabase(Path dir) {
+        return "jdbc:h2:mem:outbox;DB_CLOSE_DELAY=-1";
+    }
+}

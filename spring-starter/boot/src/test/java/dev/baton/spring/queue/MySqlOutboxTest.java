@@ -1,0 +1,13 @@
+package dev.baton.spring.queue;
+
+import dev.baton.spring.DatabaseServer;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+
+@Tag("extended")
+class MySqlOutboxTest extends OutboxSuite {
+    @Override
+    String startDatabase(Path dir) throws Exception {
+        return closeAtEnd(DatabaseServer.startMySql(dir)).url();
+    }
+}

@@ -1,0 +1,553 @@
+package dev.baton.spring.queue;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.baton.bindings.jdbc.JdbcOutbox;
+import dev.baton.bindings.jdbc.OutboxRelay;
+import dev.baton.bindings.metrics.OutboxMetrics;
+import dev.baton.client.BatonClient;
+import dev.baton.client.ClientOptions;
+import dev.baton.client.DataCodec;
+import dev.baton.client.error.RequestTooLargeException;
+import dev.baton.recipes.queue.WorkItem;
+import dev.baton.recipes.queue.WorkQueue;
+import dev.baton.recipes.queue.WorkQueueOptions;
+import dev.baton.testing.EmbeddedBaton;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationHandler;
+import io.micrometer.observation.ObservationRegistry;
+import io.micrometer.observation.transport.SenderContext;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import javax.sql.DataSource;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
+import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Checks the outbox, with and without Spring. Each subclass provides a database. */
+@Timeout(300)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class OutboxSuite {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration OFTEN = Duration.ofMillis(20);
+
+    /** A poll interval with which items arrive only if a commit wakes the relay. */
+    private static final Duration NEVER = Duration.ofDays(1);
+
+    private final Deque<AutoCloseable> ofSuite = new ArrayDeque<>();
+    private final Deque<AutoCloseable> ofTest = new ArrayDeque<>();
+    private Path directory;
+    private String url;
+    private EmbeddedBaton server;
+    private BatonClient client;
+    private DataSource source;
+    private JdbcTemplate database;
+    private JdbcOutbox outbox;
+    private String queue;
+
+    /** Starts the database and returns its URL. Aborts the test if the server is not installed. */
+    abstract String startDatabase(Path dir) throws Exception;
+
+    <T extends AutoCloseable> T closeAtEnd(T resource) {
+        ofSuite.push(resource);
+        return resource;
+    }
+
+    private <T extends AutoCloseable> T closeAfterTest(T resource) {
+        ofTest.push(resource);
+        return resource;
+    }
+
+    @BeforeAll
+    void rememberDirectory(@TempDir Path dir) {
+        directory = dir;
+    }
+
+    /** Starts the database here, so that JUnit reports each test as not run if it is missing. */
+    @BeforeEach
+    void startOnce() throws Exception {
+        if (outbox == null) {
+            url = startDatabase(directory);
+            source = new DriverManagerDataSource(url);
+            database = new JdbcTemplate(source);
+            database.execute("create table orders (id varchar(40) primary key)");
+            server = closeAtEnd(EmbeddedBaton.start());
+            client = closeAtEnd(connect());
+            outbox = JdbcOutbox.on(client, source).withPollInterval(OFTEN);
+            outbox.createTable();
+        }
+        database.update("delete from baton_outbox");
+        queue = "/queues/" + UUID.randomUUID();
+    }
+
+    @AfterEach
+    void closeTest() throws Exception {
+        while (!ofTest.isEmpty()) {
+            ofTest.pop().close();
+        }
+    }
+
+    @AfterAll
+    void closeSuite() throws Exception {
+        for (AutoCloseable resource : ofSuite) {
+            resource.close();
+        }
+    }
+
+    @Test
+    void anItemExistsIfAndOnlyIfItsTransactionCommitsWhereverTheProducerDies() throws Exception {
+        Crashes commits = crashAtEachPoint(true, false);
+        assertThat(commits.lost).isEmpty();
+        assertThat(commits.uncommitted).isEmpty();
+        // These show that the crashes did hit before the commit, after it, and after the put.
+        assertThat(commits.deliveries).contains(0, 1, 2).endsWith(1);
+
+        assertThat(crashAtEachPoint(true, true).deliveries).containsOnly(0);
+    }
+
+    @Test
+    void withoutTheOutboxACrashAfterTheCommitLosesTheItem() throws Exception {
+        assertThat(crashAtEachPoint(false, false).lost).isNotEmpty();
+    }
+
+    private static final class Crashes {
+        final List<Integer> deliveries = new ArrayList<>();
+        final List<Integer> lost = new ArrayList<>();
+        final List<Integer> uncommitted = new ArrayList<>();
+    }
+
+    /** Places an order again and again, with a crash at the next point each time, until a run has no more points. */
+    private Crashes crashAtEachPoint(boolean withOutbox, boolean rollBack) throws Exception {
+        Crashes crashes = new Crashes();
+        for (int point = 1; ; point++) {
+            String order = UUID.randomUUID().toString();
+            boolean crashed = placeOrder(order, point, withOutbox, rollBack);
+            try (OutboxRelay survivor = outbox.startRelay()) {
+                awaitRows(0);
+            }
+            boolean committed =
+                    database.queryForObject("select count(*) from orders where id = ?", int.class, order) > 0;
+            List<String> items = drain(queue);
+            assertThat(items).allMatch(order::equals);
+            crashes.deliveries.add(items.size());
+            if (committed == items.isEmpty()) {
+                (committed ? crashes.lost : crashes.uncommitted).add(point);
+            }
+            if (!crashed) {
+                return crashes;
+            }
+        }
+    }
+
+    private boolean placeOrder(String order, int point, boolean withOutbox, boolean rollBack) throws Exception {
+        CrashingDataSource crashing = new CrashingDataSource(url);
+        try (BatonClient own = connect()) {
+            application(own, crashing)
+                    .withPropertyValues("baton.outbox.enabled=" + withOutbox)
+                    .run(context -> {
+                        if (withOutbox) { // the relay's first round has no points that belong to the order
+                            TransactionalOutbox started = context.getBean(TransactionalOutbox.class);
+                            awaitFast().until(() -> started.lastKnownStatus().isPresent());
+                        }
+                        crashing.crashAt(point, own::close);
+                        Throwable failure =
+                                catchThrowable(() -> transactions(context).executeWithoutResult(transaction -> {
+                                    new JdbcTemplate(crashing).update("insert into orders values (?)", order);
+                                    queues(context).putAfterCommit(queue, order);
+                                    if (rollBack) {
+                                        transaction.setRollbackOnly();
+                                    }
+                                }));
+                        assertThat(failure == null || crashing.hasCrashed()).isTrue();
+                    }); // closing the context waits for the relay
+        }
+        return crashing.hasCrashed();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"jdbc,true", "jdbc,false", "jpa,true", "jpa,false"})
+    void followsEachKindOfTransactionWithoutPolling(String manager, boolean autoCommit) {
+        HikariDataSource pool = pool(3);
+        pool.setAutoCommit(autoCommit);
+        PlatformTransactionManager transactions = manager.equals("jpa") ? jpa(pool) : new JdbcTransactionManager(pool);
+        application(client, transactions).run(context -> {
+            QueueTemplate queues = queues(context);
+            queues.putAfterCommit(queue, "without a transaction");
+            awaitItems(queue, 1);
+
+            transactions(context).executeWithoutResult(outer -> {
+                queues.putAfterCommit(queue, "rolled back");
+                transactions(context, TransactionDefinition.PROPAGATION_REQUIRES_NEW)
+                        .executeWithoutResult(inner -> queues.putAfterCommit(queue, "inner"));
+                transactions(context, TransactionDefinition.PROPAGATION_NOT_SUPPORTED)
+                        .executeWithoutResult(none -> queues.putAfterCommit(queue, "suspended"));
+                awaitItems(queue, 3);
+                queues.putAfterCommit(queue, "rolled back too");
+                outer.setRollbackOnly();
+            });
+            transactions(context).executeWithoutResult(outer -> {
+                queues.putAfterCommit(queue, "outer");
+                if (manager.equals("jdbc")) { // JPA has no savepoints
+                    transactions(context, TransactionDefinition.PROPAGATION_NESTED)
+                            .executeWithoutResult(nested -> {
+                                queues.putAfterCommit(queue, "after a savepoint");
+                                nested.setRollbackOnly();
+                            });
+                }
+            });
+            awaitItems(queue, 4);
+
+            transactions(context).executeWithoutResult(transaction -> {
+                TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void afterCommit() {
+                        queues.putAfterCommit(queue, "afterCommit");
+                    }
+
+                    @Override
+                    public void afterCompletion(int status) { // where @TransactionalEventListener methods run
+                        queues.putAfterCommit(queue, "afterCompletion");
+                    }
+                });
+            });
+            awaitItems(queue, 6);
+            assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
+        });
+        assertThat(drain(queue))
+                .containsExactlyInAnyOrder(
+                        "without a transaction", "inner", "suspended", "outer", "afterCommit", "afterCompletion");
+    }
+
+    @Test
+    void rejectsATransactionOfAnotherDatabase() {
+        DataSource other = new DriverManagerDataSource("jdbc:h2:mem:");
+        ApplicationContextRunner both = application(client, source)
+                .withBean("other", JdbcTransactionManager.class, () -> new JdbcTransactionManager(other));
+        both.run(context -> assertThat(context).getFailure().hasMessageContaining("baton.outbox.transaction-manager"));
+
+        both.withPropertyValues("baton.outbox.transaction-manager=transactions").run(context -> {
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> new TransactionTemplate(context.getBean("other", JdbcTransactionManager.class))
+                            .executeWithoutResult(transaction -> queues(context).putAfterCommit(queue, "x")))
+                    .withMessageContaining("not on the outbox's database");
+            assertThat(rows()).isZero();
+        });
+    }
+
+    @Test
+    void createsOrChecksTheTableAtStartup() {
+        ApplicationContextRunner named = application(client, source).withPropertyValues("baton.outbox.table-name=mail");
+        named.withPropertyValues("baton.outbox.initialize-schema=never")
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("cannot use the table mail"));
+        named.withPropertyValues("baton.outbox.initialize-schema=always").run(context -> {
+            queues(context).putAfterCommit(queue, "x");
+            awaitItems(queue, 1);
+        });
+    }
+
+    @Test
+    void transactionsCommitAndRowsWaitWhileTheEnsembleIsDown() throws Exception {
+        HikariDataSource pool = pool(1);
+        SimpleMeterRegistry meters = new SimpleMeterRegistry();
+        application(client, pool)
+                .withPropertyValues("baton.outbox.poll-interval=20ms")
+                .run(context -> {
+                    context.getBean(OutboxMetrics.class).bindTo(meters);
+                    server.stop();
+                    try {
+                        awaitFast().until(() -> !client.state().isConnected());
+                        for (int i = 0; i < 20; i++) {
+                            String item = "item " + i;
+                            transactions(context)
+                                    .executeWithoutResult(
+                                            transaction -> queues(context).putAfterCommit(queue, item));
+                        }
+                        awaitFast()
+                                .until(() ->
+                                        meters.get("baton.outbox.rows").gauge().value() == 20);
+                        assertThat(meters.get("baton.outbox.oldest.age").gauge().value())
+                                .isPositive();
+                    } finally {
+                        server.restart();
+                    }
+                    awaitFast()
+                            .until(() -> meters.get("baton.outbox.rows").gauge().value() == 0);
+                    assertThat(meters.get("baton.outbox.oldest.age").gauge().value())
+                            .isZero();
+                });
+        assertThat(drain(queue)).hasSize(20).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void delaysAndTracesSurvive() {
+        ObservationRegistry observations = ObservationRegistry.create();
+        observations.observationConfig().observationHandler(new ObservationHandler<SenderContext<Object>>() {
+            @Override
+            public void onStart(SenderContext<Object> context) {
+                context.getSetter().set(context.getCarrier(), "traceparent", "00-17");
+            }
+
+            @Override
+            public boolean supportsContext(Observation.Context context) {
+                return context instanceof SenderContext;
+            }
+        });
+        application(client, source)
+                .withBean(ObservationRegistry.class, () -> observations)
+                .run(context -> {
+                    context.getBean(TransactionalOutbox.class)
+                            .stop(); // another instance relays the rows, an hour later
+                    queues(context).putAfterCommit(queue, "later", Duration.ofHours(2));
+                    queues(context).putAfterCommit(queue, "due", Duration.ofMinutes(30));
+                });
+        database.update("update baton_outbox set created_at = created_at - 3600000");
+        closeAfterTest(outbox.startRelay());
+        awaitItems(queue, 2);
+
+        WorkQueue<String> items = closeAfterTest(WorkQueue.on(client, queue, DataCodec.utf8()));
+        WorkItem<String> due = items.poll().orElseThrow();
+        assertThat(due.value()).isEqualTo("due");
+        assertThat(due.traceContext()).hasValue("traceparent=00-17\n");
+        assertThat(items.poll()).isEmpty();
+    }
+
+    @Test
+    void concurrentRelaysPutEachItemOnce() throws Exception {
+        List<String> items = IntStream.range(0, 300).mapToObj(i -> "item " + i).toList();
+        for (int i = 0; i < 3; i++) {
+            HikariDataSource pool = pool(1);
+            pool.setTransactionIsolation("TRANSACTION_SERIALIZABLE");
+            closeAfterTest(JdbcOutbox.on(client, pool).withPollInterval(OFTEN).startRelay());
+        }
+        commit(outbox, queue, items);
+        awaitRows(0);
+        assertThat(WorkQueue.on(client, queue, DataCodec.utf8()).size()).isEqualTo(items.size());
+    }
+
+    @Test
+    void aRelayThatWaitsBlocksNeitherProducersNorOtherRelays() throws Exception {
+        CompletableFuture<Void> waiting = new CompletableFuture<>();
+        CompletableFuture<Void> resume = new CompletableFuture<>();
+        commit(outbox, queue, List.of("first"));
+        closeAfterTest(outbox.withQueueOptions(path -> {
+                    waiting.complete(null);
+                    resume.join();
+                    return WorkQueueOptions.DEFAULT;
+                })
+                .startRelay());
+        closeAfterTest(() -> resume.complete(null));
+        waiting.join();
+
+        commit(outbox, queue, List.of("second"));
+        closeAfterTest(outbox.startRelay());
+        awaitRows(1);
+        assertThat(drain(queue)).containsExactly("second");
+
+        resume.complete(null);
+        awaitRows(0);
+        assertThat(drain(queue)).containsExactly("first");
+    }
+
+    @Test
+    void aFullQueueAndItemsThatCanNeverBePutBlockNoOthers() throws Exception {
+        String full = queue + "-full";
+        commit(outbox, full, IntStream.range(0, 130).mapToObj(i -> "item " + i).toList());
+        // This fits into the outbox, but leaves no room in a frame for the queue's own data.
+        commit(outbox, queue, List.of("x".repeat(ClientOptions.of("any").maxFrameBytes())));
+        commit(outbox, queue, List.of("damaged"));
+        database.update(
+                "update baton_outbox set queue_path = 'no path' where octet_length(payload) = 7 and queue_path = ?",
+                queue);
+        commit(outbox, queue, List.of("fine"));
+
+        OutboxRelay relay = closeAfterTest(outbox.withPollInterval(NEVER)
+                .withQueueOptions(path -> WorkQueueOptions.DEFAULT.withMaxItems(10))
+                .startRelay());
+        awaitRows(122);
+        assertThat(drain(queue)).containsExactly("fine");
+        relay.close();
+
+        closeAfterTest(outbox.startRelay()); // with the default limit
+        awaitRows(2);
+        assertThat(WorkQueue.on(client, full, DataCodec.utf8()).size()).isEqualTo(130);
+    }
+
+    @Test
+    void anItemThatIsPlainlyTooLargeFailsItsTransaction() {
+        assertThatThrownBy(() -> commit(outbox, queue, List.of("x".repeat(2_000_000))))
+                .isInstanceOf(RequestTooLargeException.class);
+    }
+
+    @Test
+    void aRelayLeavesTheRowsOfAnotherNamespaceAlone() throws Exception {
+        BatonClient other = client.namespace("/other");
+        JdbcOutbox others = JdbcOutbox.on(other, source);
+        commit(others, queue, List.of("theirs"));
+        commit(outbox, queue, List.of("ours"));
+
+        outbox.startRelay().close();
+        assertThat(drain(queue)).containsExactly("ours");
+
+        others.startRelay().close();
+        assertThat(WorkQueue.on(other, queue, DataCodec.utf8()).size()).isEqualTo(1);
+    }
+
+    @Test
+    void theExampleOfTheGuideWorks() throws Exception {
+        JdbcOutbox withoutPolling = outbox.withPollInterval(NEVER);
+        OutboxRelay relay = closeAfterTest(withoutPolling.startRelay());
+        awaitFast().until(() -> relay.lastKnownStatus().isPresent());
+        accept(source, withoutPolling, relay, "17");
+        awaitItems("/queues/orders", 1);
+
+        String code = Files.readString(Path.of("src/test/java/dev/baton/spring/queue/OutboxSuite.java"));
+        String example =
+                code.substring(code.lastIndexOf("    static void accept("), code.lastIndexOf("\n    // end::"));
+        assertThat(Path.of("../../docs/how-to/use-an-outbox.md")).content().contains(example.stripIndent());
+    }
+
+    // tag::page[]
+    static void accept(DataSource database, JdbcOutbox outbox, OutboxRelay relay, String order) throws SQLException {
+        try (Connection connection = database.getConnection();
+                var insert = connection.prepareStatement("insert into orders (id) values (?)")) {
+            connection.setAutoCommit(false);
+            try {
+                insert.setString(1, order);
+                insert.executeUpdate();
+                outbox.put(connection, "/queues/orders", DataCodec.utf8().encode(order));
+                connection.commit();
+                relay.wakeUp(); // otherwise, the item waits for the next poll
+            } finally {
+                connection.rollback(); // has no effect after the commit
+            }
+        }
+    }
+    // end::page[]
+
+    private BatonClient connect() throws InterruptedException {
+        BatonClient connected = BatonClient.connect(server.connectString());
+        assertThat(connected.awaitConnected(PATIENCE)).isTrue();
+        return connected;
+    }
+
+    private HikariDataSource pool(int size) {
+        HikariDataSource pool = closeAfterTest(new HikariDataSource());
+        pool.setJdbcUrl(url);
+        pool.setMaximumPoolSize(size);
+        return pool;
+    }
+
+    private JpaTransactionManager jpa(DataSource pool) {
+        LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();
+        factory.setDataSource(pool);
+        factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+        factory.setManagedTypes(PersistenceManagedTypes.of());
+        factory.afterPropertiesSet();
+        return new JpaTransactionManager(closeAfterTest(factory.getObject()));
+    }
+
+    private static ApplicationContextRunner application(BatonClient client, DataSource source) {
+        return application(client, new JdbcTransactionManager(source));
+    }
+
+    private static ApplicationContextRunner application(BatonClient client, PlatformTransactionManager manager) {
+        return new ApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(BatonQueueAutoConfiguration.class))
+                .withInitializer(context -> context.getBeanFactory().registerSingleton("client", client))
+                .withBean("transactions", PlatformTransactionManager.class, () -> manager)
+                .withPropertyValues("baton.outbox.enabled=true", "baton.outbox.poll-interval=" + NEVER);
+    }
+
+    private static QueueTemplate queues(ApplicationContext context) {
+        return context.getBean(QueueTemplate.class);
+    }
+
+    private static TransactionTemplate transactions(ApplicationContext context) {
+        return transactions(context, TransactionDefinition.PROPAGATION_REQUIRED);
+    }
+
+    private static TransactionTemplate transactions(ApplicationContext context, int propagation) {
+        TransactionTemplate template =
+                new TransactionTemplate(context.getBean("transactions", PlatformTransactionManager.class));
+        template.setPropagationBehavior(propagation);
+        return template;
+    }
+
+    private void commit(JdbcOutbox target, String path, List<String> items) throws SQLException {
+        try (Connection connection = source.getConnection()) {
+            connection.setAutoCommit(false);
+            for (String item : items) {
+                target.put(connection, path, item.getBytes(UTF_8));
+            }
+            connection.commit();
+        }
+    }
+
+    private int rows() {
+        return database.queryForObject("select count(*) from baton_outbox", int.class);
+    }
+
+    private void awaitRows(int count) {
+        awaitFast().until(this::rows, rows -> rows == count);
+    }
+
+    private void awaitItems(String path, int count) {
+        awaitFast().until(WorkQueue.on(client, path, DataCodec.utf8())::size, size -> size == count);
+    }
+
+    private static ConditionFactory awaitFast() {
+        return await().atMost(PATIENCE).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(5));
+    }
+
+    private List<String> drain(String path) {
+        List<String> values = new ArrayList<>();
+        try (WorkQueue<String> items = WorkQueue.on(client, path, DataCodec.utf8())) {
+            for (Optional<WorkItem<String>> item = items.poll(); item.isPresent(); item = items.poll()) {
+                values.add(item.get().value());
+                item.get().ack();
+            }
+        }
+        return values;
+    }
+}
