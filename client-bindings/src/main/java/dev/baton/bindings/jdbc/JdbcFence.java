@@ -209,9 +209,7 @@ public final class JdbcFence {
                         + " FOR UPDATE SKIP LOCKED";
                 batch.addAll(
                         table.query(connection, select, row -> new Object[] {row.getString(1), row.getInt(2)}, cutoff));
-                for (Object[] key : batch) {
-                    table.execute(connection, "DELETE FROM " + table + ROW, key);
-                }
+                table.executeBatch(connection, "DELETE FROM " + table + ROW, batch);
             });
         } while (batch.size() == DELETE_BATCH);
     }

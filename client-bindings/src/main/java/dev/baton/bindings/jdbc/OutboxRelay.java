@@ -12,7 +12,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -179,20 +178,16 @@ public final class OutboxRelay implements AutoCloseable {
                 System.currentTimeMillis(),
                 outbox.chroot);
         List<CompletableFuture<String>> puts = rows.stream().map(this::putAsync).toList();
-        List<Long> relayed = new ArrayList<>();
+        List<Object[]> relayed = new ArrayList<>();
         for (int i = 0; i < rows.size(); i++) {
             try {
                 puts.get(i).join(); // ends with the client's operation timeout
-                relayed.add(rows.get(i).id());
+                relayed.add(new Object[] {rows.get(i).id()});
             } catch (CompletionException e) {
                 postpone(connection, rows.get(i), e);
             }
         }
-        if (!relayed.isEmpty()) {
-            String placeholders = String.join(", ", Collections.nCopies(relayed.size(), "?"));
-            table.execute(
-                    connection, "DELETE FROM " + table + " WHERE id IN (" + placeholders + ")", relayed.toArray());
-        }
+        table.executeBatch(connection, "DELETE FROM " + table + " WHERE id = ?", relayed);
         // Stop at a batch of failed retries, so that the backlog of a full queue does not keep the database busy.
         moreRows = rows.size() == BATCH_ROWS
                 && (!relayed.isEmpty() || rows.get(BATCH_ROWS - 1).isNew());

@@ -83,6 +83,20 @@ record Table(String kind, String name, int timeoutSeconds) {
         }
     }
 
+    /**
+     * Runs a statement for each of several keys. One statement with a list of keys would not do: InnoDB may scan the
+     * table for it, and then waits for the rows that other transactions have locked.
+     */
+    void executeBatch(Connection connection, String sql, List<Object[]> keys) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            for (Object[] key : keys) {
+                bind(connection, statement, key);
+                statement.addBatch();
+            }
+            statement.executeBatch();
+        }
+    }
+
     <T> List<T> query(Connection connection, String sql, RowMapper<T> mapper, Object... parameters)
             throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(sql)) {

@@ -22,7 +22,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -39,13 +38,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.MethodBeforeAdvice;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.Banner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceUtils;
-import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
@@ -279,21 +280,28 @@ abstract class FenceSuite {
         }
     }
 
-    /** Runs the cleanup as if every row that is not in use had been unused for long enough. */
+    /** Runs the cleanup as it would run years from now, by moving the cutoff in its query. */
     void removeAllUnusedRows() throws SQLException {
-        try (Connection connection = source.getConnection()) {
-            JdbcTemplate rows = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
-            connection.setAutoCommit(false);
-            for (Map<String, Object> row :
-                    rows.queryForList("select id, nesting from baton_fence for update skip locked")) {
-                rows.update(
-                        "update baton_fence set used_at = 0 where id = ? and nesting = ?",
-                        row.get("id"),
-                        row.get("nesting"));
+        DataSource later = new DelegatingDataSource(source) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                ProxyFactory proxy = new ProxyFactory(super.getConnection());
+                proxy.addAdvice((MethodBeforeAdvice) (method, arguments, target) -> {
+                    if (method.getName().equals("prepareStatement")) {
+                        arguments[0] = ((String) arguments[0]).replace("used_at <= ?", "used_at <= ? + 86400000000");
+                    }
+                });
+                return (Connection) proxy.getProxy();
             }
-            connection.commit();
-        }
-        JdbcFence.DEFAULT.removeUnused(source, Duration.ofHours(1));
+        };
+        JdbcFence.DEFAULT.removeUnused(later, Duration.ofHours(1));
+    }
+
+    @Test
+    void theCleanUpRemovesRowsThatAreNotInUse() throws SQLException {
+        first.stock().sellWithJdbc(() -> {});
+        removeAllUnusedRows();
+        assertThat(count("select count(*) from baton_fence")).isZero();
     }
 
     /** Deletes the holder's znode, as the expiry of its session does. */
