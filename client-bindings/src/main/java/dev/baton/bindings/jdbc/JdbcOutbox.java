@@ -36,6 +36,9 @@ import javax.sql.DataSource;
  */
 @SuppressWarnings("exports") // applications that use this class depend on the recipes themselves
 public final class JdbcOutbox {
+    /** The {@code retry_at} of a row that has never failed, which sorts before all retries. */
+    static final long NEW_ROW = 0;
+
     private static final int PATH_COLUMN_LENGTH = 500;
     private static final int TRACE_COLUMN_LENGTH = 512;
 
@@ -144,13 +147,14 @@ public final class JdbcOutbox {
         table.execute(
                 connection,
                 "INSERT INTO " + table + " (chroot, queue_path, payload, trace_context, delay_millis, created_at,"
-                        + " retry_at) VALUES (?, ?, ?, ?, ?, ?, 0)",
+                        + " retry_at) VALUES (?, ?, ?, ?, ?, ?, ?)",
                 chroot,
                 queue,
                 item,
                 traceContext.length() > TRACE_COLUMN_LENGTH ? "" : traceContext, // the queue would omit it too
                 TimeUnit.MILLISECONDS.convert(Arguments.notNegative("delay", delay)),
-                System.currentTimeMillis());
+                System.currentTimeMillis(),
+                NEW_ROW);
     }
 
     /** Starts a relay. Run one in each instance of the application, and close it before the client and the pool. */

@@ -55,6 +55,7 @@ public final class OutboxRelay implements AutoCloseable {
     private final Map<String, WorkQueue<byte[]>> queues = new HashMap<>();
     private String traceOfPut = "";
     private long nextStatusNanos = System.nanoTime();
+    private long nextRetriesNanos = System.nanoTime();
     private boolean moreRows;
 
     @SuppressWarnings("ArrayRecordComponent") // rows are never compared
@@ -70,7 +71,7 @@ public final class OutboxRelay implements AutoCloseable {
                     row.getString(4),
                     row.getLong(5),
                     row.getLong(6),
-                    row.getLong(7) == 0);
+                    row.getLong(7) == JdbcOutbox.NEW_ROW);
         }
 
         long ageMillis() {
@@ -175,22 +176,26 @@ public final class OutboxRelay implements AutoCloseable {
                 "SELECT " + Row.COLUMNS + " FROM " + table + " WHERE retry_at <= ? AND chroot = ?"
                         + " ORDER BY retry_at, id LIMIT " + BATCH_ROWS + " FOR UPDATE SKIP LOCKED",
                 Row::read,
-                System.currentTimeMillis(),
+                System.nanoTime() - nextRetriesNanos >= 0 ? System.currentTimeMillis() : JdbcOutbox.NEW_ROW,
                 outbox.chroot);
         List<CompletableFuture<String>> puts = rows.stream().map(this::putAsync).toList();
         List<Object[]> relayed = new ArrayList<>();
+        boolean retrySucceeded = false;
         for (int i = 0; i < rows.size(); i++) {
             try {
                 puts.get(i).join(); // ends with the client's operation timeout
                 relayed.add(new Object[] {rows.get(i).id()});
+                retrySucceeded |= !rows.get(i).isNew();
             } catch (CompletionException e) {
                 postpone(connection, rows.get(i), e);
             }
         }
         table.executeBatch(connection, "DELETE FROM " + table + " WHERE id = ?", relayed);
-        // Stop at a batch of failed retries, so that the backlog of a full queue does not keep the database busy.
-        moreRows = rows.size() == BATCH_ROWS
-                && (!relayed.isEmpty() || rows.get(BATCH_ROWS - 1).isNew());
+        if (!retrySucceeded && !rows.stream().allMatch(Row::isNew)) {
+            // Keep the backlog of a full queue from occupying the relay and the database.
+            nextRetriesNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(BACKOFF_MILLIS_MIN);
+        }
+        moreRows = rows.size() == BATCH_ROWS;
     }
 
     private CompletableFuture<String> putAsync(Row row) {
