@@ -116,7 +116,7 @@ public final class OutboxRelay implements AutoCloseable {
                 if (last) {
                     return;
                 }
-                var woken = wakeUps.poll(outbox.pollInterval.toNanos(), TimeUnit.NANOSECONDS);
+                wakeUps.poll(outbox.pollInterval.toNanos(), TimeUnit.NANOSECONDS);
             }
         } catch (InterruptedException e) {
             failures.warn("the relay was interrupted and has stopped; other instances relay its rows");
