@@ -45,6 +45,7 @@ final class ConfigStateUpdater {
     private final BatonClient client;
     private final String path;
     private final VersionHistory history;
+    private CompletableFuture<Void> earlierChanges = CompletableFuture.completedFuture(null);
 
     /**
      * The result of a change.
@@ -129,7 +130,10 @@ final class ConfigStateUpdater {
                 undo.run();
             }
         });
-        attempt(attempt, 1);
+        // Wait for the earlier calls. Concurrent changes conflict, and their retries would apply them in any order.
+        CompletableFuture<Void> turn = earlierChanges;
+        earlierChanges = CompletableFuture.allOf(turn, attempt.result.handle((version, error) -> version));
+        turn.thenRun(() -> context.execute(() -> attempt(attempt, 1)));
         // Each request has its own timeout. This overall timeout also covers the user's validator and update function,
         // and may fire first after a process pause.
         context.onTimeout(

@@ -21,7 +21,6 @@ import dev.baton.wire.path.ZnodePath;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -94,7 +93,6 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
         private final OpenClaims.Entry entry = queue.openClaims.newEntry();
         private Attempts before = Attempts.NONE;
         private @Nullable Stat attemptsStat;
-        private List<ItemNote> delays = List.of();
 
         Offer(String name) {
             this.name = name;
@@ -104,17 +102,14 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
         }
 
         void prepare() {
-            layout.ensureParents()
-                    .thenCompose(done -> queue.delayedPuts.matchMarkers(name, index))
-                    .thenCompose(done -> readAttempts())
-                    .whenComplete((done, error) -> {
-                        if (error == null) {
-                            claimIfAllowed();
-                        } else {
-                            reader.readFailed(name, CallbackFuture.unwrapped(error));
-                            tryAgain(CallbackFuture.unwrapped(error));
-                        }
-                    });
+            layout.ensureParents().thenCompose(done -> readAttempts()).whenComplete((done, error) -> {
+                if (error == null) {
+                    claimIfAllowed();
+                } else {
+                    reader.readFailed(name, CallbackFuture.unwrapped(error));
+                    tryAgain(CallbackFuture.unwrapped(error));
+                }
+            });
         }
 
         private CompletableFuture<Void> readAttempts() {
@@ -172,8 +167,7 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
             claim = attemptsStat == null
                     ? claim.create(attemptsPath, attempts.encode())
                     : claim.setData(attemptsPath, attempts.encode(), attemptsStat.version());
-            delays = index.delaysOf(name);
-            for (ItemNote delay : delays) {
+            for (ItemNote delay : index.delaysOf(name)) {
                 claim = claim.delete(layout.pathOf(delay));
             }
             // The transaction creates the holder znode first and the claim znode last, because other consumers
@@ -227,7 +221,7 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
             }
             byte[] data = node.data();
             try {
-                ItemCodec.Content content = ItemCodec.decodeContent(data == null ? new byte[0] : data);
+                ItemCodec.Content content = ItemCodec.decode(data == null ? new byte[0] : data);
                 if (!content.values().isEmpty()) {
                     deliver(new WorkItem<>(queue, itemPath, claim, attempts, entry, node, content, generation));
                     return;
@@ -309,10 +303,6 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
                 // A create failed because one of the queue's parent znodes for claims or item metadata was deleted.
                 // Recreate it and retry.
                 layout.parentIsMissing();
-                startOver();
-            } else if (missing && !delays.equals(index.delaysOf(name))) {
-                // A znode that recorded the item's delay has been replaced in the meantime, as when the producer swaps
-                // its temporary marker for the permanent record. Retry with the new one.
                 startOver();
             } else if (missing || error instanceof NodeExistsException || error instanceof BadVersionException) {
                 // Another consumer claimed or removed the item first.

@@ -1,11 +1,12 @@
 package dev.baton.recipes.queue;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.NodeData;
 import dev.baton.client.Transaction;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.data.CreateMode;
+import dev.baton.data.Stat;
 import dev.baton.recipes.internal.node.Batches;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.Requests;
@@ -23,18 +24,21 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue's dead letters. Each is a single znode, so it can be created or deleted in the same transaction that deletes
- * or creates its item. Its data is a header with the attempts and the error, followed by the item's data. Confined to
- * the event loop.
+ * A queue's dead letters. Confined to the event loop.
+ *
+ * <p>A dead letter is normally <em>moved</em> to a znode of its own, so that it takes no room in the queue and Curator's
+ * consumers do not see it. Its data is a header with the attempts and the error, followed by the item's data. If the
+ * store is full, the item is <em>parked</em> instead: it stays in the queue with a delay that never ends, whose note
+ * holds the attempts. Each change to either kind is one transaction.
  */
 final class DeadLetterStore<T> {
     static final long BYTES_MAX = 64L << 20;
 
     private static final int HEADER_BYTES = 2 * Integer.BYTES;
-    private static final int SEQUENCE_DIGITS = 10;
 
     // The transaction that dead-letters an item has five operations, each with a header and a name, and one ACL.
     private static final int OPERATIONS = 5;
@@ -126,28 +130,29 @@ final class DeadLetterStore<T> {
 
     CompletableFuture<List<DeadLetter<T>>> list(BatonClient view) {
         List<DeadLetter<T>> letters = new ArrayList<>();
-        return names(view, null)
-                .thenCompose(names -> Batches.forEach(
-                        names,
-                        name -> view.getDataAsync(pathOf(name))
-                                .thenAccept(node -> letters.add(letterOf(name, node)))
+        return find(view, null)
+                .thenCompose(found -> Batches.forEach(
+                        found,
+                        letter -> letter.read()
+                                .thenAccept(letters::add)
                                 .exceptionally(error -> Failures.ignoring(NoNodeException.class, error))))
-                .thenApply(done -> List.copyOf(letters));
+                .thenApply(done -> letters.stream()
+                        .sorted(Comparator.comparing(DeadLetter::failedAt))
+                        .toList());
     }
 
-    private DeadLetter<T> letterOf(Name name, NodeData node) {
-        Content content = Content.decode(node.data());
+    private DeadLetter<T> letterOf(String item, Content content, Stat stat) {
         return new DeadLetter<>(
-                name.item(),
+                item,
                 content.attempts(),
                 content.error(),
-                Instant.ofEpochMilli(node.stat().ctime()),
-                () -> valueOf(content.item(), Failures.context("decode", pathOf(name), client)));
+                Instant.ofEpochMilli(stat.ctime()),
+                () -> valueOf(content.item(), Failures.context("decode", ZnodePath.child(queue.path, item), client)));
     }
 
     private T valueOf(byte[] item, ErrorContext context) {
         try {
-            List<byte[]> values = ItemCodec.decode(item);
+            List<byte[]> values = ItemCodec.decode(item).values();
             if (values.isEmpty()) {
                 throw new IOException("the item has no value");
             }
@@ -159,32 +164,21 @@ final class DeadLetterStore<T> {
 
     /** Requeues the dead letters with the given id, or all of them if it is null, and returns how many there were. */
     CompletableFuture<Integer> requeue(BatonClient view, @Nullable String id) {
-        return forEach(
-                view,
-                id,
-                name -> view.getDataAsync(pathOf(name)).thenCompose(node -> {
-                    // Keep the name up to the sequence number, because it encodes the priority or due time.
-                    String prefix =
-                            name.item().substring(0, Math.max(0, name.item().length() - SEQUENCE_DIGITS));
-                    QueueWriter.Entry entry = new QueueWriter.Entry(
-                            prefix.startsWith(WorkQueue.PREFIX) ? prefix : WorkQueue.PREFIX,
-                            Content.decode(node.data()).item());
-                    return queue.writer.putAfter(view.transaction().delete(pathOf(name)), view, entry);
-                }));
+        return forEach(view, id, Letter::requeue);
     }
 
     /** Deletes the dead letters with the given id, or all of them if it is null, and returns how many there were. */
     CompletableFuture<Integer> purge(BatonClient view, @Nullable String id) {
-        return forEach(view, id, name -> view.deleteAsync(pathOf(name)));
+        return forEach(view, id, Letter::purge);
     }
 
     /** Processes the dead letters one by one, counting those that no other client removed first. */
     private CompletableFuture<Integer> forEach(
-            BatonClient view, @Nullable String id, Function<Name, CompletableFuture<?>> change) {
-        return names(view, id).thenCompose(names -> {
+            BatonClient view, @Nullable String id, Function<Letter<T>, CompletableFuture<?>> change) {
+        return find(view, id).thenCompose(letters -> {
             CompletableFuture<Integer> count = CompletableFuture.completedFuture(0);
-            for (Name name : names) {
-                count = count.thenCompose(done -> change.apply(name)
+            for (Letter<T> letter : letters) {
+                count = count.thenCompose(done -> change.apply(letter)
                         .thenApply(changed -> done + 1)
                         .exceptionallyCompose(error -> CallbackFuture.unwrapped(error) instanceof NoNodeException
                                 ? CompletableFuture.completedFuture(done)
@@ -194,18 +188,111 @@ final class DeadLetterStore<T> {
         });
     }
 
-    private CompletableFuture<List<Name>> names(BatonClient view, @Nullable String id) {
+    private CompletableFuture<List<Letter<T>>> find(BatonClient view, @Nullable String id) {
+        QueueLayout layout = queue.layout;
         CompletableFuture<Void> synced = Requests.syncUnlessReadOnly(view, path);
-        return QueueLayout.names(view, path)
+        CompletableFuture<Stream<Letter<T>>> moved = QueueLayout.names(view, path)
                 .thenCombine(
                         synced,
                         (names, done) -> parse(names).stream()
                                 .filter(name -> id == null || name.item().equals(id))
                                 .sorted(Comparator.comparingLong(Name::token))
-                                .toList());
+                                .map(name -> new Moved(view, name)));
+        CompletableFuture<Stream<Letter<T>>> parked = (id == null ? layout.listNotes() : layout.listNotesOf(id))
+                .thenCombine(
+                        view.existsAsync(layout.path),
+                        (notes, stat) -> notes.stream()
+                                .filter(note -> note.isParked()
+                                        && note.incarnation()
+                                                == stat.map(Stat::czxid).orElse(0L))
+                                .sorted(Comparator.comparing(ItemNote::item))
+                                .map(note -> new Parked(view, note)));
+        return moved.thenCombine(
+                parked, (first, second) -> Stream.concat(first, second).toList());
     }
 
-    /** Returns the number of dead letters among the given znode names. */
+    /** The operations on one dead letter. Each fails with {@link NoNodeException} if the dead letter is gone. */
+    private interface Letter<T> {
+        CompletableFuture<DeadLetter<T>> read();
+
+        CompletableFuture<?> requeue();
+
+        CompletableFuture<?> purge();
+    }
+
+    private final class Moved implements Letter<T> {
+        private final BatonClient view;
+        private final Name name;
+
+        Moved(BatonClient view, Name name) {
+            this.view = view;
+            this.name = name;
+        }
+
+        @Override
+        public CompletableFuture<DeadLetter<T>> read() {
+            return view.getDataAsync(pathOf(name))
+                    .thenApply(node -> letterOf(name.item(), Content.decode(node.data()), node.stat()));
+        }
+
+        @Override
+        public CompletableFuture<?> requeue() {
+            // Keep the name up to the sequence number, because it encodes the priority or due time.
+            String prefix = name.item().replaceFirst("[0-9]{10}$", "");
+            return view.getDataAsync(pathOf(name))
+                    .thenCompose(node -> queue.writer.restore(
+                            view,
+                            view.transaction().delete(pathOf(name)),
+                            new QueueWriter.Entry(
+                                    prefix, Content.decode(node.data()).item()),
+                            CreateMode.PERSISTENT_SEQUENTIAL));
+        }
+
+        @Override
+        public CompletableFuture<?> purge() {
+            return view.deleteAsync(pathOf(name));
+        }
+    }
+
+    private final class Parked implements Letter<T> {
+        private final BatonClient view;
+        private final String id;
+        private final String itemPath;
+        private final String notePath;
+        private final String attemptsPath;
+
+        Parked(BatonClient view, ItemNote note) {
+            this.view = view;
+            this.id = note.item();
+            this.itemPath = ZnodePath.child(queue.path, id);
+            this.notePath = queue.layout.pathOf(note);
+            this.attemptsPath = queue.layout.pathOf(ItemNote.attempts(id, note.incarnation()));
+        }
+
+        @Override
+        public CompletableFuture<DeadLetter<T>> read() {
+            return view.getDataAsync(notePath).thenCombine(view.getDataAsync(itemPath), (note, item) -> {
+                Attempts last = Attempts.decode(note.text());
+                String error = Attempts.truncate(last.lastError(), Attempts.ERROR_BYTES_MAX);
+                byte[] data = Objects.requireNonNullElse(item.data(), new byte[0]);
+                return letterOf(id, new Content(last.count(), error, data), note.stat());
+            });
+        }
+
+        @Override
+        public CompletableFuture<?> requeue() {
+            Transaction waking = view.transaction().delete(notePath).check(itemPath);
+            return ItemClaim.commit(waking.setData(attemptsPath, Attempts.NONE.encode()), waking);
+        }
+
+        @Override
+        public CompletableFuture<?> purge() {
+            Transaction removal = view.transaction().delete(notePath).delete(itemPath);
+            return ItemClaim.commit(removal.delete(attemptsPath), removal);
+        }
+    }
+
+    /** Returns the number of moved dead letters among the given znode names. */
     static int count(List<String> names) {
         return parse(names).size();
     }

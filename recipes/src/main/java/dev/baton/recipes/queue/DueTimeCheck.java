@@ -15,15 +15,13 @@ final class DueTimeCheck {
     private static final long INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final BatonClient client;
-    private final boolean enabled;
     private final LongSupplier localMillis;
     private final ClockCheck clock;
     private long nextCheckNanos = System.nanoTime();
 
-    DueTimeCheck(BatonClient client, String path, boolean enabled, LongSupplier localMillis) {
+    DueTimeCheck(BatonClient client, String path, LongSupplier localMillis) {
         this.localMillis = localMillis;
         this.client = client;
-        this.enabled = enabled;
         this.clock = new ClockCheck(SafeLogger.of(WorkQueue.class), path, "items may become due too early or too late");
     }
 
@@ -33,33 +31,23 @@ final class DueTimeCheck {
     }
 
     /**
-     * Compares the creation time of a znode with this instance's clock, at most once a minute.
-     *
-     * @param beforeMillis a reading of this instance's clock from before the creation, or 0 if there is none
-     */
-    void compareWith(String node, long beforeMillis) {
-        if (enabled) {
-            compareForDelay(node, beforeMillis);
-        }
-    }
-
-    /**
      * Compares a consumer's clock with the creation time of its claim znode. The consumer's clock matters in every kind
      * of queue, because it determines when failed items are retried.
      */
     void compareWithClaim(String node, Stat created, long beforeMillis) {
         if (created.ctime() == 0) {
-            compareForDelay(node, beforeMillis); // older servers omit the stat from the reply to a transaction
+            compareWith(node, beforeMillis); // older servers omit the stat from the reply to a transaction
         } else {
             clock.serverOffset(created.ctime(), beforeMillis, nowMillis());
         }
     }
 
     /**
-     * Compares this instance's clock with a znode's creation time even in a queue without due times, because one of its
-     * items has a delay.
+     * Compares the creation time of a znode with this instance's clock, at most once a minute.
+     *
+     * @param beforeMillis a reading of this instance's clock from before the creation, or 0 if there is none
      */
-    void compareForDelay(String node, long beforeMillis) {
+    void compareWith(String node, long beforeMillis) {
         long now = System.nanoTime();
         if (now - nextCheckNanos >= 0) {
             nextCheckNanos = now + INTERVAL_NANOS;

@@ -27,10 +27,6 @@ final class ItemCodec {
 
     private ItemCodec() {}
 
-    static byte[] encode(byte[] item) {
-        return encode(item, "");
-    }
-
     /** Encodes an item. A trace context that is too long is omitted, because a truncated one would be useless. */
     static byte[] encode(byte[] item, String traceContext) {
         byte[] trace = traceContext.getBytes(StandardCharsets.UTF_8);
@@ -56,16 +52,11 @@ final class ItemCodec {
     }
 
     /**
-     * Returns the items stored in a znode.
+     * Returns the items stored in a znode, and its trace context.
      *
      * @throws IOException if the data is malformed
      */
-    static List<byte[]> decode(byte[] data) throws IOException {
-        return decodeContent(data).values();
-    }
-
-    /** Like {@link #decode}, but also returns the trace context. */
-    static Content decodeContent(byte[] data) throws IOException {
+    static Content decode(byte[] data) throws IOException {
         ByteBuffer in = ByteBuffer.wrap(data);
         if (in.remaining() < Integer.BYTES + 1 || in.getInt() != VERSION) {
             throw new IOException("the data does not begin with the queue item format version");

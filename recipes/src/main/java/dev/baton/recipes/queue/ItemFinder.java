@@ -25,7 +25,6 @@ import org.slf4j.Logger;
  */
 final class ItemFinder {
     private static final Logger LOG = SafeLogger.of(WorkQueue.class);
-    private static final int SEQUENCE_DIGITS = 10;
     private static final int READS_AT_ONCE = 32;
     private static final String GONE = "gone-";
 
@@ -45,11 +44,6 @@ final class ItemFinder {
         this.context = RecipeContext.of(client);
         this.client = client;
         this.path = path;
-    }
-
-    /** Returns whether an id from {@link #idsOf} is the name of a znode. */
-    static boolean isName(String id) {
-        return !id.contains(GONE);
     }
 
     /**
@@ -123,7 +117,7 @@ final class ItemFinder {
 
     private static List<String> newestFirst(List<String> names) {
         return names.stream()
-                .filter(name -> name.matches(WorkQueue.PREFIX + ".*[0-9]{" + SEQUENCE_DIGITS + "}"))
+                .filter(name -> name.matches(WorkQueue.PREFIX + ".*[0-9]{10}"))
                 .sorted(Comparator.comparingLong(ItemFinder::sequenceOf).reversed())
                 .toList();
     }
@@ -153,6 +147,6 @@ final class ItemFinder {
     }
 
     private static long sequenceOf(String name) {
-        return Long.parseLong(name.substring(name.length() - SEQUENCE_DIGITS));
+        return Long.parseLong(QueueLayout.sequenceOf(name));
     }
 }

@@ -30,13 +30,10 @@ final class ItemRemoval {
     }
 
     CompletableFuture<Boolean> start() {
-        String name = ZnodePath.name(item);
         CompletableFuture<Boolean> removal = remove();
         // List the item's metadata znodes right away instead of after the removal's reply, so that the list cannot
         // include the metadata of a later item with the same name.
-        CompletableFuture<List<ItemNote>> notes = layout.listNotes(layout.shardOf(name))
-                .thenApply(all ->
-                        all.stream().filter(note -> note.item().equals(name)).toList());
+        CompletableFuture<List<ItemNote>> notes = layout.listNotesOf(ZnodePath.name(item));
         // Ignore a failure to delete the item's metadata znodes, because a later cleanup removes them.
         return Futures.unwrapFailures(removal.thenCompose(removed -> removed
                 ? notes.thenCompose(layout::delete).handle((done, error) -> true)

@@ -5,7 +5,6 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -18,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  * the order stays exact without listing a long queue again. Not thread-safe.
  */
 final class QueueIndex {
-    private static final long UNREAD = 0;
-
     private record Scheduled(long dueMillis, String item) {}
 
     private final long incarnation;
@@ -48,13 +45,6 @@ final class QueueIndex {
     /** The metadata znodes left over from an earlier queue at this path. */
     private final Set<ItemNote> outdatedNotes = new HashSet<>();
 
-    /**
-     * The temporary delay markers that have not been matched to an item yet, each mapped to its czxid. A marker and its
-     * item are created in one transaction, so they have the same czxid.
-     */
-    private final Map<ItemNote, Long> unmatchedMarkers = new LinkedHashMap<>();
-
-    private final Map<ItemNote, String> matchedMarkers = new HashMap<>();
     private long nowMillis;
 
     /**
@@ -198,26 +188,12 @@ final class QueueIndex {
     // ---- notes ----
 
     void setNote(ItemNote note, boolean exists) {
-        if (note.isMarker()) {
-            setMarker(note, exists);
-        } else if (note.incarnation() == incarnation) {
+        if (note.incarnation() == incarnation) {
             setNote(note.item(), note, exists);
         } else if (exists) {
             outdatedNotes.add(note);
         } else {
             outdatedNotes.remove(note);
-        }
-    }
-
-    private void setMarker(ItemNote marker, boolean exists) {
-        if (!exists) {
-            unmatchedMarkers.remove(marker);
-            String item = matchedMarkers.remove(marker);
-            if (item != null) {
-                setNote(item, marker, false);
-            }
-        } else if (!matchedMarkers.containsKey(marker)) {
-            unmatchedMarkers.putIfAbsent(marker, UNREAD);
         }
     }
 
@@ -242,50 +218,14 @@ final class QueueIndex {
                 .toList();
     }
 
-    boolean hasUnmatchedMarkers() {
-        return !unmatchedMarkers.isEmpty();
-    }
-
-    List<ItemNote> unreadMarkers() {
-        return unmatchedMarkers.entrySet().stream()
-                .filter(entry -> entry.getValue() == UNREAD)
-                .map(Map.Entry::getKey)
-                .toList();
-    }
-
-    void markerRead(ItemNote marker, long czxid) {
-        unmatchedMarkers.replace(marker, czxid);
-    }
-
-    /**
-     * Finds the temporary delay marker that has the same czxid as an item, records it as that item's delay, and returns
-     * it. Returns null if there is none.
-     */
-    @Nullable
-    ItemNote matchMarker(String item, long czxid) {
-        for (Map.Entry<ItemNote, Long> entry : unmatchedMarkers.entrySet()) {
-            if (entry.getValue() == czxid) {
-                ItemNote marker = entry.getKey();
-                unmatchedMarkers.remove(marker);
-                matchedMarkers.put(marker, item);
-                setNote(item, marker, true);
-                return marker;
-            }
-        }
-        return null;
-    }
-
     /** Returns whether any metadata znodes remain for an item that no longer exists. */
     boolean isOrphaned(String item) {
         return notesByItem.containsKey(item) && !items.contains(item);
     }
 
-    /** Returns whether a {@link NoteSweeper} would find something to delete. */
+    /** Returns whether there are metadata znodes of items that no longer exist. */
     boolean hasOrphans() {
-        return !outdatedNotes.isEmpty()
-                || !items.containsAll(notesByItem.keySet())
-                || unmatchedMarkers.keySet().stream()
-                        .anyMatch(marker -> items.isEmpty() || marker.isLongOverdue(nowMillis));
+        return !outdatedNotes.isEmpty() || !items.containsAll(notesByItem.keySet());
     }
 
     private void set(Set<String> names, String name, boolean present) {

@@ -14,10 +14,13 @@ import dev.baton.recipes.internal.node.Requests;
 import dev.baton.wire.path.ZnodePath;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * path/queue-...              items
  * path-claims/queue-...       claims, see ItemClaim
- * path-state/0..7/queue-...   attempts and delays, see ItemNote
+ * path-state/0..7/queue-...   attempts and backoffs, see ItemNote
  * path-state/waiters/...      tickets, see WaitingLine
  * path-dead/queue-...         see DeadLetterStore
  * </pre>
@@ -72,11 +75,16 @@ final class QueueLayout {
         this.deadPath = path + DEAD;
     }
 
+    /** Returns the ten digits that the server has appended to the name of a sequential znode. */
+    static String sequenceOf(String name) {
+        return name.substring(Math.max(0, name.length() - 10));
+    }
+
     String pathOf(ItemNote note) {
         return shardOf(note.item()) + "/" + note.name();
     }
 
-    String shardOf(String item) {
+    private String shardOf(String item) {
         // The multiplication spreads names that differ only in their last digits.
         return statePath + "/" + SHARDS.get((item.hashCode() * 0x9E37_79B9) >>> (Integer.SIZE - SHARD_BITS));
     }
@@ -95,7 +103,13 @@ final class QueueLayout {
                 .thenApply(done -> notes);
     }
 
-    CompletableFuture<List<ItemNote>> listNotes(String shard) {
+    CompletableFuture<List<ItemNote>> listNotesOf(String item) {
+        return listNotes(shardOf(item))
+                .thenApply(all ->
+                        all.stream().filter(note -> note.item().equals(item)).toList());
+    }
+
+    private CompletableFuture<List<ItemNote>> listNotes(String shard) {
         return names(client, shard)
                 .thenApply(names -> names.stream()
                         .map(ItemNote::parse)
@@ -109,6 +123,27 @@ final class QueueLayout {
                 notes,
                 note -> client.deleteAsync(pathOf(note))
                         .exceptionally(error -> Failures.ignoring(NoNodeException.class, error)));
+    }
+
+    /**
+     * Deletes the notes of items that no longer exist. Baton's consumers delete them together with the item, but
+     * Curator's consumers and operators do not.
+     */
+    CompletableFuture<Void> deleteOrphanedNotes() {
+        // List the notes before the items. A note is never created before its item, so if the item is missing from the
+        // later listing, it has been deleted.
+        return listNotes()
+                .thenCompose(notes -> list(client, path).thenCompose(queue -> {
+                    Predicate<ItemNote> current = isOfAnItemIn(queue);
+                    return delete(notes.stream().filter(current.negate()).toList());
+                }));
+    }
+
+    /** Returns a test of whether a note belongs to one of the items in a listing of the queue. */
+    static Predicate<ItemNote> isOfAnItemIn(Optional<NodeChildren> queue) {
+        long incarnation = queue.map(found -> found.stat().czxid()).orElse(0L);
+        Set<String> items = new HashSet<>(queue.map(NodeChildren::names).orElse(List.of()));
+        return note -> note.incarnation() == incarnation && items.contains(note.item());
     }
 
     /** Lists a znode that may not exist. Any other error, such as a missing permission, is passed on. */
@@ -127,7 +162,7 @@ final class QueueLayout {
     /** Creates the parent znodes for claims, item metadata and waiting consumers, unless they are known to exist. */
     CompletableFuture<Void> ensureParents() {
         if (created == null || created.isCompletedExceptionally()) {
-            created = createMissing(client);
+            created = createMissing();
         }
         return created;
     }
@@ -143,10 +178,10 @@ final class QueueLayout {
      * Creates the missing parents. It reads first and then uses a single transaction, because all consumers of a new
      * queue get here at the same time.
      */
-    CompletableFuture<Void> createMissing(BatonClient view) {
-        return view.existsAsync(claimPath)
-                .thenCombine(list(view, statePath), (claims, state) -> {
-                    Transaction missing = view.transaction();
+    private CompletableFuture<Void> createMissing() {
+        return client.existsAsync(claimPath)
+                .thenCombine(list(client, statePath), (claims, state) -> {
+                    Transaction missing = client.transaction();
                     missing = claims.isPresent() ? missing : missing.create(claimPath, new byte[0]);
                     missing = state.isPresent() ? missing : missing.create(statePath, describe());
                     List<String> children = new ArrayList<>(SHARDS);
@@ -159,19 +194,17 @@ final class QueueLayout {
                 })
                 .thenCompose(missing -> missing.size() == 0
                         ? CompletableFuture.<Void>completedFuture(null)
-                        : missing.commitAsync()
-                                .thenRun(() -> {})
-                                .exceptionallyCompose(error -> creationFailed(view, error)));
+                        : missing.commitAsync().thenRun(() -> {}).exceptionallyCompose(this::creationFailed));
     }
 
-    private CompletableFuture<Void> creationFailed(BatonClient view, Throwable wrapped) {
+    private CompletableFuture<Void> creationFailed(Throwable wrapped) {
         Throwable error = CallbackFuture.unwrapped(wrapped);
         if (error instanceof NoNodeException) {
-            return Requests.ensureExists(view, claimPath, new byte[0], PARENT)
-                    .thenCompose(done -> Requests.ensureExists(view, statePath, describe(), PARENT))
-                    .thenCompose(done -> createMissing(view));
+            return Requests.ensureExists(client, claimPath, new byte[0], PARENT)
+                    .thenCompose(done -> Requests.ensureExists(client, statePath, describe(), PARENT))
+                    .thenCompose(done -> createMissing());
         }
-        return error instanceof NodeExistsException ? createMissing(view) : CompletableFuture.failedFuture(error);
+        return error instanceof NodeExistsException ? createMissing() : CompletableFuture.failedFuture(error);
     }
 
     /**

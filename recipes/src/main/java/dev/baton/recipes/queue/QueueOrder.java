@@ -67,37 +67,47 @@ public final class QueueOrder<T> {
         return kind == Kind.DUE_TIME;
     }
 
-    /** Returns the part of an item's name between the prefix and the sequence number. */
+    /** Returns the part of an item's name between the prefix and the sequence number. This runs user code. */
     String nameOf(T item) {
-        return nameOfRank(rankOf(item));
+        return nameOfRank(rank.applyAsLong(item));
     }
 
-    /** Returns the priority of an item, or its due time in milliseconds since the epoch. This runs user code. */
-    long rankOf(T item) {
-        return rank.applyAsLong(item);
+    /** Like {@link #nameOf(Object)}, for an item that must not be delivered before the given time. */
+    String nameOf(T item, long dueMillis) {
+        return hasDueTimes()
+                ? nameOfDueTime(Math.max(dueMillis, rank.applyAsLong(item)))
+                : nameOf(item) + nameOfDueTime(dueMillis);
     }
 
-    /** Like {@link #nameOf}, but for a given priority or due time. */
-    String nameOfRank(long value) {
+    private String nameOfRank(long value) {
         return switch (kind) {
             case ARRIVAL -> "";
             case PRIORITY -> (value >= 0 ? "1" : "0") + String.format(Locale.ROOT, "%08X", (int) value);
-            case DUE_TIME -> SEPARATOR + String.format(Locale.ROOT, "%08X", value) + SEPARATOR;
+            case DUE_TIME -> nameOfDueTime(value);
         };
     }
 
-    /**
-     * Returns the usual length of the result of {@link #nameOfRank}. A due time takes eleven hexadecimal digits until
-     * the year 2527.
-     */
-    int rankLength() {
-        return nameOfRank(0xFFF_FFFF_FFFFL).length();
+    static String nameOfDueTime(long dueMillis) {
+        return SEPARATOR + String.format(Locale.ROOT, "%08X", dueMillis) + SEPARATOR;
     }
 
+    /** Returns the length of {@link #nameOf} for a delayed item. A due time has eleven digits until the year 2527. */
+    int nameLength() {
+        return (hasDueTimes() ? 0 : nameOfRank(0).length())
+                + nameOfDueTime(0xFFF_FFFF_FFFFL).length();
+    }
+
+    /** Returns the order of item names. Unless it is by due time, a delay does not affect an item's place. */
     Comparator<String> comparator() {
-        return hasDueTimes()
-                ? Comparator.<String>comparingLong(QueueOrder::dueMillis).thenComparing(Comparator.naturalOrder())
-                : Comparator.naturalOrder();
+        Comparator<String> byRank = hasDueTimes()
+                ? Comparator.comparingLong(QueueOrder::dueMillis)
+                : Comparator.comparing(QueueOrder::withoutDueTime);
+        return byRank.thenComparing(Comparator.naturalOrder());
+    }
+
+    private static String withoutDueTime(String name) {
+        int from = name.indexOf(SEPARATOR);
+        return from < 0 ? name : name.substring(0, from) + name.substring(name.lastIndexOf(SEPARATOR) + 1);
     }
 
     /** Returns the due time in an item's name, in milliseconds since the epoch, or 0 if there is none. */

@@ -6,27 +6,26 @@ import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.internal.node.Requests;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /**
  * A summary of a {@link WorkQueue}'s contents. The numbers come from several reads, so they are not an atomic snapshot.
  *
  * @param path the path of the queue
- * @param depth the number of items, including claimed and delayed ones
+ * @param depth the number of items, including claimed and delayed ones, and dead letters that stay in the queue
+ *     for lack of room
  * @param claimed the number of items that consumers hold
  * @param delayed the number of items that are not due yet, because of a delay or a backoff
  * @param oldest when the oldest item that is not delayed was added, by the server's clock
  * @param deadLetters the number of dead letters
  */
 public record QueueStatus(String path, int depth, int claimed, int delayed, Optional<Instant> oldest, int deadLetters) {
-    private static final int SEQUENCE_DIGITS = 10;
-
     /** Reads the status. Must be called on the event loop. */
     static CompletableFuture<QueueStatus> read(BatonClient client, QueueLayout layout, long nowMillis) {
         CompletableFuture<Void> synced = Requests.syncUnlessReadOnly(client, layout.path);
@@ -35,47 +34,43 @@ public record QueueStatus(String path, int depth, int claimed, int delayed, Opti
                 layout.findClaimPath(client).thenCompose(parent -> QueueLayout.names(client, parent));
         CompletableFuture<List<ItemNote>> notes = layout.listNotes();
         CompletableFuture<List<String>> dead = QueueLayout.names(client, layout.deadPath);
-        RecipeContext context = RecipeContext.of(client);
         // Count and sort on a worker, because a long listing would delay pings.
         return CompletableFuture.allOf(synced, listing, claims, notes, dead)
-                .thenCompose(done -> context.offload(() -> {
-                    Optional<NodeChildren> queue = listing.getNow(Optional.empty());
-                    List<String> items = queue.map(NodeChildren::names).orElse(List.of()).stream()
-                            .filter(name -> name.startsWith(WorkQueue.PREFIX))
-                            .toList();
-                    long incarnation = queue.map(found -> found.stat().czxid()).orElse(0L);
-                    Set<String> notDue = new HashSet<>();
-                    for (ItemNote note : notes.getNow(List.of())) {
-                        if (note.incarnation() == incarnation && note.dueMillis() > nowMillis) {
-                            notDue.add(note.item());
-                        }
-                    }
-                    List<String> due = new ArrayList<>(items);
-                    due.removeIf(name -> notDue.contains(name) || QueueOrder.dueMillis(name) > nowMillis);
-                    due.sort(
-                            Comparator.comparing(name -> name.substring(Math.max(0, name.length() - SEQUENCE_DIGITS))));
-                    Set<String> claimed = new HashSet<>(claims.getNow(List.of()));
-                    return new Items(
-                            items.size(),
-                            (int) items.stream().filter(claimed::contains).count(),
-                            due);
-                }))
+                .thenCompose(done -> RecipeContext.of(client)
+                        .offload(() -> Items.of(listing.join(), claims.join(), notes.join(), nowMillis)))
                 .thenCompose(items -> oldest(client, layout.path, items.due())
                         .thenApply(oldest -> new QueueStatus(
                                 layout.path,
                                 items.count(),
                                 items.claimed(),
-                                items.count() - items.due().size(),
+                                items.count() - items.due().size() - items.parked(),
                                 oldest,
-                                DeadLetterStore.count(dead.getNow(List.of())))));
+                                DeadLetterStore.count(dead.join()) + items.parked())));
     }
 
     /**
      * A summary of the queue's items.
      *
-     * @param due the items that are not delayed, oldest first
+     * @param due the items that are neither delayed nor parked, oldest first
      */
-    private record Items(int count, int claimed, List<String> due) {}
+    private record Items(int count, int claimed, int parked, List<String> due) {
+        static Items of(Optional<NodeChildren> queue, List<String> claims, List<ItemNote> notes, long nowMillis) {
+            Set<String> items = new HashSet<>(queue.map(NodeChildren::names).orElse(List.of()));
+            items.removeIf(name -> !name.startsWith(WorkQueue.PREFIX));
+            List<ItemNote> delays = notes.stream()
+                    .filter(QueueLayout.isOfAnItemIn(queue))
+                    .filter(note -> note.dueMillis() > nowMillis)
+                    .toList();
+            Set<String> notDue = delays.stream().map(ItemNote::item).collect(Collectors.toSet());
+            int parked = (int) delays.stream().filter(ItemNote::isParked).count();
+            List<String> due = items.stream()
+                    .filter(name -> !notDue.contains(name) && QueueOrder.dueMillis(name) <= nowMillis)
+                    .sorted(Comparator.comparing(QueueLayout::sequenceOf))
+                    .toList();
+            return new Items(
+                    items.size(), (int) claims.stream().filter(items::contains).count(), parked, due);
+        }
+    }
 
     /**
      * Finds the creation time of the oldest item that still exists. Consumers are constantly removing the oldest items,

@@ -23,7 +23,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -69,15 +68,17 @@ final class QueueWriter {
     /**
      * Creates a writer.
      *
+     * @param maxRestored how far {@link #restore} can exceed {@code maxItems}
      * @param prefixLength the length of an item's name without its sequence number
      * @param reserveBytes how much of a frame an item must leave free for the requests that handle it later
      */
-    QueueWriter(BatonClient client, String path, int maxItems, int prefixLength, int reserveBytes) {
+    QueueWriter(BatonClient client, String path, int maxItems, int maxRestored, int prefixLength, int reserveBytes) {
         // Leave a tenth of the frame free, because the size limit is approximate.
         int frameBytes = RecipeContext.of(client).maxFrameBytes();
         long listable = frameBytes * 9L / 10 / (prefixLength + NAME_OVERHEAD_BYTES);
-        if (maxItems > listable) {
+        if (maxItems > listable - maxRestored) {
             throw new IllegalArgumentException("maxItems of the queue " + path + " is " + maxItems
+                    + (maxRestored == 0 ? "" : ", and a requeue can add maxDeadLetters=" + maxRestored)
                     + ", but a consumer can list only " + listable + " items with maxFrameBytes=" + frameBytes
                     + "; lower the limit, split the queue, or raise maxFrameBytes in all its clients");
         }
@@ -100,20 +101,16 @@ final class QueueWriter {
         }
         return entries.isEmpty()
                 ? CompletableFuture.completedFuture(List.of())
-                : new Put(view, view.transaction(), entries, CreateMode.PERSISTENT_SEQUENTIAL).start();
+                : new Put(view, view.transaction(), entries, CreateMode.PERSISTENT_SEQUENTIAL, /* limited= */ true)
+                        .start();
     }
 
     /**
-     * Adds an item in the same transaction as other operations, whose failures are propagated. Does not check the
-     * item's size.
+     * Adds an item that was in the queue before, in the same transaction as other operations. The size limit does not
+     * apply, because the item has been accepted once.
      */
-    CompletableFuture<List<Chunk>> putAfter(Transaction first, BatonClient view, Entry entry) {
-        return new Put(view, first, List.of(entry), CreateMode.PERSISTENT_SEQUENTIAL).start();
-    }
-
-    /** Creates an item with a given name, ignoring the size limit because the item was in the queue before. */
-    CompletableFuture<List<Chunk>> restore(BatonClient view, String name, byte[] data) {
-        return new Put(view, view.transaction(), List.of(new Entry(name, data)), CreateMode.PERSISTENT).start();
+    CompletableFuture<List<Chunk>> restore(BatonClient view, Transaction first, Entry entry, CreateMode mode) {
+        return new Put(view, first, List.of(entry), mode, /* limited= */ false).start();
     }
 
     /** One call that adds items. */
@@ -123,22 +120,24 @@ final class QueueWriter {
         private final BatonClient view;
         private final Transaction first;
         private final CreateMode mode;
+        private final boolean limited;
         private final List<Chunk> chunks = new ArrayList<>();
         private List<Entry> unsent;
 
         /** Whether the queue was found to have room for the items. */
         boolean admitted;
 
-        Put(BatonClient view, Transaction first, List<Entry> entries, CreateMode mode) {
+        Put(BatonClient view, Transaction first, List<Entry> entries, CreateMode mode, boolean limited) {
             this.view = view;
             this.first = first;
             this.unsent = entries;
             this.mode = mode;
+            this.limited = limited;
         }
 
         /** Returns the number of items that count toward the size limit. */
         int items() {
-            return mode.isSequential() ? unsent.size() : 0;
+            return limited ? unsent.size() : 0;
         }
 
         CompletableFuture<List<Chunk>> start() {
@@ -316,28 +315,24 @@ final class QueueWriter {
     /**
      * Creates the queue's znode. It is not a container, because removing a container would restart the sequence
      * numbers, and a new item could get an old name.
+     * A failure is never reported as an unknown outcome, because no item has been sent yet.
      */
     private CompletableFuture<Void> createParent() {
         BatonClient view = context.clientUntil(waiting::isEmpty);
-        return createParents(() -> Requests.ensureExists(
-                view, path, new byte[0], CreateOptions.of(CreateMode.PERSISTENT).withParents()));
-    }
-
-    /**
-     * Creates the parent znodes that a put needs, with retries. A failure is never reported as an unknown outcome,
-     * because no item has been sent yet.
-     */
-    <T> CompletableFuture<T> createParents(Supplier<CompletableFuture<T>> creation) {
-        return Requests.retry(client, client.operationTimeout(), creation).exceptionallyCompose(error -> {
-            if (!Failures.isOutcomeUnknown(error)) {
-                return CompletableFuture.failedFuture(error);
-            }
-            ErrorContext put = Failures.context("put", path, client);
-            return CompletableFuture.failedFuture(
-                    error instanceof ClientClosedException
-                            ? new ClientClosedException(put, Applied.NO)
-                            : Failures.deadlineExceeded(put, client));
-        });
+        return Requests.retry(
+                        client,
+                        client.operationTimeout(),
+                        () -> Requests.ensureExists(view, path, new byte[0], QueueLayout.PARENT))
+                .exceptionallyCompose(error -> {
+                    if (!Failures.isOutcomeUnknown(error)) {
+                        return CompletableFuture.failedFuture(error);
+                    }
+                    ErrorContext put = Failures.context("put", path, client);
+                    return CompletableFuture.failedFuture(
+                            error instanceof ClientClosedException
+                                    ? new ClientClosedException(put, Applied.NO)
+                                    : Failures.deadlineExceeded(put, client));
+                });
     }
 
     /** Returns the number of items, including all that were added before this call. */

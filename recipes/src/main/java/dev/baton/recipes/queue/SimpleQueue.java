@@ -13,6 +13,7 @@ import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.data.CreateMode;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.Requests;
 import dev.baton.recipes.internal.node.Waits;
@@ -93,7 +94,7 @@ public final class SimpleQueue<T> implements AutoCloseable {
         this.path = path;
         this.codec = codec;
         this.reader = new SimpleQueueReader(this.client, path);
-        this.writer = new QueueWriter(this.client, path, maxItems, PREFIX.length(), 0);
+        this.writer = new QueueWriter(this.client, path, maxItems, 0, PREFIX.length(), 0);
     }
 
     /** Returns the queue at a path, with at most 10,000 items. Sends no request. */
@@ -308,8 +309,10 @@ public final class SimpleQueue<T> implements AutoCloseable {
     private CompletableFuture<?> recreate(String name, byte[] item) {
         int suffix = name.indexOf(RESTORED);
         String restored = (suffix < 0 ? name : name.substring(0, suffix)) + RESTORED + UUID.randomUUID();
+        QueueWriter.Entry entry = new QueueWriter.Entry(restored, item);
         BatonClient patient = context.clientForCall(() -> false).withTimeout(RESTORE_TIMEOUT);
-        return Requests.retryUnapplied(patient, view -> writer.restore(view, restored, item))
+        return Requests.retryUnapplied(
+                        patient, view -> writer.restore(view, view.transaction(), entry, CreateMode.PERSISTENT))
                 .whenComplete((done, error) -> {
                     if (error != null) {
                         LOG.warn(

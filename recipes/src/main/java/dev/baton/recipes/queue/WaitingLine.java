@@ -39,7 +39,6 @@ final class WaitingLine {
     static final int NOT_YET = -1;
 
     private static final CreateOptions TICKET = CreateOptions.of(CreateMode.EPHEMERAL_SEQUENTIAL);
-    private static final int SEQUENCE_DIGITS = 10;
     private static final int OWN_TICKETS_MAX = 64;
     private static final int LOST_RACES_MAX = 3;
     private static final Duration CLEANUP_TIMEOUT = Duration.ofMinutes(5);
@@ -92,7 +91,7 @@ final class WaitingLine {
     private final FailureLog failureLog;
     private final String owner = Long.toHexString(UUID.randomUUID().getLeastSignificantBits()) + "-";
     private final NavigableMap<String, Ticket> tickets =
-            new TreeMap<>(Comparator.comparing(WaitingLine::sequenceOf).thenComparing(Comparator.naturalOrder()));
+            new TreeMap<>(Comparator.comparing(QueueLayout::sequenceOf).thenComparing(Comparator.naturalOrder()));
 
     private long ticketsRequested;
     private int creating;
@@ -122,10 +121,6 @@ final class WaitingLine {
         this.layout = layout;
         this.serve = serve;
         this.failureLog = new FailureLog(SafeLogger.of(WorkQueue.class), layout.waitersPath);
-    }
-
-    private static String sequenceOf(String name) {
-        return name.substring(Math.max(0, name.length() - SEQUENCE_DIGITS));
     }
 
     private static boolean isInFuture(long deadlineNanos) {

@@ -9,7 +9,6 @@ import dev.baton.client.error.Applied;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
-import dev.baton.client.internal.ExponentialBackoff;
 import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.data.CreateMode;
@@ -42,9 +41,6 @@ import org.slf4j.Logger;
 public final class WorkItem<T> implements FencedLease, AutoCloseable {
     private static final Logger LOG = SafeLogger.of(WorkQueue.class);
     private static final Duration ACK_TIMEOUT = Duration.ofSeconds(60);
-
-    /** The maximum delay before retrying a failed attempt to dead-letter an item. */
-    private static final Duration DEAD_LETTER_RETRY_DELAY = Duration.ofMinutes(1);
 
     private final WorkQueue<T> queue;
     private final BatonClient client;
@@ -221,9 +217,8 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
      *     it in the waiting line
      */
     CompletableFuture<Void> ackAsync(boolean takesNext) {
-        return finish(() -> new Settlement(removal(client.transaction(), true), removal(client.transaction(), false))
-                .joiningLineIf(takesNext)
-                .start());
+        return finish(
+                () -> removing(client.transaction()).joiningLineIf(takesNext).start());
     }
 
     /**
@@ -256,30 +251,30 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
         byte[] data = Objects.requireNonNull(node.data());
         return Requests.retry(client, ACK_TIMEOUT, () -> queue.deadLetters.creation(id(), claim.token(), last, data))
                 .thenCompose(creation -> creation.isEmpty()
-                        ? CompletableFuture.completedFuture(
-                                "the dead letter limit has been reached; requeue or purge dead letters")
-                        : new Settlement(removal(creation.get(), true), removal(creation.get(), false))
-                                .start()
-                                .thenApply(done -> ""))
+                        ? CompletableFuture.completedFuture("the dead letter limit has been reached")
+                        : removing(creation.get()).start().thenApply(done -> ""))
                 .exceptionallyCompose(wrapped -> {
                     Throwable error = CallbackFuture.unwrapped(wrapped);
                     return error instanceof LockLostException || Failures.isFinal(error)
                             ? CompletableFuture.failedFuture(error)
                             : CompletableFuture.completedFuture(error.toString());
                 })
-                .thenCompose(obstacle -> {
-                    if (obstacle.isEmpty()) {
-                        LOG.warn(
-                                "an item has used up its attempts and is now a dead letter item={} attempts={} error={}",
-                                path,
-                                last.count(),
-                                last.lastError());
-                        return CompletableFuture.completedFuture(null);
-                    }
-                    queue.warnings.warn("cannot move " + id() + " to the dead letters, so it stays in the queue without"
-                            + " being delivered: " + obstacle);
-                    return retryAfter(ExponentialBackoff.randomised(DEAD_LETTER_RETRY_DELAY), last);
-                });
+                .thenCompose(
+                        obstacle -> obstacle.isEmpty() ? CompletableFuture.completedFuture(null) : park(last, obstacle))
+                .thenRun(() -> LOG.warn(
+                        "an item has used up its attempts and is now a dead letter item={} attempts={} error={}",
+                        path,
+                        last.count(),
+                        last.lastError()));
+    }
+
+    /** Makes the item a dead letter without moving it. */
+    private CompletableFuture<Void> park(Attempts last, String obstacle) {
+        queue.warnings.warn("the dead letter " + id() + " stays in the queue and counts toward its limit: " + obstacle
+                + "; once the handlers work again, run 'baton queues --requeue " + queue.context.serverPath(queue.path)
+                + "'");
+        String note = queue.layout.pathOf(ItemNote.parked(id(), claim.incarnation()));
+        return keeping(client.transaction().create(note, last.encode()), last).start();
     }
 
     private CompletableFuture<Void> retryAfter(Duration delay, Attempts last) {
@@ -288,9 +283,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
             ItemNote note = new ItemNote(id(), claim.incarnation(), queue.dueMillisAfter(delay));
             delaying = delaying.create(queue.layout.pathOf(note), null);
         }
-        return new Settlement(delaying.setData(claim.attemptsPath(), last.encode()), delaying)
-                .keepingItem()
-                .start();
+        return keeping(delaying, last).start();
     }
 
     /**
@@ -315,7 +308,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
                     "cannot postpone an item in a queue with the order " + queue.order + "; use QueueOrder.dueTime");
         }
         QueueWriter.Entry next = new QueueWriter.Entry(
-                WorkQueue.PREFIX + queue.order.nameOfRank(notBefore.toEpochMilli()),
+                WorkQueue.PREFIX + QueueOrder.nameOfDueTime(notBefore.toEpochMilli()),
                 ItemCodec.encode(queue.codec.encode(newValue), content.traceContext()));
         if (!queue.writer.isReadable(next)) {
             return queue.writer.tooLarge(next);
@@ -325,15 +318,21 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
                         ZnodePath.parent(path) + "/" + next.prefix(),
                         next.data(),
                         CreateOptions.of(CreateMode.PERSISTENT_SEQUENTIAL));
-        return finish(() -> new Settlement(removal(creation, true), removal(creation, false)).start());
+        return finish(() -> removing(creation).start());
     }
 
-    /** Returns the operations that delete the item, followed by {@code more}. */
-    private Transaction removal(Transaction more, boolean withAttempts) {
+    /** Returns the settlement that deletes the item and then applies {@code more}. */
+    private Settlement removing(Transaction more) {
+        Transaction removal = more.prepend(client.transaction().delete(path));
         // Delete the znode that records the attempts before the item, so that other consumers do not mistake it for an
         // orphan.
-        Transaction first = withAttempts ? client.transaction().delete(claim.attemptsPath()) : client.transaction();
-        return more.prepend(first.delete(path));
+        Transaction whole = removal.prepend(client.transaction().delete(claim.attemptsPath()));
+        return new Settlement(whole, removal, /* keepsItem= */ false);
+    }
+
+    /** Returns the settlement that applies {@code changes} and records the attempts. */
+    private Settlement keeping(Transaction changes, Attempts last) {
+        return new Settlement(changes.setData(claim.attemptsPath(), last.encode()), changes, /* keepsItem= */ true);
     }
 
     private CompletableFuture<Void> finish(Supplier<CompletableFuture<Void>> outcome) {
@@ -372,18 +371,14 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
     private final class Settlement {
         private final Transaction whole;
         private final Transaction essential;
-        private boolean keepsItem;
+        private final boolean keepsItem;
         private boolean joinsLine;
 
         /** Prepares the transaction. See {@link ItemClaim#commit} for the parameters. */
-        Settlement(Transaction changes, Transaction essentialChanges) {
+        Settlement(Transaction changes, Transaction essentialChanges, boolean keepsItem) {
+            this.keepsItem = keepsItem;
             this.whole = claim.endWith(client, changes);
             this.essential = claim.endWith(client, essentialChanges);
-        }
-
-        Settlement keepingItem() {
-            keepsItem = true;
-            return this;
         }
 
         Settlement joiningLineIf(boolean takesNext) {

@@ -57,7 +57,7 @@ import java.util.concurrent.TimeUnit;
  * <p>Items are znodes named {@code <path>/queue-...}, with the same names and data as in Curator's queues. A claim is
  * an ephemeral znode, named after the item, under the claim path (Curator's {@code lockPath}), so Baton and Curator
  * consumers can share a queue. A second ephemeral znode, {@code <claim>-<uuid>}, identifies the holder for
- * {@link WorkItem#fence}. Attempts and delays are stored under {@code <path>-state} and are honored only by Baton
+ * {@link WorkItem#fence}. Attempts and backoffs are stored under {@code <path>-state} and are honored only by Baton
  * consumers. Dead letters are stored under {@code <path>-dead}.
  *
  * @param <T> the type of the items
@@ -79,7 +79,6 @@ public final class WorkQueue<T> implements AutoCloseable {
     final OpenClaims openClaims;
     final DueTimeCheck dueTimeCheck;
     final QueueWriter writer;
-    final DelayedPuts delayedPuts;
     final DeadLetterStore<T> deadLetters;
     final FailureLog warnings;
     private final ItemFinder finder;
@@ -97,19 +96,19 @@ public final class WorkQueue<T> implements AutoCloseable {
         this.order = options.order();
         // Give the reader its own check for clock skew. The check runs at most once a minute, and the reader can detect
         // only a slow clock, so it must not displace the more thorough checks of puts and claims.
-        DueTimeCheck whileWaiting = new DueTimeCheck(this.client, path, order.hasDueTimes(), options.clockMillis());
+        DueTimeCheck whileWaiting = new DueTimeCheck(this.client, path, options.clockMillis());
         this.reader = new WorkQueueReader(this.client, layout, order.comparator(), whileWaiting);
-        this.dueTimeCheck = new DueTimeCheck(this.client, path, order.hasDueTimes(), options.clockMillis());
+        this.dueTimeCheck = new DueTimeCheck(this.client, path, options.clockMillis());
         this.openClaims = new OpenClaims(context);
         this.writer = new QueueWriter(
                 this.client,
                 path,
                 options.maxItems(),
-                PREFIX.length() + order.rankLength(),
+                options.maxDeadLetters(),
+                PREFIX.length() + order.nameLength(),
                 DeadLetterStore.reserveBytes(layout));
         this.finder = new ItemFinder(this.client, path);
         this.warnings = new FailureLog(SafeLogger.of(WorkQueue.class), path);
-        this.delayedPuts = new DelayedPuts(this);
         this.deadLetters = new DeadLetterStore<>(this);
     }
 
@@ -130,6 +129,7 @@ public final class WorkQueue<T> implements AutoCloseable {
      * Returns the queue at a path, with options. Sends no request.
      *
      * @throws IllegalArgumentException if the client could not list {@link WorkQueueOptions#withMaxItems} items
+     *     plus the dead letters
      */
     @CheckReturnValue
     public static <T> WorkQueue<T> on(
@@ -199,16 +199,9 @@ public final class WorkQueue<T> implements AutoCloseable {
     /** Asynchronous version of {@link #put(Object, Duration)}. */
     @CheckReturnValue
     public CompletableFuture<String> putAsync(T item, Duration delay) {
-        if (Arguments.notNegative("delay", delay).isZero()) {
-            return putAsync(item);
-        }
-        long dueMillis = dueMillisAfter(delay);
-        if (order.hasDueTimes()) {
-            return putOne(entry(order.nameOfRank(Math.max(dueMillis, order.rankOf(item))), item));
-        }
-        QueueWriter.Entry entry = entry(item);
-        return context.call(
-                view -> writer.isReadable(entry) ? delayedPuts.put(view, entry, dueMillis) : writer.tooLarge(entry));
+        return Arguments.notNegative("delay", delay).isZero()
+                ? putAsync(item)
+                : putOne(entry(order.nameOf(item, dueMillisAfter(delay)), item));
     }
 
     /**
@@ -245,12 +238,13 @@ public final class WorkQueue<T> implements AutoCloseable {
         CompletableFuture<List<String>> ids = Futures.composed(writer.put(view, entries), this::idsOf);
         var unused = ids.thenAccept(added -> added.stream()
                 .findFirst()
+                .filter(id -> QueueOrder.dueMillis(id) != 0)
                 .ifPresent(id -> dueTimeCheck.compareWith(ZnodePath.child(path, id), beforeMillis)));
         return ids;
     }
 
     /** Returns the ids of the items that a put has added. */
-    CompletableFuture<List<String>> idsOf(List<QueueWriter.Chunk> chunks) {
+    private CompletableFuture<List<String>> idsOf(List<QueueWriter.Chunk> chunks) {
         List<String> ids = new ArrayList<>();
         CompletableFuture<?> all = CompletableFuture.completedFuture(null);
         for (QueueWriter.Chunk chunk : chunks) {
@@ -428,12 +422,11 @@ public final class WorkQueue<T> implements AutoCloseable {
     }
 
     /**
-     * Moves a dead letter back into the queue, as a new item with the same priority and a full set of attempts. The
-     * move is atomic, so it is safe to retry after an unknown outcome.
+     * Makes a dead letter an item again, with the same priority and a full set of attempts, but usually a new id. This
+     * works even if the queue is full. It is atomic, so it is safe to retry after an unknown outcome.
      *
      * @param id the dead letter's {@link DeadLetter#id()}
      * @return false if there is no such dead letter
-     * @throws QueueFullException if the queue is full, in which case the dead letter is kept
      */
     public boolean requeueDeadLetter(String id) {
         return context.awaitWrite("requeueDeadLetter", path, () -> requeueDeadLetterAsync(id));
@@ -448,7 +441,7 @@ public final class WorkQueue<T> implements AutoCloseable {
 
     /**
      * Requeues all dead letters one by one, like {@link #requeueDeadLetter}. If one fails, those before it remain
-     * requeued.
+     * requeued, and another call requeues the rest.
      *
      * @return the number of requeued items
      */

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -43,10 +44,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
     private final Set<CompletableFuture<?>> takes = ConcurrentHashMap.newKeySet();
     private final Set<WorkItem<?>> activeItems = ConcurrentHashMap.newKeySet();
 
-    /**
-     * Whether the handlers were interrupted by a shutdown, in which case their exceptions do not count against their
-     * items.
-     */
+    /** Whether a shutdown has interrupted the handlers, or is about to. */
     private volatile boolean aborted;
 
     private <T> WorkQueueConsumer(
@@ -136,16 +134,23 @@ public final class WorkQueueConsumer implements AutoCloseable {
             return;
         }
         activeItems.add(item);
+        Throwable failure = null;
         try {
             handler.handle(item);
         } catch (Throwable e) {
-            boolean unused = Thread.interrupted(); // clear the interrupt flag, which the handler may have restored
-            handlerFailed(item, e);
-            return;
-        } finally {
-            activeItems.remove(item);
+            failure = e;
         }
-        acknowledge(item);
+        // Neither the exception nor the interrupt flag tells whether a shutdown has cut the work short, because the
+        // handler may have swallowed both. A closing client also makes isHeld() false before the interrupt arrives.
+        boolean cutShort = aborted || queue.context.isClosing();
+        boolean unused = Thread.interrupted(); // the flag must not disturb a log appender, or the next item
+        activeItems.remove(item);
+        if (cutShort) {
+            LOG.info("a handler was interrupted by the shutdown; its attempt does not count item={}", item, failure);
+            release(item);
+        } else {
+            settle(item, failure);
+        }
     }
 
     /**
@@ -196,38 +201,22 @@ public final class WorkQueueConsumer implements AutoCloseable {
         boolean unused = closed.await(1, TimeUnit.SECONDS);
     }
 
-    private void acknowledge(WorkItem<?> item) {
-        boolean unused = Thread.interrupted(); // ignore an interrupt from close(): the item has been processed
+    /** Acknowledges or fails an item whose handler has run its course, and waits for the reply. */
+    private void settle(WorkItem<?> item, @Nullable Throwable failure) {
+        if (failure != null) {
+            LOG.warn("a queue handler failed item={} attempt={}", item, item.attempt(), failure);
+        }
         if (item.hasEnded()) {
             return; // the handler has already acknowledged, failed, postponed or released the item
         }
-        CallbackFuture.awaited(item.ackAsync(!isClosed()))
+        CallbackFuture.awaited(failure == null ? item.ackAsync(!isClosed()) : item.failAsync(failure))
                 .exceptionally(error -> {
                     LOG.warn(
-                            "an item was processed but not acknowledged, so it may be redelivered item={}",
+                            failure == null
+                                    ? "an item was processed but not acknowledged, so it may be redelivered item={}"
+                                    : "cannot record a failed attempt, so it counts as a consumer crash item={}",
                             item,
                             error);
-                    return null;
-                })
-                .join();
-    }
-
-    private void handlerFailed(WorkItem<?> item, Throwable error) {
-        if (aborted) {
-            LOG.info("a handler was interrupted by the shutdown; its attempt does not count item={}", item, error);
-            release(item);
-            return;
-        }
-        LOG.warn("a queue handler failed item={} attempt={}", item, item.attempt(), error);
-        if (item.hasEnded()) {
-            return; // the handler has already acknowledged, failed, postponed or released the item
-        }
-        CallbackFuture.awaited(item.failAsync(error))
-                .exceptionally(failure -> {
-                    LOG.warn(
-                            "cannot record a failed attempt, so it will be treated as a consumer crash: item={}",
-                            item,
-                            failure);
                     return null;
                 })
                 .join();
@@ -267,8 +256,8 @@ public final class WorkQueueConsumer implements AutoCloseable {
 
     /**
      * Shuts the consumer down gracefully: it stops taking items and waits for running handlers. When the timeout
-     * expires, it interrupts the remaining handlers and returns. If they then throw an exception, their items are
-     * released and the attempt does not count. If a handler is still running when the session is closed or expires, its
+     * expires, it interrupts the remaining handlers and returns. Whether they then return or throw, their items
+     * are released and the attempt does not count. If a handler is still running when the session is closed or expires, its
      * attempt counts as a crash.
      *
      * <p>If this method is called from a handler or on the client's callback thread, or if the calling thread is

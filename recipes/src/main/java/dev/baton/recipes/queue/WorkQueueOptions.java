@@ -80,9 +80,10 @@ public final class WorkQueueOptions<T> {
     /**
      * Sets the maximum number of items, including claimed ones.
      *
-     * <p>A consumer needs the names of all items in one reply, so {@link WorkQueue#on} rejects a limit that does not
-     * fit into {@link dev.baton.client.ClientOptions#withMaxFrameBytes}. The default frame size allows about 47,000
-     * items in FIFO order, 32,000 in priority order and 28,000 in due-time order.
+     * <p>A consumer needs the names of all items in one reply, so {@link WorkQueue#on} rejects a limit that,
+     * together with {@link #withMaxDeadLetters}, does not fit into
+     * {@link dev.baton.client.ClientOptions#withMaxFrameBytes}. The default frame size allows a total of about
+     * 28,000, or 22,000 in priority order.
      */
     public WorkQueueOptions<T> withMaxItems(int newMaxItems) {
         Arguments.atLeast("maxItems", newMaxItems, 1);
@@ -123,9 +124,9 @@ public final class WorkQueueOptions<T> {
     }
 
     /**
-     * Sets the maximum number of dead letters, up to 10,000. The default is 1,000. Their total size is limited to 64
-     * MiB. While either limit is reached, items that have exhausted their attempts stay in the queue without being
-     * delivered.
+     * Sets the maximum number of dead letters that are kept outside the queue, up to 10,000. The default is 1,000.
+     * Their total size is limited to 64 MiB. Further dead letters stay in the queue and count toward
+     * {@link #withMaxItems} until they are requeued or purged.
      */
     public WorkQueueOptions<T> withMaxDeadLetters(int newMaxDeadLetters) {
         Arguments.between("maxDeadLetters", newMaxDeadLetters, 1, DEAD_LETTERS_LIMIT);

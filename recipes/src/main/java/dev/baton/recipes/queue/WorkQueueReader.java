@@ -3,6 +3,8 @@ package dev.baton.recipes.queue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeChildren;
 import dev.baton.client.internal.ExponentialBackoff;
+import dev.baton.client.internal.FailureLog;
+import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext.Timer;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
@@ -28,7 +30,7 @@ final class WorkQueueReader extends QueueReader {
     private final Comparator<String> order;
     private final DueTimeCheck dueTimeCheck;
     private final WaitingLine line;
-    private final NoteSweeper sweeper;
+    private final FailureLog sweepFailures;
     private final Runnable onSlotReleased = this::offerItemsSetAside;
 
     /** The number of claims that this client is deleting in order to release their items. */
@@ -47,7 +49,7 @@ final class WorkQueueReader extends QueueReader {
         this.order = order;
         this.dueTimeCheck = dueTimeCheck;
         this.line = new WaitingLine(context, layout, this::serve);
-        this.sweeper = new NoteSweeper(client, layout, dueTimeCheck::nowMillis);
+        this.sweepFailures = new FailureLog(SafeLogger.of(WorkQueue.class), layout.statePath);
     }
 
     /** Returns whether an item of the given index may be claimed now. */
@@ -75,11 +77,6 @@ final class WorkQueueReader extends QueueReader {
 
     WaitingLine line() {
         return line;
-    }
-
-    /** Deletes the metadata znodes of items that no longer exist. The result indicates whether that succeeded. */
-    CompletableFuture<Boolean> sweep() {
-        return sweeper.sweep();
     }
 
     /**
@@ -141,7 +138,7 @@ final class WorkQueueReader extends QueueReader {
         String first = index().firstScheduled();
         if (first != null && index().dueMillis(first) != timerDueMillis) {
             // The next item is not due yet by our clock, so check that clock against the server's.
-            dueTimeCheck.compareForDelay(ZnodePath.child(path, first), 0);
+            dueTimeCheck.compareWith(ZnodePath.child(path, first), 0);
             timerDueMillis = index().dueMillis(first);
             long wait = Math.min(RECHECK.toMillis(), Math.max(1, timerDueMillis - dueTimeCheck.nowMillis()));
             dueTimer.cancel();
@@ -216,7 +213,7 @@ final class WorkQueueReader extends QueueReader {
         if (isItem(name)) {
             index().setItem(name, exists);
         }
-        if (index().isOrphaned(name) || (!exists && index().hasUnmatchedMarkers())) {
+        if (index().isOrphaned(name)) {
             sweepSoon();
         }
     }
@@ -242,9 +239,7 @@ final class WorkQueueReader extends QueueReader {
             return;
         }
         index().setNote(note, exists);
-        if (exists
-                && !note.isMarker()
-                && (note.incarnation() != index().incarnation() || index().isOrphaned(note.item()))) {
+        if (exists && (note.incarnation() != index().incarnation() || index().isOrphaned(note.item()))) {
             sweepSoon();
         }
     }
@@ -260,9 +255,10 @@ final class WorkQueueReader extends QueueReader {
         sweepTimer = context.scheduleNanos(SWEEP_BACKOFF.pauseNanos(failedSweeps + 1), () -> {
             sweepTimer = Timer.NONE;
             if (index().hasOrphans()) {
-                var unused = sweep().thenAccept(succeeded -> {
-                    failedSweeps = succeeded ? 0 : failedSweeps + 1;
-                    if (!succeeded) {
+                layout.deleteOrphanedNotes().whenComplete((done, error) -> {
+                    failedSweeps = error == null ? 0 : failedSweeps + 1;
+                    if (error != null) {
+                        sweepFailures.failed("cannot clean up the attempt records of removed queue items", error);
                         sweepSoon();
                     }
                 });

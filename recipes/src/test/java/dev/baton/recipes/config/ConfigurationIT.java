@@ -83,6 +83,20 @@ class ConfigurationIT extends RecipeSuite {
     }
 
     @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void asynchronousPublicationsOfOneThreadKeepTheirOrder(BackEnd kind) throws Exception {
+        ConfigStore store = ConfigStore.on(client(kind), path);
+        List<CompletableFuture<ConfigVersion>> publications = new ArrayList<>();
+        for (int i = 1; i <= 10; i++) {
+            publications.add(store.publishAsync(update("a", "" + i)));
+        }
+
+        for (int i = 1; i <= 10; i++) {
+            assertThat(get(publications.get(i - 1)).number()).isEqualTo(i);
+        }
+    }
+
+    @ParameterizedTest
     @OnBackEnds
     void theHistoryRemovesOldVersionsButNotTheActiveOne(BackEnd kind) throws Exception {
         ConfigStore store = ConfigStore.on(client(kind), path).withMaxHistory(2);

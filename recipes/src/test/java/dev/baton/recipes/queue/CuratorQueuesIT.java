@@ -10,6 +10,7 @@ import dev.baton.client.DataCodec;
 import dev.baton.recipes.RecipeSuite;
 import dev.baton.testing.harness.BackEnd;
 import dev.baton.testing.harness.OnBackEnds;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -144,8 +145,9 @@ class CuratorQueuesIT extends RecipeSuite {
         }
 
         ours.put("second");
+        ours.put("delayed", Duration.ofDays(1)); // Curator ignores the delay
 
-        await().atMost(LIMIT).until(() -> consumed.contains("second"));
+        await().atMost(LIMIT).until(() -> consumed.containsAll(List.of("second", "delayed")));
     }
 
     @ParameterizedTest

@@ -22,11 +22,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** Tests attempts, delays and dead letters. */
@@ -308,24 +310,28 @@ class QueueAttemptsIT extends RecipeSuite {
                 .isEqualTo("now");
         assertThat(requests.get()).isLessThan(50);
         assertThat(producer.status().delayed()).isEqualTo(101);
-        assertThat(children(kind, path)).allMatch(name -> name.matches("queue-\\d{10}"));
     }
 
     @ParameterizedTest
     @OnBackEnds(calm = true)
-    void theDelayOfAProducerThatDiedAfterItsTransactionHolds(BackEnd kind) throws Exception {
-        BatonClient client = client(kind);
-        WorkQueue<String> queue = queue(client, WorkQueueOptions.DEFAULT);
-        queue.remove(queue.put("creates the parents", HOUR));
-        assertThat(notes(kind)).isEmpty();
-        client.transaction()
-                .create(queue.layout.pathOf(ItemNote.marker(queue.dueMillisAfter(HOUR))), null)
-                .create(path + "/queue-0000000000", ItemCodec.encode(bytes("later")))
-                .commit();
-        queue.put("now");
+    void aDelayedItemTakesItsPlaceInTheOrderOnceItIsDue(BackEnd kind) throws Exception {
+        for (QueueOrder<String> order : List.of(QueueOrder.<String>arrival(), QueueOrder.priority(String::length))) {
+            AtomicLong now = new AtomicLong(System.currentTimeMillis());
+            WorkQueue<String> queue =
+                    queue(client(kind), WorkQueueOptions.of(order).withClock(now::get));
+            queue.put("a", Duration.ofSeconds(2));
+            queue.put("b");
+            queue.put("c", Duration.ofSeconds(1));
+            queue.put("dd", Duration.ofSeconds(1));
+            queue.put("ee");
+            now.addAndGet(2_001);
 
-        assertThat(queue.take(LIMIT).value()).isEqualTo("now");
-        await().atMost(LIMIT).until(() -> queue.status().delayed() == 1);
+            for (String expected : List.of("a", "b", "c", "dd", "ee")) {
+                WorkItem<String> item = queue.poll().orElseThrow();
+                assertThat(item.value()).isEqualTo(expected);
+                item.ack();
+            }
+        }
     }
 
     @ParameterizedTest
@@ -340,24 +346,101 @@ class QueueAttemptsIT extends RecipeSuite {
         assertThat(queue.put("new")).isEqualTo(id);
         WorkItem<String> namesake = queue.take(LIMIT);
         assertThat(namesake.attempt()).isEqualTo(1);
-        client.delete(path + "/" + queue.put("taken by Curator", HOUR));
+        String takenByCurator = queue.put("failed here");
+        queue.take(LIMIT).fail(BROKEN);
+        client.delete(path + "/" + takenByCurator);
         namesake.ack();
         await().atMost(LIMIT).until(() -> notes(kind).isEmpty());
     }
 
     @ParameterizedTest
     @OnBackEnds(calm = true)
-    void anItemStaysUndeliveredWhileTheDeadLettersAreFull(BackEnd kind) throws Exception {
+    void aDeadLetterWithoutRoomStaysInTheQueueAndIsManagedLikeTheOthers(BackEnd kind) throws Exception {
         WorkQueue<String> queue = queue(client(kind), attempts(1).withMaxDeadLetters(1));
-        queue.putAll(List.of("a", "b"));
-        queue.take(LIMIT).fail(new IllegalStateException("é".repeat(100_000)));
-        queue.take(LIMIT).fail(BROKEN);
+        List<String> ids = queue.putAll(List.of("moved", "purged", "requeued"));
+        for (int i = 0; i < ids.size(); i++) {
+            queue.take(LIMIT).fail(new IllegalStateException("é".repeat(100_000)));
+        }
 
         assertThat(queue.poll()).isEmpty();
-        assertThat(queue.size()).isEqualTo(1);
+        assertThat(queue.status()).isEqualTo(new QueueStatus(path, 2, 0, 0, Optional.empty(), 3));
         assertThat(queue.deadLetters())
-                .singleElement()
-                .satisfies(letter -> assertThat(bytes(letter.lastError())).hasSizeBetween(1_000, 1_024));
+                .allSatisfy(letter -> assertThat(bytes(letter.lastError())).hasSizeBetween(1_000, 1_024))
+                .extracting(letter -> letter.value() + letter.attempts())
+                .containsExactly("moved1", "purged1", "requeued1");
+
+        assertThat(queue.purgeDeadLetter(ids.get(1))).isTrue();
+        assertThat(queue.requeueDeadLetter(ids.get(2))).isTrue();
+        assertThat(queue.purgeDeadLetter(ids.get(2))).isFalse();
+        WorkItem<String> again = queue.take(LIMIT);
+        assertThat(again.value() + again.attempt()).isEqualTo("requeued1");
+        again.ack();
+        assertThat(queue.size()).isZero();
+        assertThat(notes(kind)).isEmpty();
+    }
+
+    /** Fills the dead letters and then the queue with four items that have no attempts left. */
+    private WorkQueue<String> queueAfterOutage(BackEnd kind) throws Exception {
+        WorkQueue<String> queue =
+                queue(client(kind), attempts(1).withMaxItems(2).withMaxDeadLetters(2));
+        for (String value : List.of("a", "b", "c", "d")) {
+            queue.put(value);
+            queue.take(LIMIT).fail(BROKEN);
+        }
+        assertThatThrownBy(() -> queue.put("e"))
+                .isInstanceOf(QueueFullException.class)
+                .hasMessageContaining("--requeue");
+        return queue;
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void oneRequeueRecoversFromAnOutageEvenAfterARequeueThatCameTooEarly(BackEnd kind) throws Exception {
+        WorkQueue<String> queue = queueAfterOutage(kind);
+        assertThat(queue.requeueDeadLetters()).isEqualTo(4);
+        for (int i = 0; i < 4; i++) {
+            queue.take(LIMIT).fail(BROKEN);
+        }
+        Queue<String> processed = new ConcurrentLinkedQueue<>();
+        closing(queue.consume(item -> processed.add(item.value())));
+
+        // Like the command line, the operator knows none of the queue's options.
+        assertThat(queue(observer(kind), WorkQueueOptions.DEFAULT).requeueDeadLetters())
+                .isEqualTo(4);
+
+        awaitChildren(kind, path, 0);
+        assertThat(processed).containsExactlyInAnyOrder("a", "b", "c", "d");
+        assertThat(queue.deadLetters()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void aRequeueThatStopsHalfwayIsFinishedByTheNext(BackEnd kind) throws Exception {
+        WorkQueue<String> queue = queueAfterOutage(kind);
+        for (int done = 1; done <= 4; done++) {
+            AtomicInteger writesLeft = new AtomicInteger(done);
+            CompletableFuture<Void> stop = new CompletableFuture<>();
+            BatonClient operator = closing(BatonClient.connect(ClientOptions.of(kind.connectString())
+                    .withOperationTimeout(LIMIT)
+                    .withRequestListener((operation, at, nanos, error) -> {
+                        if (operation.equals("multi") && writesLeft.decrementAndGet() == 0) {
+                            stop.complete(null);
+                        }
+                    })));
+            CompletableFuture<Integer> requeue = queue(operator, attempts(1)).requeueDeadLettersAsync();
+            stop.thenRun(() -> requeue.cancel(false));
+            get(stop);
+            operator.close();
+
+            queue.requeueDeadLetters();
+
+            List<String> values = new ArrayList<>();
+            for (var item = queue.poll(); item.isPresent(); item = queue.poll()) {
+                values.add(item.get().value());
+                item.get().fail(BROKEN);
+            }
+            assertThat(values).containsExactlyInAnyOrder("a", "b", "c", "d");
+        }
     }
 
     @ParameterizedTest
@@ -366,7 +449,7 @@ class QueueAttemptsIT extends RecipeSuite {
         WorkQueue<String> queue = queue(client(kind), attempts(1));
         int largest = queue.context.maxFrameBytes()
                 - DeadLetterStore.reserveBytes(queue.layout)
-                - ItemCodec.encode(new byte[0]).length;
+                - ItemCodec.encode(new byte[0], "").length;
         assertThatThrownBy(() -> queue.put("x".repeat(largest + 1))).isInstanceOf(RequestTooLargeException.class);
         queue.put("x".repeat(largest));
 

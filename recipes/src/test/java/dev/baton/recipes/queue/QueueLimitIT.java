@@ -11,8 +11,8 @@ import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.RecipeSuite;
 import dev.baton.testing.harness.BackEnd;
 import dev.baton.testing.harness.OnBackEnds;
+import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -31,6 +31,9 @@ class QueueLimitIT extends RecipeSuite {
         assertThatThrownBy(() -> closing(WorkQueue.on(client, path, DataCodec.utf8(), options)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("maxFrameBytes");
+        WorkQueueOptions<Object> afterRequeue = options.withMaxItems(25_000).withMaxDeadLetters(10_000);
+        assertThatThrownBy(() -> closing(WorkQueue.on(client, path, DataCodec.utf8(), afterRequeue)))
+                .hasMessageContaining("maxDeadLetters");
         assertThatThrownBy(() -> closing(SimpleQueue.on(client, path, DataCodec.utf8(), 100_000)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("maxFrameBytes");
@@ -45,12 +48,16 @@ class QueueLimitIT extends RecipeSuite {
                 QueueOrder.arrival(), QueueOrder.priority(item -> -1), QueueOrder.dueTime(item -> Instant.now()));
         for (QueueOrder<String> order : orders) {
             String node = path + "/" + order;
-            int limit = largestLimit(small, WorkQueueOptions.of(order));
-            closing(WorkQueue.on(observer(kind), node, DataCodec.utf8(), order))
-                    .putAll(Collections.nCopies(limit, "item"));
+            WorkQueueOptions<String> options = WorkQueueOptions.of(order).withMaxDeadLetters(1);
+            int limit = largestLimit(small, options);
+            WorkQueue<String> producer = closing(WorkQueue.on(observer(kind), node, DataCodec.utf8(), order));
+            // Delayed items have the longest names.
+            get(CompletableFuture.allOf(Stream.generate(() -> producer.putAsync("item", Duration.ofNanos(1)))
+                    .limit(limit)
+                    .toArray(CompletableFuture<?>[]::new)));
 
-            WorkQueue<String> consumer = closing(WorkQueue.on(
-                    small, node, DataCodec.utf8(), WorkQueueOptions.of(order).withMaxItems(limit)));
+            WorkQueue<String> consumer =
+                    closing(WorkQueue.on(small, node, DataCodec.utf8(), options.withMaxItems(limit)));
             assertThat(consumer.take(LIMIT).value()).isEqualTo("item");
         }
     }
@@ -62,7 +69,7 @@ class QueueLimitIT extends RecipeSuite {
                         .close();
                 return limit;
             } catch (IllegalArgumentException tooLarge) {
-                assertThat(limit).isGreaterThan(100);
+                assertThat(limit).isGreaterThan(80);
             }
         }
     }

@@ -18,8 +18,11 @@ import dev.baton.testing.harness.CapturedLog;
 import dev.baton.testing.harness.OnBackEnds;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** A consumer gets the first free item, whatever has changed since it last looked at the queue. */
@@ -30,6 +33,34 @@ class QueueOrderIT extends RecipeSuite {
 
     private WorkQueue<String> queue(BatonClient client, String node, QueueOrder<String> order) {
         return closing(WorkQueue.on(client, node, DataCodec.utf8(), order));
+    }
+
+    /** The low limit makes the producer check the size often. */
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void asynchronousPutsOfOneThreadKeepTheirOrder(BackEnd kind) throws Exception {
+        BatonClient client = client(kind);
+        WorkQueueOptions<String> options = WorkQueueOptions.of(URGENT_FIRST).withMaxItems(60);
+        WorkQueue<String> work = closing(WorkQueue.on(client, path + "/work", DataCodec.utf8(), options));
+        SimpleQueue<String> simple = closing(SimpleQueue.on(client, path + "/simple", DataCodec.utf8(), 60));
+        List<String> values = IntStream.range(0, 60).mapToObj(i -> "item " + i).toList();
+        List<CompletableFuture<String>> puts = new ArrayList<>();
+        List<CompletableFuture<Void>> simplePuts = new ArrayList<>();
+        for (String value : values) {
+            puts.add(work.putAsync(value, Duration.ofHours(puts.size() % 7 == 1 ? 1 : 0)));
+            simplePuts.add(simple.putAsync(value));
+            if (puts.size() % 10 == 0) {
+                get(puts.get(puts.size() - 5)); // later calls then arrive while earlier ones are in flight
+            }
+        }
+
+        List<String> ids = new ArrayList<>();
+        for (int i = 0; i < values.size(); i++) {
+            ids.add(get(puts.get(i)));
+            get(simplePuts.get(i));
+            assertThat(simple.take(LIMIT)).isEqualTo(values.get(i));
+        }
+        assertThat(ids).extracting(QueueLayout::sequenceOf).isSorted();
     }
 
     @ParameterizedTest

@@ -211,6 +211,57 @@ class WorkQueueConsumerIT extends RecipeSuite {
     }
 
     @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void anInterruptedHandlerGetsNoAcknowledgementHoweverItEnds(BackEnd kind) throws Exception {
+        WorkQueue<String> survivor = closing(WorkQueue.on(observer(kind), path, DataCodec.utf8()));
+        for (boolean closesClient : List.of(false, true)) {
+            List<String> reactions = List.of("restore the flag", "swallow", "wrap");
+            survivor.putAll(reactions);
+            BatonClient client = client(kind);
+            CountDownLatch started = new CountDownLatch(reactions.size());
+            WorkQueueConsumer consumer = closing(WorkQueue.on(client, path, DataCodec.utf8()))
+                    .consume(reactions.size(), item -> {
+                        try {
+                            started.countDown();
+                            new CountDownLatch(1).await();
+                        } catch (InterruptedException e) {
+                            if (item.value().equals("wrap")) {
+                                throw new IllegalStateException(e);
+                            } else if (item.value().equals("restore the flag")) {
+                                Thread.currentThread().interrupt();
+                            }
+                        }
+                    });
+            started.await();
+
+            get(closesClient ? client.closeAsync() : consumer.closeAsync(Duration.ZERO));
+
+            assertThat(survivor.size()).isEqualTo(reactions.size());
+            for (int i = 0; i < reactions.size(); i++) {
+                WorkItem<String> again = survivor.take(LIMIT);
+                assertThat(again.attempt()).as(again.value()).isEqualTo(1);
+                again.ack();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void anInterruptFlagThatAHandlerLeavesSetDoesNotReachTheNextItem(BackEnd kind) throws Exception {
+        WorkQueue<byte[]> queue = closing(WorkQueue.on(client(kind), path, DataCodec.bytes()));
+        queue.putAll(items(2));
+        Queue<Boolean> flags = new ConcurrentLinkedQueue<>();
+
+        closing(queue.consume(item -> {
+            flags.add(Thread.currentThread().isInterrupted());
+            Thread.currentThread().interrupt();
+        }));
+
+        awaitChildren(kind, path, 0);
+        assertThat(flags).containsExactly(false, false);
+    }
+
+    @ParameterizedTest
     @OnBackEnds
     void aConsumerEndsWithItsQueue(BackEnd kind) throws Exception {
         WorkQueue<byte[]> queue = WorkQueue.on(client(kind), path, DataCodec.bytes());

@@ -103,6 +103,7 @@ class MetadataTest {
             "baton.discovery.enabled",
             "baton.metrics.detailed",
             "baton.tracing.enabled",
+            "baton.listeners.enabled",
             "management.endpoint.baton.access",
             "management.endpoint.baton.cache.time-to-live",
             "management.health.baton.enabled");

@@ -163,7 +163,7 @@ final class NodeRecipeExamples {
                 mails.requeueDeadLetter(letter.id());
             }
         }
-        mails.purgeDeadLetters();
+        mails.purgeDeadLetters(); // deletes the rest for good
         // end::deadLetters[]
     }
 

@@ -170,8 +170,9 @@ public final class BatonAnnotationsAutoConfiguration {
     }
 
     @Bean
-    RecipeLifecycle<QueueListeners> batonQueueConsumers(QueueListeners listeners) {
-        return RecipeLifecycle.graceful(listeners::start, QueueListeners::closeAsync);
+    RecipeLifecycle<QueueListeners> batonQueueConsumers(QueueListeners listeners, Environment environment) {
+        boolean enabled = environment.getProperty(QueueListeners.ENABLED, Boolean.class, true);
+        return RecipeLifecycle.graceful(() -> listeners.start(enabled), QueueListeners::closeAsync);
     }
 
     @Bean

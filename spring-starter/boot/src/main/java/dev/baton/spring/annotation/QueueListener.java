@@ -26,10 +26,11 @@ import org.springframework.aot.hint.annotation.Reflective;
  *       the acknowledgement. The item is the {@link CurrentLease}, so the database fence applies if it is enabled.
  *   <li><b>Graceful shutdown:</b> listeners start when the application is ready, and keep the JVM alive. On shutdown, they stop taking items,
  *       and running calls get {@code spring.lifecycle.timeout-per-shutdown-phase} to finish. After that they are
- *       interrupted, and the interrupted attempt does not count.
+ *       interrupted, and their items are redelivered even if they return normally. That attempt does not count.
  * </ul>
  *
- * <p>All attributes support {@code ${placeholders}}. Startup fails if the method is not a valid listener.
+ * <p>All attributes support {@code ${placeholders}}. Startup fails if the method is not a valid listener. With
+ * {@code baton.listeners.enabled=false}, this instance takes no items.
  *
  * @see dev.baton.spring.queue.QueueTemplate
  */

@@ -36,6 +36,8 @@ final class QueueListeners
                 SmartInitializingSingleton,
                 ApplicationListener<ContextRefreshedEvent>,
                 RecipeSource {
+    static final String ENABLED = "baton.listeners.enabled";
+
     private static final Logger LOG = LoggerFactory.getLogger(QueueListeners.class);
 
     private record Running(WorkQueue<Object> queue, WorkQueueConsumer consumer) {}
@@ -148,8 +150,12 @@ final class QueueListeners
         return beans.getBeanProvider(WorkQueues.class).getIfAvailable(() -> new WorkQueues(beans));
     }
 
-    QueueListeners start() {
+    QueueListeners start(boolean enabled) {
         if (byPath.isEmpty()) {
+            return this;
+        }
+        if (!enabled) {
+            LOG.info("{} is false, so these methods with @QueueListener get no items: {}", ENABLED, byPath.values());
             return this;
         }
         if (beans.getBeanProvider(BatonClient.class).getIfAvailable() == null) {

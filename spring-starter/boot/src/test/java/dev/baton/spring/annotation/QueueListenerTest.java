@@ -228,10 +228,33 @@ class QueueListenerTest {
         final CountDownLatch proceed = new CountDownLatch(1);
 
         @QueueListener(value = "${queue}", maxAttempts = "1")
-        void receive(String text) throws InterruptedException {
+        void receive(String text) {
             started.countDown();
-            proceed.await();
+            try {
+                proceed.await();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
         }
+    }
+
+    @Test
+    void anInstanceWhoseListenersAreSwitchedOffStillPutsLocksAndCalls() {
+        runner.withBean(Slow.class)
+                .withBean(Locked.class)
+                .withPropertyValues("baton.listeners.enabled=false")
+                .run(context -> {
+                    Slow slow = context.getBean(Slow.class);
+                    slow.proceed.countDown();
+                    QueueTemplate queues = context.getBean(QueueTemplate.class);
+                    queues.put(queue, "item");
+
+                    context.getBean(Locked.class).run(() -> slow.receive("direct"));
+
+                    assertThat(slow.started.getCount()).isZero();
+                    assertThat(context.getBean(QueueListeners.class).recipes()).isEmpty();
+                    assertThat(queues.queue(queue).poll()).isPresent();
+                });
     }
 
     @ParameterizedTest

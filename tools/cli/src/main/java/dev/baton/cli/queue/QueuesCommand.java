@@ -13,7 +13,6 @@ import dev.baton.recipes.node.MalformedValueException;
 import dev.baton.recipes.queue.DeadLetter;
 import dev.baton.recipes.queue.QueueStatus;
 import dev.baton.recipes.queue.WorkQueue;
-import dev.baton.recipes.queue.WorkQueueOptions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -53,7 +52,7 @@ public final class QueuesCommand implements Callable<Integer> {
     @Option(names = "--dead", description = "List the queue's dead letters.")
     private boolean dead;
 
-    @Option(names = "--requeue", description = "Move dead letters back to the queue and reset their attempts.")
+    @Option(names = "--requeue", description = "Deliver dead letters again, even if the queue is full.")
     private boolean requeue;
 
     @Option(names = "--purge", description = "Delete dead letters.")
@@ -61,12 +60,6 @@ public final class QueuesCommand implements Callable<Integer> {
 
     @Option(names = "--id", paramLabel = "ID", description = "Act only on the dead letter with this ID. Default: all.")
     private @Nullable String id;
-
-    @Option(
-            names = "--max-items",
-            paramLabel = "N",
-            description = "With --requeue: the queue's capacity. Default: 10000.")
-    private @Nullable Integer maxItems;
 
     @Option(names = "--yes", description = "With --requeue or --purge: do not ask for confirmation.")
     private boolean yes;
@@ -81,9 +74,6 @@ public final class QueuesCommand implements Callable<Integer> {
         if (actions > 1 || (actions == 0 && id != null)) {
             throw new CommandException(ExitCode.USAGE, "Use exactly one of --dead, --requeue and --purge.");
         }
-        if (maxItems != null && !requeue) {
-            throw new CommandException(ExitCode.USAGE, "--max-items requires --requeue.");
-        }
         BatonClient client = baton.client();
         QueueFinder found = new QueueFinder(client, path);
         if (actions == 0) {
@@ -96,18 +86,18 @@ public final class QueuesCommand implements Callable<Integer> {
                     ExitCode.NO_ZNODE, "There is no queue at " + path + ". 'baton queues' lists the queues.");
         }
         try (WorkQueue<String> queue = open(client, path)) {
-            deadLetters(queue);
+            if (requeue && id == null) {
+                requeueAll(queue);
+            } else {
+                deadLetters(queue);
+            }
         }
         return ExitCode.OK;
     }
 
-    private WorkQueue<String> open(BatonClient client, String queue) {
-        WorkQueueOptions<Object> options = WorkQueueOptions.DEFAULT;
+    private static WorkQueue<String> open(BatonClient client, String queue) {
         return WorkQueue.on(
-                client,
-                queue,
-                DataCodec.of(text -> text.getBytes(UTF_8), bytes -> new String(bytes, UTF_8)),
-                maxItems == null ? options : options.withMaxItems(maxItems));
+                client, queue, DataCodec.of(text -> text.getBytes(UTF_8), bytes -> new String(bytes, UTF_8)));
     }
 
     private void list(BatonClient client, QueueFinder found) {
@@ -136,6 +126,12 @@ public final class QueuesCommand implements Callable<Integer> {
         }
     }
 
+    /** Requeues without reading the dead letters first, because an outage can leave a whole queue of them. */
+    private void requeueAll(WorkQueue<String> queue) {
+        confirm(queue.status().deadLetters());
+        report(queue.requeueDeadLetters());
+    }
+
     private void deadLetters(WorkQueue<String> queue) {
         List<DeadLetter<String>> letters = queue.deadLetters().stream()
                 .filter(letter -> id == null || letter.id().equals(id))
@@ -150,9 +146,7 @@ public final class QueuesCommand implements Callable<Integer> {
             }
             return;
         }
-        if (!letters.isEmpty()) {
-            baton.confirm(yes, (purge ? "Delete " : "Requeue ") + letters.size() + " dead letters of " + path + "?");
-        }
+        confirm(letters.size());
         // Process the listed dead letters by ID, so that those that arrived after the confirmation prompt are not
         // affected. Count them per ID: IDs can repeat if the queue's znode was recreated, and one call handles all dead
         // letters with the same ID.
@@ -164,6 +158,16 @@ public final class QueuesCommand implements Callable<Integer> {
                 count += same.getValue();
             }
         }
+        report(count);
+    }
+
+    private void confirm(int count) {
+        if (count > 0) {
+            baton.confirm(yes, (purge ? "Delete " : "Requeue ") + count + " dead letters of " + path + "?");
+        }
+    }
+
+    private void report(int count) {
         baton.printer().print((purge ? "Deleted " : "Requeued ") + count + " dead letters.", Map.of("count", count));
     }
 

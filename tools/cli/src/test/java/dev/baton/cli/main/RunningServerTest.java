@@ -190,8 +190,22 @@ class RunningServerTest {
     }
 
     @Test
-    void queuesRejectsACapacityThatWouldHaveNoEffect() {
-        run(ExitCode.USAGE, "queues --max-items 5");
+    void queuesRequeuesEverythingAfterAnOutageHasFilledTheQueue() throws InterruptedException {
+        var options =
+                WorkQueueOptions.DEFAULT.withMaxAttempts(1).withMaxItems(1).withMaxDeadLetters(1);
+        try (WorkQueue<String> queue = WorkQueue.on(client, "/outage", DataCodec.utf8(), options)) {
+            for (String value : List.of("one", "two")) {
+                queue.put(value);
+                queue.take(Duration.ofSeconds(60)).fail(new IllegalStateException());
+            }
+            assertThat(run(0, "queues --dead /outage")).contains("one", "two");
+
+            assertThat(run(0, "queues --requeue --yes /outage")).contains("Requeued 2");
+
+            assertThat(List.of(queue.poll(), queue.poll()))
+                    .extracting(item -> item.orElseThrow().value())
+                    .containsExactlyInAnyOrder("one", "two");
+        }
     }
 
     private static void create(String path, String data) throws InterruptedException {

@@ -10,13 +10,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the attempts and dead letters of a work queue against the committed history. Every attempt is counted, no item
  * is delivered more often than allowed or becomes a dead letter too early, and a client handles one item at a time whose
- * previous attempt crashed. When all faults are healed, every item that comes due is acknowledged or becomes a
- * dead letter.
+ * previous attempt crashed. A requeue leaves none of the dead letters that its caller could know of, even in a full
+ * queue. When all faults are healed, every item that comes due is acknowledged or becomes a dead letter.
  */
 final class AttemptChecker implements RecipeChecker {
     /** One claim of an item. */
@@ -47,14 +50,17 @@ final class AttemptChecker implements RecipeChecker {
     /** One item znode in the queue. A requeued dead letter counts as a new item. */
     private record Item(String name, long czxid, List<Claim> claims) {}
 
-    final int maxAttempts;
+    /** The end of the name of a note that parks a dead letter in the queue. */
+    private static final String PARKED = "~" + Long.toString(Long.MAX_VALUE, Character.MAX_RADIX);
 
+    final int maxAttempts;
     private final RecipeWorkloads recipeWorkloads;
     private final QueueChecker queueChecker;
     private final String root;
     private final Map<String, Item> items = new HashMap<>();
     private final Map<Long, Claim> claims = new HashMap<>();
     private final Map<Long, Claim> open = new LinkedHashMap<>();
+    private Set<String> parked = Set.of();
     private final Set<Long> purged = new HashSet<>();
 
     AttemptChecker(RecipeWorkloads recipeWorkloads, QueueChecker queueChecker, int maxAttempts) {
@@ -94,21 +100,69 @@ final class AttemptChecker implements RecipeChecker {
         }
         for (Znode letter : childrenChangedAt(root + "-dead", zxid)) {
             if (letter.czxid() == zxid) {
-                died(letter);
+                String name = itemOf(letter);
+                ViolationError.unless(
+                        find(root + "/" + name) == null, "RECIPE", "%s is a dead letter, but is still queued", name);
+                died(name);
             }
         }
+        followParking();
     }
 
-    private boolean notesChangedAt(Item item, long zxid) {
+    private void followParking() {
+        Set<String> before = parked;
+        parked = parkingNotes().map(AttemptChecker::itemOf).collect(Collectors.toCollection(TreeSet::new));
+        for (String name : parked) {
+            if (!before.contains(name)) {
+                recipeWorkloads.reached(CoveragePoint.RECIPE_WORK_PARKED);
+                died(name);
+            }
+        }
+        // An item that is no longer parked starts over.
+        before.stream().filter(name -> !parked.contains(name)).forEach(items::remove);
+    }
+
+    private static String itemOf(Znode noteOrLetter) {
+        return noteOrLetter.name().substring(0, noteOrLetter.name().indexOf('~'));
+    }
+
+    private Stream<Znode> parkingNotes() {
+        return notes().stream().filter(note -> note.name().endsWith(PARKED));
+    }
+
+    /** Returns the zxids at which the current dead letters were moved or parked. */
+    List<Long> deadLetters() {
+        List<Znode> moved = new ArrayList<>();
+        Znode parent = find(root + "-dead");
+        if (parent != null) {
+            parent.forEachChild(moved::add);
+        }
+        return Stream.concat(moved.stream(), parkingNotes()).map(Znode::czxid).toList();
+    }
+
+    /** Checks the result of requeueing all dead letters, by a client that had seen the given transaction. */
+    void requeuedAll(long seenZxid) {
+        ViolationError.unless(
+                deadLetters().stream().allMatch(zxid -> zxid > seenZxid),
+                "RECIPE",
+                "a requeue of all dead letters has left some behind");
+    }
+
+    private List<Znode> notes() {
         List<Znode> notes = new ArrayList<>();
         Znode state = find(root + "-state");
         if (state != null) {
             state.forEachChild(shard -> shard.forEachChild(notes::add));
         }
-        return notes.stream().anyMatch(note -> note.name().startsWith(item.name()) && note.mzxid() == zxid);
+        return notes;
+    }
+
+    private boolean notesChangedAt(Item item, long zxid) {
+        return notes().stream().anyMatch(note -> note.name().startsWith(item.name()) && note.mzxid() == zxid);
     }
 
     private void claimed(Znode node, Znode claimNode) {
+        ViolationError.unless(!parked.contains(node.name()), "RECIPE", "the dead letter %s was claimed", node.name());
         Item item = items.get(node.name());
         if (item == null || item.czxid() != node.czxid()) {
             item = new Item(node.name(), node.czxid(), new ArrayList<>());
@@ -120,11 +174,10 @@ final class AttemptChecker implements RecipeChecker {
         open.put(claim.token, claim);
     }
 
-    private void died(Znode letter) {
-        String name = letter.name().substring(0, letter.name().indexOf('~'));
+    private void died(String name) {
         Item item = items.get(name);
-        if (item == null || find(root + "/" + name) != null) {
-            throw new ViolationError("RECIPE", name + " is a dead letter, but was never claimed or is still queued");
+        if (item == null) {
+            throw new ViolationError("RECIPE", name + " is a dead letter, but was never claimed");
         }
         long failures = item.claims().stream()
                 .filter(c -> c.failRequested && !c.crashed)
@@ -215,7 +268,7 @@ final class AttemptChecker implements RecipeChecker {
     @Override
     public boolean isCalm() {
         return recipeWorkloads.programs.stream().noneMatch(program -> ((WorkQueueWorkload) program).isConsuming())
-                || queueChecker.holdsOnlyItemsDueAfterTheRun();
+                || queueChecker.holdsOnlyItemsDueAfterTheRun(parked);
     }
 
     @Override

@@ -53,10 +53,10 @@ final class QueueChecker implements RecipeChecker {
         return !now.isBefore(dueTimes.getOrDefault(item, now));
     }
 
-    /** Returns whether the queue is empty, apart from the items that are delayed by a day. */
-    boolean holdsOnlyItemsDueAfterTheRun() {
+    /** Returns whether the queue is empty, apart from the given znodes and the items that are delayed by a day. */
+    boolean holdsOnlyItemsDueAfterTheRun(Set<String> except) {
         Instant horizon = Instant.ofEpochMilli(System.currentTimeMillis()).plus(Duration.ofHours(12));
-        return itemsIn(path).stream().noneMatch(item -> isDue(item, horizon));
+        return itemsIn(path, except).stream().noneMatch(item -> isDue(item, horizon));
     }
 
     void put(long item) {
@@ -138,7 +138,7 @@ final class QueueChecker implements RecipeChecker {
     /** Checks the final result, given the parent znodes of the remaining items. */
     void finish(List<String> parents) {
         Map<Long, Integer> left = new HashMap<>();
-        parents.forEach(parent -> itemsIn(parent).forEach(item -> left.merge(item, 1, Integer::sum)));
+        parents.forEach(parent -> itemsIn(parent, Set.of()).forEach(item -> left.merge(item, 1, Integer::sum)));
         left.forEach((item, times) -> ViolationError.unless(times == 1, "RECIPE", "item %s is stored twice", item));
         acknowledged.forEach(item -> ViolationError.unless(
                 !left.containsKey(item),
@@ -156,13 +156,13 @@ final class QueueChecker implements RecipeChecker {
                 takesUnresolved);
     }
 
-    private List<Long> itemsIn(String parent) {
+    private List<Long> itemsIn(String parent, Set<String> except) {
         List<Long> items = new ArrayList<>();
         Znode queue = recipeWorkloads.historyChecker.tree().find(parent);
         if (queue != null) {
             queue.forEachChild(child -> {
                 byte[] data = child.data();
-                if (data != null && data.length >= Long.BYTES) {
+                if (data != null && data.length >= Long.BYTES && !except.contains(child.name())) {
                     // A simple queue stores the bare item in its znode. Other queues wrap it in additional bytes.
                     items.add(numberIn(data));
                 }

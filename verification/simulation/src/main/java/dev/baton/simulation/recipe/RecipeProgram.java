@@ -10,6 +10,7 @@ import dev.baton.client.internal.Futures;
 import dev.baton.recipes.barrier.CountNotSetException;
 import dev.baton.recipes.config.ConfigRefusedException;
 import dev.baton.recipes.lock.LockTimeoutException;
+import dev.baton.recipes.queue.QueueFullException;
 import dev.baton.server.tree.Znode;
 import dev.baton.simulation.client.Program;
 import dev.baton.simulation.client.SimClient;
@@ -225,6 +226,7 @@ abstract class RecipeProgram implements Program {
                 || (error instanceof DeadlineExceededException
                         && String.valueOf(error.getMessage()).contains(" within "))
                 || error instanceof ConfigRefusedException
+                || error instanceof QueueFullException
                 || error instanceof CountNotSetException;
     }
 

@@ -116,8 +116,10 @@ public final class RecipeWorkloads implements RecipeWorkload {
                 QueueChecker queueChecker = new QueueChecker(this, root);
                 boolean hasDueTimes = random.oneIn(2);
                 AttemptChecker attempts = new AttemptChecker(this, queueChecker, random.between(1, 3));
+                boolean hasOutage = random.oneIn(2);
                 checker = attempts;
-                maker = (client, own) -> new WorkQueueWorkload(this, client, own, queueChecker, attempts, hasDueTimes);
+                maker = (client, own) ->
+                        new WorkQueueWorkload(this, client, own, queueChecker, attempts, hasDueTimes, hasOutage);
             }
             case GROUP, DISCOVERY -> {
                 MembershipChecker membershipChecker = new MembershipChecker(this);

@@ -4,10 +4,12 @@ import dev.baton.client.DataCodec;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.BatonException;
 import dev.baton.recipes.queue.DeadLetter;
+import dev.baton.recipes.queue.QueueFullException;
 import dev.baton.recipes.queue.QueueOrder;
 import dev.baton.recipes.queue.WorkItem;
 import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.recipes.queue.WorkQueueOptions;
+import dev.baton.server.tree.Znode;
 import dev.baton.simulation.client.SimClient;
 import dev.baton.simulation.context.CoveragePoint;
 import dev.baton.simulation.context.SeededRandom;
@@ -17,7 +19,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -25,12 +29,17 @@ import org.jspecify.annotations.Nullable;
  * Adds items to a work queue and processes them, each item by one participant at a time. Some attempts fail, and some
  * items kill the process that receives them. After all faults are healed, the client programs drain the queue: each
  * item ends up acknowledged or as a dead letter, unless it is delayed beyond the end of the run.
+ *
+ * <p>In a run with an outage, most attempts fail and the limits are low, so that the dead letters and then the queue
+ * fill up. Handlers have no threads here, so the hosted tests of {@code WorkQueueConsumer} cover their interrupts.
  */
 final class WorkQueueWorkload extends RecipeProgram {
     private static final String CLAIMS = "-claims";
     private static final long DAY_MILLIS = 86_400_000;
 
     private static final int POISON_ONE_IN = 13;
+
+    private static final int OUTAGE_ITEMS_MAX = 4;
 
     private final QueueChecker queueChecker;
     private final AttemptChecker attempts;
@@ -40,7 +49,13 @@ final class WorkQueueWorkload extends RecipeProgram {
     private final List<Long> held = new ArrayList<>();
 
     private final boolean hasDueTimes;
+    private final boolean hasOutage;
+
+    /** The sequence numbers that this program's puts have got, in the order of the calls. */
+    private final NavigableMap<Long, String> sequences = new TreeMap<>();
+
     private @Nullable WorkQueue<byte[]> queue;
+    private boolean requeuedAfterHealing;
     private boolean waitsWithoutTimeout;
 
     WorkQueueWorkload(
@@ -49,23 +64,31 @@ final class WorkQueueWorkload extends RecipeProgram {
             SeededRandom random,
             QueueChecker queueChecker,
             AttemptChecker attempts,
-            boolean hasDueTimes) {
+            boolean hasDueTimes,
+            boolean hasOutage) {
         super(recipeWorkloads, process, random);
         this.queueChecker = queueChecker;
         this.attempts = attempts;
         this.backoff = Duration.ofNanos(recipeWorkloads.workload.paceNanos());
         this.hasDueTimes = hasDueTimes;
+        this.hasOutage = hasOutage;
     }
 
     @Override
     void ready() {
+        queue = open(hasOutage ? OUTAGE_ITEMS_MAX : 10_000);
+    }
+
+    private WorkQueue<byte[]> open(int maxItems) {
         QueueOrder<byte[]> order =
                 hasDueTimes ? QueueOrder.dueTime(this::dueTime) : QueueOrder.priority(item -> random.nextInt(3));
-        queue = WorkQueue.on(
+        return WorkQueue.on(
                 client(),
                 root,
                 DataCodec.bytes(),
                 WorkQueueOptions.of(order)
+                        .withMaxItems(maxItems)
+                        .withMaxDeadLetters(hasOutage ? 1 : 1_000)
                         .withMaxAttempts(attempts.maxAttempts)
                         .withBackoff(backoff, backoff.multipliedBy(2)));
     }
@@ -82,13 +105,21 @@ final class WorkQueueWorkload extends RecipeProgram {
             return;
         }
         if (recipeWorkloads.isCalming()) {
+            if (!requeuedAfterHealing) {
+                requeuedAfterHealing = true;
+                requeueAll(now);
+            }
             drain(now);
             return;
         }
         switch (random.nextInt(10)) {
             case 8 -> putDelayed(now);
             case 9 -> track(now.deadLettersAsync(), letters -> tend(now, letters));
-            case 0, 1, 2 -> put(now);
+            case 0, 1 -> put(now);
+            case 2 -> {
+                putDelayed(now);
+                put(now); // must not overtake
+            }
             case 3 -> track(now.pollAsync(), found -> found.ifPresent(this::claimed));
             default -> {
                 if (!waitsWithoutTimeout && random.oneIn(3)) {
@@ -130,6 +161,10 @@ final class WorkQueueWorkload extends RecipeProgram {
         if (letters.isEmpty()) {
             return;
         }
+        if (random.oneIn(3)) {
+            requeueAll(now);
+            return;
+        }
         DeadLetter<byte[]> letter = random.of(letters);
         // Do not purge in runs that delete znodes manually. If the queue's znode was deleted, the same id may also
         // refer to another dead letter, which the checker would not expect to disappear.
@@ -137,12 +172,34 @@ final class WorkQueueWorkload extends RecipeProgram {
             attempts.purging(QueueChecker.number(letter.value()));
             track(now.purgeDeadLetterAsync(letter.id()));
         } else {
-            track(now.requeueDeadLetterAsync(letter.id()), requeued -> {
-                if (requeued) {
-                    recipeWorkloads.reached(CoveragePoint.RECIPE_WORK_REQUEUED);
-                }
-            });
+            track(
+                    now.requeueDeadLetterAsync(letter.id()),
+                    requeued -> {
+                        if (requeued) {
+                            recipeWorkloads.reached(CoveragePoint.RECIPE_WORK_REQUEUED);
+                        }
+                    },
+                    WorkQueueWorkload::requeueFailed);
         }
+    }
+
+    private void requeueAll(WorkQueue<byte[]> now) {
+        long seenZxid = client().lastZxid();
+        Znode items = recipeWorkloads.historyChecker.tree().find(root);
+        boolean full = hasOutage && items != null && items.childCount() >= OUTAGE_ITEMS_MAX;
+        track(
+                now.requeueDeadLettersAsync(),
+                count -> {
+                    attempts.requeuedAll(seenZxid);
+                    if (full && count > 0) {
+                        recipeWorkloads.reached(CoveragePoint.RECIPE_WORK_REQUEUED_WHEN_FULL);
+                    }
+                },
+                WorkQueueWorkload::requeueFailed);
+    }
+
+    private static void requeueFailed(Throwable error) {
+        ViolationError.unless(!(error instanceof QueueFullException), "RECIPE", "a requeue failed with %s", error);
     }
 
     /** Deletes the parent of the claims, or one of the queue's state znodes, if it is empty, as an operator might. */
@@ -171,11 +228,31 @@ final class WorkQueueWorkload extends RecipeProgram {
     }
 
     private void trackPut(long item, CompletableFuture<String> put) {
-        track(put, done -> queueChecker.put(item), error -> {
-            if (error instanceof BatonException known && known.applied() == Applied.NO) {
-                queueChecker.refused(item);
-            }
-        });
+        track(
+                put,
+                id -> {
+                    queueChecker.put(item);
+                    // Sequence numbers restart if the queue is deleted, and feed() uses another queue object, whose
+                    // puts are not ordered with these.
+                    if (!recipeWorkloads.vandals && recipeWorkloads.isOpen() && !id.contains("gone-")) {
+                        checkOrder(item, id.substring(id.length() - 10));
+                    }
+                },
+                error -> {
+                    if (error instanceof BatonException known && known.applied() == Applied.NO) {
+                        queueChecker.refused(item);
+                    }
+                });
+    }
+
+    private void checkOrder(long item, String sequence) {
+        sequences.put(item, sequence);
+        List<String> inCallOrder = List.copyOf(sequences.values());
+        ViolationError.unless(
+                inCallOrder.equals(inCallOrder.stream().sorted().toList()),
+                "RECIPE",
+                "the puts of one thread got the sequence numbers %s",
+                inCallOrder);
     }
 
     private Instant dueTime(byte[] item) {
@@ -228,7 +305,7 @@ final class WorkQueueWorkload extends RecipeProgram {
             track(work.releaseAsync());
             return;
         }
-        if (random.oneIn(3)) {
+        if (random.oneIn(3) || (hasOutage && !recipeWorkloads.isCalming() && !random.oneIn(4))) {
             attempts.failRequested(token, System.currentTimeMillis() + backoff.toMillis());
             track(work.failAsync(new IllegalStateException("fails")), done -> attempts.failConfirmed(token));
             return;
@@ -262,9 +339,8 @@ final class WorkQueueWorkload extends RecipeProgram {
 
     @Override
     void stop() {
-        WorkQueue<byte[]> now = queue;
-        if (now != null) {
-            feed(now);
+        if (queue != null) {
+            feed(open(10_000)); // dead letters and delayed items may have reached a lower limit
         }
     }
 
