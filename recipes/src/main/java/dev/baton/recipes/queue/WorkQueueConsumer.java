@@ -145,7 +145,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
         boolean cutShort = aborted || queue.context.isClosing();
         boolean unused = Thread.interrupted(); // the flag must not disturb a log appender, or the next item
         activeItems.remove(item);
-        if (cutShort) {
+        if (cutShort && !item.hasEnded()) {
             LOG.info("a handler was interrupted by the shutdown; its attempt does not count item={}", item, failure);
             release(item);
         } else {

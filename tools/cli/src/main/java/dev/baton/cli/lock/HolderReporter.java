@@ -1,6 +1,7 @@
 package dev.baton.cli.lock;
 
 import dev.baton.cli.BatonCommand;
+import dev.baton.cli.output.Printer;
 import dev.baton.client.BatonClient;
 import dev.baton.client.error.BatonException;
 import dev.baton.recipes.lock.LockParticipant;
@@ -76,7 +77,7 @@ final class HolderReporter {
                         + session + ")")
                 .orElse(session);
         baton.printNote("Waiting for " + path + ": held by " + name + ", which requested it "
-                + LocksCommand.ago(holder.since()) + " ago.");
+                + Printer.age(holder.since()) + " ago.");
         return holder;
     }
 }

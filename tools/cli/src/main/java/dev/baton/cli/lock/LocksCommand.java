@@ -2,6 +2,7 @@ package dev.baton.cli.lock;
 
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.output.Printer;
 import dev.baton.cli.output.Table;
 import dev.baton.client.BatonClient;
 import dev.baton.data.Stat;
@@ -9,7 +10,6 @@ import dev.baton.recipes.lock.LockInspector;
 import dev.baton.recipes.lock.LockInspector.LockStatus;
 import dev.baton.recipes.lock.LockOwner;
 import dev.baton.recipes.lock.LockParticipant;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -124,12 +124,12 @@ public final class LocksCommand implements Callable<Integer> {
                         "HELD FOR",
                         "heldSince",
                         held -> held.heldSince(Instant::toString),
-                        held -> Objects.requireNonNullElse(held.heldSince(LocksCommand::ago), "unknown"))
+                        held -> Objects.requireNonNullElse(held.heldSince(Printer::age), "unknown"))
                 .column(
                         "QUEUED SINCE",
                         "since",
                         held -> held.holder().since().toString(),
-                        held -> ago(held.holder().since()) + " ago")
+                        held -> Printer.age(held.holder().since()) + " ago")
                 .column("WAITERS", "waiters", held -> held.lock().waiters().size())
                 .column(
                         "SESSION",
@@ -139,13 +139,5 @@ public final class LocksCommand implements Callable<Integer> {
                 .field("instance", held -> held.owner(LockOwner::instance))
                 .field("fencingToken", held -> held.holder().fencingToken())
                 .field("znode", held -> held.holder().participantPath());
-    }
-
-    static String ago(Instant since) {
-        long seconds = Math.max(0, Duration.between(since, Instant.now()).toSeconds());
-        if (seconds < 120) {
-            return seconds + " s";
-        }
-        return seconds < 7200 ? seconds / 60 + " min" : seconds / 3600 + " h";
     }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.output.Printer;
 import dev.baton.cli.output.Table;
 import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
@@ -13,7 +14,6 @@ import dev.baton.recipes.node.MalformedValueException;
 import dev.baton.recipes.queue.DeadLetter;
 import dev.baton.recipes.queue.QueueStatus;
 import dev.baton.recipes.queue.WorkQueue;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -181,7 +181,7 @@ public final class QueuesCommand implements Callable<Integer> {
                         "OLDEST",
                         "oldest",
                         status -> status.oldest().map(Instant::toString).orElse(null),
-                        status -> status.oldest().map(QueuesCommand::age).orElse("-"))
+                        status -> status.oldest().map(Printer::age).orElse("-"))
                 .column("DEAD", "deadLetters", QueueStatus::deadLetters);
     }
 
@@ -189,7 +189,11 @@ public final class QueuesCommand implements Callable<Integer> {
         return new Table<DeadLetter<String>>()
                 .column("ID", "id", DeadLetter::id)
                 .column("ATTEMPTS", "attempts", DeadLetter::attempts)
-                .column("AGE", "failedAt", letter -> letter.failedAt().toString(), letter -> age(letter.failedAt()))
+                .column(
+                        "AGE",
+                        "failedAt",
+                        letter -> letter.failedAt().toString(),
+                        letter -> Printer.age(letter.failedAt()))
                 .column("VALUE", "value", QueuesCommand::valueOf, letter -> cell(valueOf(letter)))
                 .column("LAST ERROR", "lastError", DeadLetter::lastError, letter -> cell(letter.lastError()));
     }
@@ -204,13 +208,5 @@ public final class QueuesCommand implements Callable<Integer> {
 
     private static String cell(String text) {
         return text.length() > CELL_CHARS_MAX ? text.substring(0, CELL_CHARS_MAX) + "..." : text;
-    }
-
-    private static String age(Instant since) {
-        long seconds = Math.max(0, Duration.between(since, Instant.now()).toSeconds());
-        if (seconds < 120) {
-            return seconds + " s";
-        }
-        return seconds < 7200 ? seconds / 60 + " min" : seconds / 3600 + " h";
     }
 }
