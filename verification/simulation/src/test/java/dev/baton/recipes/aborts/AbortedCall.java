@@ -7,6 +7,7 @@ import dev.baton.client.ClientOptions;
 import dev.baton.client.RequestListener;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.error.NoNodeException;
+import dev.baton.client.session.Receipts;
 import dev.baton.recipes.internal.node.NodeCleaner;
 import dev.baton.simulation.hosted.TestHost;
 import dev.baton.testing.FaultProxy;
@@ -361,7 +362,10 @@ public final class AbortedCall implements RequestListener {
         pass(SETTLE.multipliedBy(2));
         assertThat(requests).as("requests after the call was aborted").isZero();
         assertThat(session.sessionId()).as("session").isEqualTo(sessionId);
-        assertThat(session.getEphemerals("/")).as("ephemeral znodes").isEmpty();
+        // Receipts belong to the session and not to a call: they are reused, and never deleted.
+        assertThat(session.getEphemerals("/"))
+                .as("ephemeral znodes")
+                .allMatch(node -> node.startsWith(Receipts.PARENT + "/"));
         assertThat(TestHost.watchedPaths(sessionId)).as("watches").isEmpty();
     }
 
