@@ -31,7 +31,7 @@ class JobMetricsTest {
     }
 
     private static JobRun run(int startedAgo, Instant ended, JobOutcome outcome) {
-        return new JobRun(ago(startedAgo), ago(startedAgo), ended, outcome, "other", 1, "", false);
+        return new JobRun(ago(startedAgo), ago(startedAgo), ended, outcome, "other", 1, "", false, 1);
     }
 
     private static Optional<JobStatus> status(Optional<Instant> dueSince, Optional<JobRun> success, JobRun... runs) {
@@ -42,6 +42,7 @@ class JobMetricsTest {
                 false,
                 Optional.of(ago(900)),
                 dueSince,
+                Optional.empty(),
                 dueSince,
                 success,
                 List.of(runs)));

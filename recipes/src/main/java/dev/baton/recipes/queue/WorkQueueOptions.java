@@ -1,8 +1,7 @@
 package dev.baton.recipes.queue;
 
 import dev.baton.client.internal.Arguments;
-import dev.baton.client.internal.Durations;
-import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.recipes.internal.node.RetryBackoff;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -34,8 +33,7 @@ public final class WorkQueueOptions<T> {
         private @Nullable String claimPath;
         private int maxItems = SimpleQueue.ITEMS_MAX_DEFAULT;
         private int maxAttempts = 10;
-        private Duration initialBackoff = Duration.ofSeconds(1);
-        private Duration maxBackoff = Duration.ofMinutes(1);
+        private RetryBackoff backoff = RetryBackoff.DEFAULT;
         private int maxDeadLetters = 1_000;
         private Supplier<? extends @Nullable String> traceContext = () -> "";
         private LongSupplier clockMillis = () -> System.currentTimeMillis();
@@ -54,8 +52,7 @@ public final class WorkQueueOptions<T> {
         copy.claimPath = values.claimPath;
         copy.maxItems = values.maxItems;
         copy.maxAttempts = values.maxAttempts;
-        copy.initialBackoff = values.initialBackoff;
-        copy.maxBackoff = values.maxBackoff;
+        copy.backoff = values.backoff;
         copy.maxDeadLetters = values.maxDeadLetters;
         copy.traceContext = values.traceContext;
         copy.clockMillis = values.clockMillis;
@@ -111,15 +108,7 @@ public final class WorkQueueOptions<T> {
      * @param max the maximum delay
      */
     public WorkQueueOptions<T> withBackoff(Duration initial, Duration max) {
-        Arguments.notNegative("the initial backoff", initial);
-        if (Arguments.notNegative("the maximum backoff", max).compareTo(initial) < 0) {
-            throw new IllegalArgumentException("the maximum backoff is " + Durations.format(max)
-                    + "; it must be at least the initial backoff of " + Durations.format(initial));
-        }
-        return with(v -> {
-            v.initialBackoff = initial;
-            v.maxBackoff = max;
-        });
+        return with(v -> v.backoff = new RetryBackoff(initial, max));
     }
 
     /**
@@ -150,9 +139,7 @@ public final class WorkQueueOptions<T> {
 
     /** Returns the backoff after the given number of failures, starting at 1. */
     Duration backoff(int failures) {
-        long initial = RecipeContext.nanos(values.initialBackoff);
-        int doublings = Math.max(0, Math.min(failures - 1, Long.numberOfLeadingZeros(initial) - 1));
-        return Duration.ofNanos(Math.min(initial << doublings, RecipeContext.nanos(values.maxBackoff)));
+        return values.backoff.after(failures);
     }
 
     int maxDeadLetters() {
@@ -199,7 +186,7 @@ public final class WorkQueueOptions<T> {
     public String toString() {
         return "WorkQueueOptions[" + values.order + ", claimPath=" + values.claimPath + ", maxItems="
                 + values.maxItems + ", maxAttempts=" + values.maxAttempts + ", backoff="
-                + Durations.format(values.initialBackoff) + ".." + Durations.format(values.maxBackoff)
+                + values.backoff
                 + ", maxDeadLetters=" + values.maxDeadLetters + "]";
     }
 }

@@ -11,10 +11,10 @@ import java.util.Objects;
  * jobs. It is thread-safe and does not need to be closed.
  *
  * <ul>
- *   <li><b>Guarantee:</b> a job runs at most once for each scheduled time. The transaction that records the start of a
- *       run also checks the job's lock. Runs of a job do not overlap as long as the lock is held, and each has a larger
+ *   <li><b>Guarantee:</b> a job runs at most once for each scheduled time, or up to its
+ *       {@linkplain JobSpec#withMaxAttempts maximum number of attempts}. The transaction that records the start of a run also checks the job's lock. Runs of a job do not overlap as long as the lock is held, and each has a larger
  *       fencing token than all previous runs.
- *   <li><b>Operators</b> can trigger, pause and resume a job for all instances with {@link ScheduledJob} and
+ *   <li><b>Operators</b> can trigger, cancel, pause and resume a job for all instances with {@link ScheduledJob} and
  *       {@link JobInspector}.
  *   <li><b>If the schedule changes</b>, the schedule of the most recently started instance takes effect, beginning with
  *       its first occurrence after the change. Instances with a different schedule start no scheduled runs while one
@@ -28,7 +28,9 @@ import java.util.Objects;
  *   <li><b>If the session expires, or another client deletes the lock's znode during a run</b>, the scheduler
  *       interrupts the task. On session expiry, it does so before another instance can run the job,
  *       {@linkplain dev.baton.recipes.DistributedLease except behind an observer master}. That instance records the run
- *       as {@link JobOutcome#ABANDONED} and does not retry it.
+ *       as {@link JobOutcome#ABANDONED}, which counts as a failed attempt.
+ *   <li><b>If a run hangs</b>, it stops the job on all instances until its {@linkplain JobSpec#withTimeout timeout}
+ *       expires or it is cancelled.
  *   <li><b>If the connection is lost</b>, a run continues as long as this instance can prove that it holds the lock. No
  *       new run starts.
  *   <li><b>If the outcome of a request is unknown</b>, the scheduler reads the job's state to find out.

@@ -7,28 +7,30 @@ import dev.baton.recipes.lock.LockContext;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 
 /** The current run of a job, as passed to its {@link JobTask}. Thread-safe, but only valid until the task returns. */
 public final class JobContext implements FencedLease {
-    private final JobRun run;
+    private final JobAttempt attempt;
     private final LockContext lock;
-    private final BooleanSupplier stopped;
 
-    JobContext(JobRun run, LockContext lock, BooleanSupplier stopped) {
-        this.run = run;
+    JobContext(JobAttempt attempt, LockContext lock) {
+        this.attempt = attempt;
         this.lock = lock;
-        this.stopped = stopped;
     }
 
-    /** Returns the scheduled time of this run, or its start time if it is a manual run. */
+    /** Returns the scheduled time of this run, or the start time of a manual run. It is the same for all attempts. */
     public Instant due() {
-        return run.due();
+        return attempt.run.due();
+    }
+
+    /** Returns the number of this attempt, starting at 1; see {@link JobSpec#withMaxAttempts}. */
+    public int attempt() {
+        return attempt.run.attempt();
     }
 
     /** Returns whether {@link ScheduledJob#runNow()} requested this run. */
     public boolean isManual() {
-        return run.manual();
+        return attempt.run.manual();
     }
 
     /** Returns the fencing token, which is larger than those of all earlier runs of the job. */
@@ -47,7 +49,7 @@ public final class JobContext implements FencedLease {
      */
     @Override
     public boolean isHeld() {
-        return lock.isHeld();
+        return !attempt.ended.isDone() && lock.isHeld();
     }
 
     /**
@@ -57,21 +59,26 @@ public final class JobContext implements FencedLease {
      */
     @Override
     public void requireHeld() {
+        attempt.requireNotEnded();
         lock.requireHeld();
     }
 
-    /** Returns how long no other instance can run the job, even if this one were to lose its connection now. */
+    /**
+     * Returns how long no other instance can run the job, even if this one were to lose its connection now. A timeout or
+     * a cancellation can end the lease earlier.
+     */
     @Override
     public Duration remainingLease() {
-        return lock.remainingLease();
+        return attempt.ended.isDone() ? Duration.ZERO : lock.remainingLease();
     }
 
     /**
-     * Returns whether the task must stop, either because the lock may be lost or because the job was closed and its
-     * shutdown timeout has expired. The scheduler also interrupts the task's thread.
+     * Returns whether the task must stop, because the lock may be lost, the run has timed out or was cancelled, or the
+     * job was closed and its shutdown timeout has expired. The scheduler also interrupts the task's thread. The attempt
+     * then fails, even if the task returns normally.
      */
     public boolean isCancelled() {
-        return lock.isCancelled() || stopped.getAsBoolean();
+        return lock.isCancelled() || attempt.isStopped();
     }
 
     /**

@@ -10,6 +10,7 @@ import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import dev.baton.recipes.node.MalformedValueException;
 import dev.baton.recipes.scheduler.JobState.Mode;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -43,8 +44,16 @@ final class JobControl {
     }
 
     CompletableFuture<JobStatus> statusAsync() {
+        return readAsync("status", Function.identity());
+    }
+
+    CompletableFuture<List<JobRun>> historyAsync() {
+        return readAsync("history", JobStatus::history);
+    }
+
+    private <T> CompletableFuture<T> readAsync(String verb, Function<JobStatus, T> answer) {
         return context.call(() -> NodeWatch.readEvenIfReadOnlyAsync(client, node)
-                .thenApply(snapshot -> stateOf("status", snapshot).toStatus(path)));
+                .thenApply(snapshot -> answer.apply(stateOf(verb, snapshot).toStatus(path))));
     }
 
     CompletableFuture<JobStatus> pauseAsync() {
@@ -56,22 +65,32 @@ final class JobControl {
     }
 
     private CompletableFuture<JobStatus> changeMode(String verb, UnaryOperator<JobState> change) {
-        return update(verb, change, result -> stateOf(verb, result.after()).toStatus(path));
+        return context.call(view -> update(
+                view, verb, change, result -> stateOf(verb, result.after()).toStatus(path)));
     }
 
     CompletableFuture<Boolean> runNowAsync() {
-        return update("runNow", JobState::requested, NodeUpdate.Result::written);
+        return context.call(view -> update(view, "runNow", JobState::requested, NodeUpdate.Result::written));
+    }
+
+    CompletableFuture<Boolean> cancelAsync() {
+        // Choose the run before the update, which starts over after a conflict and could then find a later run.
+        return context.call(view -> Futures.composed(NodeWatch.readConfirmedAsync(view, node, true), snapshot -> {
+            JobRun run = stateOf("cancel", snapshot).unfinished();
+            return run == null
+                    ? CompletableFuture.completedFuture(false)
+                    : update(view, "cancel", state -> state.cancelled(run), NodeUpdate.Result::written);
+        }));
     }
 
     private <T> CompletableFuture<T> update(
-            String verb, UnaryOperator<JobState> change, Function<NodeUpdate.Result, T> answer) {
+            BatonClient view, String verb, UnaryOperator<JobState> change, Function<NodeUpdate.Result, T> answer) {
         NodeUpdate.Change ifDifferent = present -> {
             JobState before = stateOf(verb, present);
             JobState after = change.apply(before);
             return after.equals(before) ? null : JobJson.write(after);
         };
-        return context.call(view ->
-                Futures.mapped(NodeUpdate.runAsync(view, verb, node, ifDifferent, client.operationTimeout()), answer));
+        return Futures.mapped(NodeUpdate.runAsync(view, verb, node, ifDifferent, client.operationTimeout()), answer);
     }
 
     private JobState stateOf(String verb, NodeSnapshot snapshot) {

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists, triggers, pauses and resumes scheduled jobs from a process that does not run them, such as an operator's tool.
+ * Lists, triggers, cancels, pauses and resumes scheduled jobs from a process that does not run them, such as an operator's tool.
  * A job's path is the path of its {@link DistributedScheduler} followed by its name, for example
  * {@code /jobs/nightly-report}. This class is thread-safe and does not need to be closed.
  *
@@ -108,6 +108,21 @@ public final class JobInspector {
     @CheckReturnValue
     public CompletableFuture<Boolean> runNowAsync(String path) {
         return control(path).runNowAsync();
+    }
+
+    /**
+     * Cancels a job's current run. See {@link ScheduledJob#cancel()}.
+     *
+     * @return false if there is no such run, or if it has already been cancelled
+     */
+    public boolean cancel(String path) {
+        return context.awaitWrite("cancel", path, () -> cancelAsync(path));
+    }
+
+    /** Asynchronous version of {@link #cancel}. */
+    @CheckReturnValue
+    public CompletableFuture<Boolean> cancelAsync(String path) {
+        return control(path).cancelAsync();
     }
 
     /** Pauses a job's scheduled runs and returns its status. See {@link ScheduledJob#pause()}. */

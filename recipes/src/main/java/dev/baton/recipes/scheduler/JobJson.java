@@ -21,6 +21,8 @@ final class JobJson {
             out.writeNumberField("cursor", state.cursorMillis());
             out.writeStringField("mode", state.control().mode().name());
             out.writeBooleanField("runRequested", state.control().runRequested());
+            out.writeBooleanField("cancelRequested", state.control().cancelRequested());
+            out.writeNumberField("retry", state.control().retryMillis());
             out.writeStringField("schedule", state.plan().schedule());
             out.writeNumberField("next", state.plan().nextMillis());
             out.writeNumberField("created", state.progress().createdMillis());
@@ -52,6 +54,7 @@ final class JobJson {
         out.writeStringField("instance", run.instance());
         out.writeNumberField("token", run.fencingToken());
         out.writeBooleanField("manual", run.manual());
+        out.writeNumberField("attempt", run.attempt());
         out.writeStringField(
                 "message", message.length() <= MESSAGE_CHARS_MAX ? message : message.substring(0, MESSAGE_CHARS_MAX));
         out.writeEndObject();
@@ -66,6 +69,8 @@ final class JobJson {
         Long cursor = null;
         JobState.Mode mode = JobState.Mode.ACTIVE;
         boolean runRequested = false;
+        boolean cancelRequested = false;
+        long retry = 0;
         String schedule = "";
         long next = 0;
         long created = 0;
@@ -83,6 +88,8 @@ final class JobJson {
                     case "cursor" -> cursor = in.getLongValue();
                     case "mode" -> mode = constantOf(JobState.Mode.class, in);
                     case "runRequested" -> runRequested = in.getValueAsBoolean();
+                    case "cancelRequested" -> cancelRequested = in.getValueAsBoolean();
+                    case "retry" -> retry = in.getValueAsLong();
                     case "schedule" -> schedule = in.getValueAsString("");
                     case "next" -> next = in.getValueAsLong();
                     case "created" -> created = in.getValueAsLong();
@@ -108,7 +115,7 @@ final class JobJson {
                 cursor,
                 running,
                 history,
-                new JobState.Control(mode, runRequested),
+                new JobState.Control(mode, runRequested, cancelRequested, history.isEmpty() ? 0 : retry),
                 new JobState.Plan(schedule, next),
                 new JobState.Progress(created, lastSuccess, unmet));
     }
@@ -122,6 +129,7 @@ final class JobJson {
         String instance = "";
         String message = "";
         boolean manual = false;
+        int attempt = 1;
         for (@Nullable String member = in.nextFieldName(); member != null; member = in.nextFieldName()) {
             in.nextToken();
             switch (member) {
@@ -131,12 +139,13 @@ final class JobJson {
                 case "token" -> token = in.getValueAsLong();
                 case "outcome" -> outcome = constantOf(JobOutcome.class, in);
                 case "manual" -> manual = in.getValueAsBoolean();
+                case "attempt" -> attempt = in.getValueAsInt();
                 case "instance" -> instance = in.getValueAsString("");
                 case "message" -> message = in.getValueAsString("");
                 default -> in.skipChildren();
             }
         }
-        return new JobRun(due, started, ended, outcome, instance, token, message, manual);
+        return new JobRun(due, started, ended, outcome, instance, token, message, manual, attempt);
     }
 
     private static <E extends Enum<E>> E constantOf(Class<E> type, JsonParser in) throws IOException {

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A manual run takes the same path as a scheduled one, and takes priority. It does not advance the cursor.
  *
+ * <p>The write that records a failed or abandoned attempt also stores the time of the retry, so any instance can start
+ * it. A retry takes the same path too, but has the lowest priority.
+ *
  * <p>The state names the schedule in effect, and only instances with that schedule start scheduled runs. An instance
  * installs its own schedule once when it joins, and again whenever no live instance has the one in effect. The state
  * machine does no I/O and handles one event at a time.
@@ -53,7 +56,7 @@ final class JobMachine {
          */
         void write(JobState state);
 
-        /** Runs the task. The driver calls {@link JobMachine#ran} when it finishes. */
+        /** Runs the task. The driver calls {@link JobMachine#ran} when it has returned or has been given up on. */
         void runTask(JobRun run);
 
         /** Releases the lock. */
@@ -323,7 +326,9 @@ final class JobMachine {
      * server's time, so that the decision does not rest on the local clock alone.
      */
     private void plan(@Nullable JobState state, long nowMillis) {
-        long idle = state == null || needsAttention(state, nowMillis) ? 0 : idleMillis(state, nowMillis);
+        long idle = state == null || needsAttention(state, nowMillis)
+                ? 0
+                : Math.min(idleMillis(state, nowMillis), millisUntilRetry(state, nowMillis));
         if (idle > 0) {
             waitIdle(idle);
         } else {
@@ -350,6 +355,37 @@ final class JobMachine {
         return hasOwnSchedule(state) ? Math.min(READ_INTERVAL_MILLIS, nextTime(state) - nowMillis) : STANDBY_MILLIS;
     }
 
+    /** Returns how long until this instance must start a retry, or {@link Long#MAX_VALUE} if it must not start one. */
+    private long millisUntilRetry(JobState state, long nowMillis) {
+        long retry = state.control().retryMillis();
+        boolean allowed = retry != 0
+                && hasOwnSchedule(state)
+                && (isScheduling(state) || state.history().get(0).manual())
+                && !isRetryTooLate(state, nowMillis);
+        return allowed ? retry - nowMillis : Long.MAX_VALUE;
+    }
+
+    /** Returns whether the next run is due before the pending retry can start. */
+    private boolean isRetryTooLate(JobState state, long nowMillis) {
+        JobRun failed = state.history().get(0);
+        if (failed.manual() && !isScheduling(state)) {
+            return false; // no scheduled run would take its place
+        }
+        // Count from the failed run rather than from the cursor, which a resume or a new schedule moves forward.
+        long next = spec.nextAfter((spec.hasFixedDelay() ? failed.ended() : failed.due()).toEpochMilli());
+        return next <= Math.max(nowMillis, state.control().retryMillis());
+    }
+
+    /** Records the end of an attempt, and plans the next one if the run has any left. */
+    private void end(Phase next, JobState state, JobRun run, long nowMillis) {
+        boolean retries = run.outcome() != JobOutcome.DONE
+                && run.attempt() < spec.maxAttempts()
+                && !state.control().cancelRequested();
+        long retry =
+                run.ended().toEpochMilli() + spec.backoff().after(run.attempt()).toMillis();
+        write(next, state.ended(run).withRetry(retries ? retry : 0), nowMillis);
+    }
+
     private void review(JobState state, long nowMillis) {
         JobRun running = state.running();
         JobRun done = ended;
@@ -358,7 +394,7 @@ final class JobMachine {
                 && running.fencingToken() == done.fencingToken()
                 && running.due().equals(done.due())) {
             // Our run has finished but is still recorded as running. Record its outcome.
-            write(Phase.ENDING, state.ended(done), nowMillis);
+            end(Phase.ENDING, state, done, nowMillis);
             return;
         }
         ended = null;
@@ -371,14 +407,15 @@ final class JobMachine {
             run(running); // our write that recorded the start succeeded after all
         } else if (running != null) {
             // We hold the lock, so the instance that started this run has lost it.
-            write(Phase.SKIPPING, state.ended(ended(running, JobOutcome.ABANDONED, nowMillis, "")), nowMillis);
+            String why = running.instance() + " crashed or lost the job's lock";
+            end(Phase.SKIPPING, state, running.endedAt(nowMillis, JobOutcome.ABANDONED, why), nowMillis);
         } else if (stopping) {
             unlock();
             finish();
         } else if (mustRestartSchedule(state)) {
             restartSchedule(state, nowMillis);
         } else if (state.control().runRequested()) {
-            begin(state, nowMillis, nowMillis, /* manual= */ true);
+            begin(state, newRun(nowMillis, /* manual= */ true, 1, nowMillis));
         } else if (isScheduling(state) && hasOwnSchedule(state) && mustRewind(state, nowMillis)) {
             rewind(state, nowMillis);
         } else {
@@ -401,7 +438,7 @@ final class JobMachine {
         if (spec.hasFixedDelay() && !history.isEmpty()) {
             // A fixed delay counts from the end of the last run, so reset that end time to now as well.
             JobRun last = history.get(0);
-            history.set(0, ended(last, last.outcome(), nowMillis, last.message()));
+            history.set(0, last.endedAt(nowMillis, last.outcome(), last.message()));
         }
         commands.rewinding(Instant.ofEpochMilli(lastTime(state)), Instant.ofEpochMilli(nowMillis));
         write(Phase.SKIPPING, state.withCursor(nowMillis).withHistory(history), nowMillis);
@@ -409,41 +446,42 @@ final class JobMachine {
 
     private void runIfDue(JobState state, long nowMillis) {
         long idle = idleMillis(state, nowMillis);
-        if (idle > 0) {
+        long untilRetry = millisUntilRetry(state, nowMillis);
+        if (idle <= 0) {
+            // Derive the due time from the idle time. Calling the schedule function again could fail and yield a time
+            // that is not due.
+            runOnSchedule(state, nowMillis + idle, nowMillis);
+        } else if (untilRetry <= 0) {
+            JobRun failed = state.history().get(0);
+            begin(state, newRun(failed.due().toEpochMilli(), failed.manual(), failed.attempt() + 1, nowMillis));
+        } else {
             unlock();
-            waitIdle(idle);
-            return;
+            waitIdle(Math.min(idle, untilRetry));
         }
-        // Derive the due time from the idle time that was just computed. Calling the schedule function again could fail
-        // and yield a time that is not due.
-        long next = nowMillis + idle;
+    }
+
+    private void runOnSchedule(JobState state, long next, long nowMillis) {
         long latest = spec.misfire() == MisfirePolicy.RUN_ALL || spec.hasFixedDelay()
                 ? next
                 : latestTimeUpTo(next, nowMillis);
         JobState handled = state.handled(next, latest);
+        JobRun run = newRun(latest, /* manual= */ false, 1, nowMillis);
         if (spec.misfire() == MisfirePolicy.SKIP && nowMillis - latest > lateMillis) {
-            Instant now = Instant.ofEpochMilli(nowMillis);
-            JobRun missed = new JobRun(
-                    Instant.ofEpochMilli(latest),
-                    now,
-                    now,
-                    JobOutcome.MISSED,
-                    instance,
-                    token,
-                    "",
-                    /* manual= */ false);
-            write(Phase.SKIPPING, handled.ended(missed), nowMillis);
+            write(Phase.SKIPPING, handled.ended(run.endedAt(nowMillis, JobOutcome.MISSED, "")), nowMillis);
         } else {
-            begin(handled, latest, nowMillis, /* manual= */ false);
+            begin(handled, run);
         }
     }
 
-    private void begin(JobState state, long dueMillis, long nowMillis, boolean manual) {
+    private JobRun newRun(long dueMillis, boolean manual, int attempt, long nowMillis) {
         Instant due = Instant.ofEpochMilli(dueMillis);
         Instant now = Instant.ofEpochMilli(nowMillis);
-        JobRun run = new JobRun(due, now, Instant.EPOCH, JobOutcome.RUNNING, instance, token, "", manual);
+        return new JobRun(due, now, Instant.EPOCH, JobOutcome.RUNNING, instance, token, "", manual, attempt);
+    }
+
+    private void begin(JobState state, JobRun run) {
         currentRun = run;
-        write(Phase.BEGINNING, state.started(run), nowMillis);
+        write(Phase.BEGINNING, state.started(run), run.started().toEpochMilli());
     }
 
     /**
@@ -549,7 +587,7 @@ final class JobMachine {
             retryAfterFailure(); // the lock was lost during the run; its next holder records that
             return;
         }
-        ended = ended(run, outcome, nowMillis + offsetMillis, message);
+        ended = run.endedAt(nowMillis + offsetMillis, outcome, message);
         read(Phase.REVIEWING);
     }
 
@@ -594,17 +632,14 @@ final class JobMachine {
         // yields, because a mismatch is the only sign that a schedule function has changed.
         writesNextTime = hasOwnSchedule(state) && (verified || state.plan().nextMillis() == 0);
         JobState planned = writesNextTime ? withNextTime(state) : state;
+        if (state.control().retryMillis() != 0 && hasOwnSchedule(state) && isRetryTooLate(state, nowMillis)) {
+            planned = planned.withRetry(0); // do not announce a retry that will never start
+        }
         commands.write(planned.createdBy(nowMillis));
     }
 
     private JobState withNextTime(JobState state) {
         return state.withPlan(spec.schedule(), state.control().mode() == Mode.STARTING ? 0 : nextTime(state));
-    }
-
-    private static JobRun ended(JobRun run, JobOutcome outcome, long nowMillis, String message) {
-        Instant now = Instant.ofEpochMilli(nowMillis);
-        return new JobRun(
-                run.due(), run.started(), now, outcome, run.instance(), run.fencingToken(), message, run.manual());
     }
 
     private void pause() {

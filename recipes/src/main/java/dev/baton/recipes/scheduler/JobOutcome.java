@@ -4,9 +4,9 @@ package dev.baton.recipes.scheduler;
 public enum JobOutcome {
     /** The run is still in progress, as far as the ensemble knows. */
     RUNNING,
-    /** The task returned normally. */
+    /** The task returned normally, without having been told to stop. */
     DONE,
-    /** The task threw an exception. */
+    /** The task threw an exception, timed out, was cancelled, or was interrupted by a shutdown. */
     FAILED,
     /** The instance crashed or lost the job's lock during the run. Some or all of the work may have been done. */
     ABANDONED,

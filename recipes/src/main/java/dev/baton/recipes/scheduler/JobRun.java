@@ -3,16 +3,17 @@ package dev.baton.recipes.scheduler;
 import java.time.Instant;
 
 /**
- * One run in a job's history.
+ * One attempt at a run, as recorded in a job's history.
  *
- * @param due the scheduled time; for a manual run, its start time
+ * @param due the scheduled time; for a manual run, the start time of its first attempt
  * @param started the start time, by the clock that the instance used
  * @param ended the end time, by the clock that the instance used; the epoch while the job is running
  * @param outcome the outcome
  * @param instance the instance that ran the job
  * @param fencingToken the fencing token, which is larger than those of all earlier runs
- * @param message the error if the run failed; otherwise empty
+ * @param message why the attempt failed or was abandoned; otherwise empty
  * @param manual whether the run was requested with {@link ScheduledJob#runNow()}
+ * @param attempt the number of the attempt for this due time, starting at 1
  */
 public record JobRun(
         Instant due,
@@ -22,4 +23,12 @@ public record JobRun(
         String instance,
         long fencingToken,
         String message,
-        boolean manual) {}
+        boolean manual,
+        int attempt) {
+
+    /** Returns a copy that has ended at the given time. */
+    JobRun endedAt(long millis, JobOutcome how, String why) {
+        return new JobRun(
+                due, started, Instant.ofEpochMilli(millis), how, instance, fencingToken, why, manual, attempt);
+    }
+}

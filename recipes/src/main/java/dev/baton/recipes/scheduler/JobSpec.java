@@ -2,17 +2,19 @@ package dev.baton.recipes.scheduler;
 
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.Durations;
+import dev.baton.recipes.internal.node.RetryBackoff;
 import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A job's name and schedule. Immutable: each {@code with} method returns a modified copy.
+ * A job's name, schedule, attempts and timeout. Immutable: each {@code with} method returns a modified copy.
  *
  * <p>If instances have different schedules, as during a rolling deployment, only the schedule of the most recently
  * started instance is in effect. A changed schedule begins with its first occurrence after the change.
@@ -21,8 +23,7 @@ public final class JobSpec {
 
     private final String name;
     private final Schedule schedule;
-    private final MisfirePolicy misfire;
-    private final Duration initialDelay;
+    private final Options options;
 
     /**
      * The schedule of a job.
@@ -33,15 +34,36 @@ public final class JobSpec {
      */
     private record Schedule(LongUnaryOperator times, boolean afterEnd, String text) {}
 
-    private JobSpec(String name, Schedule schedule, MisfirePolicy misfire, Duration initialDelay) {
+    /** Holds the option values. Must not be modified after being passed to the constructor. */
+    private static final class Options {
+        private MisfirePolicy misfire = MisfirePolicy.RUN_ONCE;
+        private Duration initialDelay = Duration.ZERO;
+        private int maxAttempts = 1;
+        private RetryBackoff backoff = RetryBackoff.DEFAULT;
+        private @Nullable Duration timeout;
+        private Duration gracePeriod = Duration.ofSeconds(10);
+    }
+
+    private JobSpec(String name, Schedule schedule, Options options) {
         this.name = Arguments.name("job name", name);
         this.schedule = schedule;
-        this.misfire = misfire;
-        this.initialDelay = initialDelay;
+        this.options = options;
     }
 
     private JobSpec(String name, Schedule schedule) {
-        this(name, schedule, MisfirePolicy.RUN_ONCE, Duration.ZERO);
+        this(name, schedule, new Options());
+    }
+
+    private JobSpec with(Consumer<Options> change) {
+        Options copy = new Options();
+        copy.misfire = options.misfire;
+        copy.initialDelay = options.initialDelay;
+        copy.maxAttempts = options.maxAttempts;
+        copy.backoff = options.backoff;
+        copy.timeout = options.timeout;
+        copy.gracePeriod = options.gracePeriod;
+        change.accept(copy);
+        return new JobSpec(name, schedule, copy);
     }
 
     /**
@@ -92,7 +114,7 @@ public final class JobSpec {
     public static JobSpec of(String name, Duration period) {
         long millis = checkedMillis("period", period);
         LongUnaryOperator times = time -> (Math.floorDiv(time, millis) + 1) * millis;
-        return new JobSpec(name, new Schedule(times, false, "every " + period));
+        return new JobSpec(name, new Schedule(times, false, "every " + Durations.format(period)));
     }
 
     /**
@@ -103,7 +125,8 @@ public final class JobSpec {
      */
     public static JobSpec ofFixedDelay(String name, Duration delay) {
         long millis = checkedMillis("delay", delay);
-        return new JobSpec(name, new Schedule(time -> time + millis, true, delay + " after each run"));
+        return new JobSpec(
+                name, new Schedule(time -> time + millis, true, Durations.format(delay) + " after each run"));
     }
 
     private static long checkedMillis(String what, Duration time) {
@@ -114,7 +137,7 @@ public final class JobSpec {
     /** Sets how to handle scheduled times that passed while no instance could run the job. */
     public JobSpec withMisfire(MisfirePolicy newMisfire) {
         Objects.requireNonNull(newMisfire, "misfire");
-        return new JobSpec(name, schedule, newMisfire, initialDelay);
+        return with(copy -> copy.misfire = newMisfire);
     }
 
     /**
@@ -123,7 +146,50 @@ public final class JobSpec {
      */
     public JobSpec withInitialDelay(Duration delay) {
         Arguments.notNegative("initial delay", delay);
-        return new JobSpec(name, schedule, misfire, delay);
+        return with(copy -> copy.initialDelay = delay);
+    }
+
+    /**
+     * Sets how often a run is attempted. The default is 1. An attempt that fails, is interrupted or is
+     * {@linkplain JobOutcome#ABANDONED abandoned} is retried for the same {@linkplain JobContext#due() due time}, on any
+     * instance. An abandoned attempt may have finished its work, so a job with several attempts must be idempotent.
+     *
+     * <p>Retries end when the next run is due or requested, and when the run is {@linkplain ScheduledJob#cancel()
+     * cancelled}. A fixed delay counts from the end of the last attempt, so it must be longer than the backoff.
+     */
+    public JobSpec withMaxAttempts(int newMaxAttempts) {
+        Arguments.atLeast("maxAttempts", newMaxAttempts, 1);
+        return with(copy -> copy.maxAttempts = newMaxAttempts);
+    }
+
+    /**
+     * Sets the exponential backoff between attempts, which doubles with each failure. By default it starts at one second
+     * and is capped at one minute.
+     *
+     * @param initial the delay after the first failure; zero retries immediately
+     * @param max the maximum delay
+     */
+    public JobSpec withBackoff(Duration initial, Duration max) {
+        return with(copy -> copy.backoff = new RetryBackoff(initial, max));
+    }
+
+    /**
+     * Sets how long each attempt may take. By default there is no limit. An attempt that takes longer is interrupted and
+     * recorded as {@link JobOutcome#FAILED}; see also {@link #withGracePeriod}.
+     */
+    public JobSpec withTimeout(Duration newTimeout) {
+        Arguments.positive("timeout", newTimeout);
+        return with(copy -> copy.timeout = newTimeout);
+    }
+
+    /**
+     * Sets how long a task has to return after its timeout or a {@linkplain ScheduledJob#cancel() cancellation}. The
+     * default is ten seconds. It then loses its lease, and the job continues without it. Only a fence keeps such a task
+     * from interfering with later runs.
+     */
+    public JobSpec withGracePeriod(Duration newGracePeriod) {
+        Arguments.notNegative("grace period", newGracePeriod);
+        return with(copy -> copy.gracePeriod = newGracePeriod);
     }
 
     String name() {
@@ -147,16 +213,36 @@ public final class JobSpec {
     }
 
     Duration initialDelay() {
-        return initialDelay;
+        return options.initialDelay;
     }
 
     MisfirePolicy misfire() {
-        return misfire;
+        return options.misfire;
+    }
+
+    int maxAttempts() {
+        return options.maxAttempts;
+    }
+
+    RetryBackoff backoff() {
+        return options.backoff;
+    }
+
+    @Nullable
+    Duration timeout() {
+        return options.timeout;
+    }
+
+    Duration gracePeriod() {
+        return options.gracePeriod;
     }
 
     @Override
     public String toString() {
-        return "JobSpec[" + name + ", " + schedule.text() + ", " + misfire
-                + (initialDelay.isZero() ? "" : ", begins after " + Durations.format(initialDelay)) + "]";
+        Duration timeout = options.timeout;
+        return "JobSpec[" + name + ", " + schedule.text() + ", " + misfire()
+                + (initialDelay().isZero() ? "" : ", begins after " + Durations.format(initialDelay()))
+                + (maxAttempts() == 1 ? "" : ", maxAttempts=" + maxAttempts() + ", backoff=" + backoff())
+                + (timeout == null ? "" : ", timeout=" + Durations.format(timeout)) + "]";
     }
 }

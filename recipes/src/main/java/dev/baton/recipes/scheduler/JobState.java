@@ -24,7 +24,8 @@ record JobState(
         Progress progress) {
 
     /** The initial state of a job, before any instance has started its schedule. */
-    static final JobState NEW = new JobState(0, null, List.of()).withMode(Mode.STARTING);
+    static final JobState NEW = new JobState(
+            0, null, List.of(), new Control(Mode.STARTING, false, false, 0), new Plan("", 0), new Progress(0, null, 0));
 
     private static final int HISTORY_MAX = 50;
 
@@ -41,11 +42,13 @@ record JobState(
     }
 
     /**
-     * The operator controls of a job.
+     * What the instances must do apart from following the schedule. A change wakes all of them.
      *
      * @param runRequested whether a manual run is waiting to start
+     * @param cancelRequested whether the run in progress must stop, and must not be retried
+     * @param retryMillis when the latest run in the history is to be retried, or 0
      */
-    record Control(Mode mode, boolean runRequested) {}
+    record Control(Mode mode, boolean runRequested, boolean cancelRequested, long retryMillis) {}
 
     /**
      * The schedule in effect.
@@ -69,17 +72,6 @@ record JobState(
         history = List.copyOf(history);
     }
 
-    /** Creates the state of an active job from just its last handled time and its runs. */
-    JobState(long cursorMillis, @Nullable JobRun running, List<JobRun> history) {
-        this(
-                cursorMillis,
-                running,
-                history,
-                new Control(Mode.ACTIVE, false),
-                new Plan("", 0),
-                new Progress(0, null, 0));
-    }
-
     JobState withCursor(long millis) {
         return new JobState(millis, running, history, control, plan, progress);
     }
@@ -89,7 +81,11 @@ record JobState(
     }
 
     JobState withMode(Mode mode) {
-        return with(new Control(mode, control.runRequested()));
+        return with(new Control(mode, control.runRequested(), control.cancelRequested(), control.retryMillis()));
+    }
+
+    JobState withRetry(long millis) {
+        return with(new Control(control.mode(), control.runRequested(), control.cancelRequested(), millis));
     }
 
     JobState withPlan(String schedule, long nextMillis) {
@@ -112,7 +108,21 @@ record JobState(
 
     /** Returns a copy that records a request for a manual run. */
     JobState requested() {
-        return with(new Control(control.mode(), true));
+        return with(new Control(control.mode(), true, control.cancelRequested(), control.retryMillis()));
+    }
+
+    /** Returns the run that is in progress or waiting for a retry, or null. */
+    @Nullable
+    JobRun unfinished() {
+        return control.retryMillis() == 0 ? running : history.get(0);
+    }
+
+    /** Returns a copy in which the given run is cancelled, whichever attempt it has reached, unless it is over. */
+    JobState cancelled(JobRun run) {
+        JobRun current = unfinished();
+        return current != null && current.due().equals(run.due()) && current.manual() == run.manual()
+                ? with(new Control(control.mode(), control.runRequested(), running != null, 0))
+                : this;
     }
 
     /** Returns a copy that marks the scheduled times from {@code firstMillis} to {@code lastMillis} as handled. */
@@ -121,16 +131,17 @@ record JobState(
         return withCursor(lastMillis).with(new Progress(progress.createdMillis(), progress.lastSuccess(), unmet));
     }
 
-    /** Returns a copy that records the start of a run. Starting a manual run also clears the pending request. */
+    /** Returns a copy that records the start of an attempt. It replaces any pending retry, and serves any request. */
     JobState started(JobRun run) {
-        Control after = run.manual() ? new Control(control.mode(), false) : control;
+        Control after = new Control(control.mode(), false, false, 0);
         return new JobState(cursorMillis, run, history, after, plan, progress);
     }
 
     /** Returns a copy that records the end of the current run and adds it to the history. */
     JobState ended(JobRun run) {
         Progress after = run.outcome() == JobOutcome.DONE ? new Progress(progress.createdMillis(), run, 0) : progress;
-        return new JobState(cursorMillis, null, prepend(run, history, HISTORY_MAX), control, plan, after);
+        Control idle = new Control(control.mode(), control.runRequested(), false, 0);
+        return new JobState(cursorMillis, null, prepend(run, history, HISTORY_MAX), idle, plan, after);
     }
 
     /** Converts this state to the public {@code JobStatus}. */
@@ -145,6 +156,7 @@ record JobState(
                 control.runRequested(),
                 instant(progress.createdMillis()),
                 instant(next),
+                instant(control.retryMillis()),
                 instant(dueSinceMillis(next)),
                 Optional.ofNullable(progress.lastSuccess()),
                 runs);

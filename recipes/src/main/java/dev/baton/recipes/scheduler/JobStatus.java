@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param created when an instance first scheduled the job; empty until that has been recorded
  * @param nextRun the next scheduled time, which can be in the past if no instance has picked it up yet. Empty if the
  *     job is paused, has no future time, or has been resumed but no instance has noticed yet
+ * @param nextAttempt when the latest run is to be retried; empty unless it has failed and has attempts left
  * @param dueSince the first scheduled time that has not been followed by a successful run. This equals {@code nextRun}
  *     for a healthy job, and is empty for a paused one. If the job was resumed during a run, it is the start of that
  *     run
@@ -28,6 +29,7 @@ public record JobStatus(
         boolean runRequested,
         Optional<Instant> created,
         Optional<Instant> nextRun,
+        Optional<Instant> nextAttempt,
         Optional<Instant> dueSince,
         Optional<JobRun> lastSuccess,
         List<JobRun> history) {
@@ -43,6 +45,13 @@ public record JobStatus(
      */
     public Optional<JobRun> running() {
         return history.stream().findFirst().filter(run -> run.outcome() == JobOutcome.RUNNING);
+    }
+
+    /** Returns the latest entry of the history that has ended, if any. */
+    public Optional<JobRun> lastRun() {
+        return history.stream()
+                .filter(run -> run.outcome() != JobOutcome.RUNNING)
+                .findFirst();
     }
 
     /**

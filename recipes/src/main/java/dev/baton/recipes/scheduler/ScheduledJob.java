@@ -3,19 +3,15 @@ package dev.baton.recipes.scheduler;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.Transaction;
-import dev.baton.client.error.RequestInterruptedException;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.ExponentialBackoff;
 import dev.baton.client.internal.FailureLog;
-import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.client.internal.recipe.RecipeContext.Timer;
-import dev.baton.recipes.LockLostException;
-import dev.baton.recipes.LockState;
 import dev.baton.recipes.internal.node.ClockCheck;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.NodeWatch;
@@ -33,7 +29,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -48,7 +43,7 @@ import org.slf4j.Logger;
 
 /**
  * A job that a {@link DistributedScheduler} runs on this instance until it is closed. {@link #runNow()},
- * {@link #pause()} and {@link #resume()} apply to all instances, and still work after this object is closed.
+ * {@link #cancel()}, {@link #pause()} and {@link #resume()} apply to all instances, and still work after this object is closed.
  * Thread-safe.
  */
 public final class ScheduledJob implements AutoCloseable {
@@ -57,6 +52,9 @@ public final class ScheduledJob implements AutoCloseable {
 
     /** How late a run must be for {@link MisfirePolicy#SKIP} to skip it. */
     private static final Duration MISFIRE_THRESHOLD = Duration.ofMinutes(1);
+
+    /** Limits the threads whose tasks have lost their lease but not returned, because nothing can stop them. */
+    private static final int HUNG_TASKS_MAX = 10;
 
     private final RecipeContext context;
     private final BatonClient client;
@@ -92,11 +90,14 @@ public final class ScheduledJob implements AutoCloseable {
     private long lastMillis;
     private boolean closing;
 
+    /** The number of tasks that have not returned. */
+    private int tasks;
+
     // volatile because any thread may read it
     private volatile @Nullable JobState observed;
     private volatile boolean readRefused;
-    private volatile @Nullable Thread worker;
-    private volatile boolean cancelled;
+    private volatile @Nullable JobAttempt attempt;
+    private volatile boolean shutdownTimedOut;
 
     ScheduledJob(BatonClient client, String path, String instance, InstantSource clock, JobSpec spec, JobTask task) {
         this.context = RecipeContext.of(client);
@@ -190,13 +191,25 @@ public final class ScheduledJob implements AutoCloseable {
             now = null; // the state machine takes care of a missing or malformed state
         }
         observed = now;
-        // Wake the state machine only if the job was paused, resumed, triggered or rescheduled. Otherwise every run
-        // would make all instances try the lock again.
+        abortIfCancelled();
+        // Wake the state machine only if an operator has acted, a retry is pending or the schedule has changed.
+        // Otherwise every run would make all instances try the lock again.
         if (before == null
                 || now == null
                 || !before.control().equals(now.control())
                 || !before.plan().schedule().equals(now.plan().schedule())) {
             machine.changed();
+        }
+    }
+
+    private void abortIfCancelled() {
+        JobState known = observed;
+        JobAttempt current = attempt;
+        if (known != null
+                && current != null
+                && known.control().cancelRequested()
+                && current.run.equals(known.running())) {
+            current.abort("the run was cancelled");
         }
     }
 
@@ -206,8 +219,7 @@ public final class ScheduledJob implements AutoCloseable {
      * first one. {@link #status()} shows the request, the run and its outcome.
      *
      * <p>A manual run holds the same lock as a scheduled one, so scheduled times that pass in the meantime are subject
-     * to the {@link MisfirePolicy}. Like a scheduled run, it is not retried if it fails or is
-     * {@link JobOutcome#ABANDONED}.
+     * to the {@link MisfirePolicy}. It has the same attempts and timeout, and replaces any pending retry.
      *
      * @return false if an earlier request is still pending, in which case one run serves both
      */
@@ -222,7 +234,24 @@ public final class ScheduledJob implements AutoCloseable {
     }
 
     /**
-     * Pauses scheduled runs on all instances until {@link #resume()}. The pause is stored with the job, so it survives
+     * Cancels the run that is in progress on any instance or is waiting for a retry, and returns once that is stored. A
+     * task in progress is treated as if its {@linkplain JobSpec#withTimeout timeout} had expired. The run is not
+     * retried, and later runs are not affected.
+     *
+     * @return false if there is no such run, or if it has already been cancelled
+     */
+    public boolean cancel() {
+        return context.awaitWrite("cancel", path, this::cancelAsync);
+    }
+
+    /** Asynchronous version of {@link #cancel}. */
+    @CheckReturnValue
+    public CompletableFuture<Boolean> cancelAsync() {
+        return control.cancelAsync();
+    }
+
+    /**
+     * Pauses scheduled runs and their retries on all instances until {@link #resume()}. The pause is stored with the job, so it survives
      * restarts and deployments. Manual runs are still possible. Pausing a paused job has no effect.
      *
      * @return the state of the paused job. A run that it shows as {@linkplain JobStatus#running() running} continues; no
@@ -241,7 +270,8 @@ public final class ScheduledJob implements AutoCloseable {
     /**
      * Resumes a paused job. It continues with the first scheduled time after an instance notices the change, or after a
      * run in progress has ended. Earlier times are skipped regardless of the {@link MisfirePolicy}; call
-     * {@link #runNow()} to make up for them. Resuming a job that is not paused has no effect.
+     * {@link #runNow()} to make up for them. A pending retry takes place unless a later scheduled time has passed.
+     * Resuming a job that is not paused has no effect.
      *
      * <p>If that instance's clock or the server's is behind, the job resumes from that clock's time, so the last
      * scheduled times within the pause may still run.
@@ -259,7 +289,8 @@ public final class ScheduledJob implements AutoCloseable {
     }
 
     /**
-     * Reads the job's status, with the same freshness guarantee as {@link #history()}.
+     * Reads the job's status. The result reflects everything that any instance recorded before this call. Apache
+     * ZooKeeper can return a stale status shortly after a leader change.
      *
      * @throws dev.baton.recipes.node.MalformedValueException if another program has overwritten the state
      */
@@ -288,11 +319,7 @@ public final class ScheduledJob implements AutoCloseable {
         return Optional.ofNullable(following ? observed : null).map(known -> known.toStatus(path));
     }
 
-    /**
-     * Returns the job's runs on all instances: the current run, if there is one, followed by the latest 50. The result
-     * reflects everything that any instance recorded before this call. Apache ZooKeeper can return a stale history
-     * shortly after a leader change.
-     */
+    /** Reads the job's runs on all instances: the {@linkplain JobStatus#history() history} of its {@link #status()}. */
     public List<JobRun> history() {
         return context.awaitRead("history", path, this::historyAsync);
     }
@@ -300,24 +327,13 @@ public final class ScheduledJob implements AutoCloseable {
     /** Asynchronous version of {@link #history}. */
     @CheckReturnValue
     public CompletableFuture<List<JobRun>> historyAsync() {
-        return context.call(() -> NodeWatch.readEvenIfReadOnlyAsync(client, state)
-                .thenApply(snapshot -> {
-                    List<JobRun> runs = new ArrayList<>();
-                    JobState known = snapshot.exists() ? parse(snapshot) : null;
-                    if (known != null) {
-                        if (known.running() != null) {
-                            runs.add(known.running());
-                        }
-                        runs.addAll(known.history());
-                    }
-                    return runs;
-                }));
+        return control.historyAsync();
     }
 
     /**
      * Shuts the job down gracefully on this instance: it starts no more runs, and lets the current one finish. When the
-     * timeout expires, it interrupts that run and returns. The instance keeps the job's lock until the task has
-     * actually returned. A run whose start is being recorded counts as the current one; if the timeout expires first,
+     * timeout expires, it interrupts that run, which then counts as failed, and returns. The instance keeps the job's
+     * lock until the task has actually returned, unless the run times out or is cancelled. A run whose start is being recorded counts as the current one; if the timeout expires first,
      * it fails without starting its task.
      *
      * <p>If this method is called from the task or on the client's callback thread, or if the calling thread is
@@ -327,14 +343,15 @@ public final class ScheduledJob implements AutoCloseable {
     public void close(Duration timeout) {
         Arguments.notNegative("timeout", timeout);
         stop(timeout);
-        if (Thread.currentThread().equals(worker) || context.isCallbackThread()) {
+        JobAttempt current = attempt;
+        if ((current != null && current.isCurrentThread()) || context.isCallbackThread()) {
             return;
         }
         boolean interrupted = Thread.interrupted();
         try {
             finished.get(RecipeContext.nanos(timeout), TimeUnit.NANOSECONDS);
         } catch (TimeoutException | ExecutionException e) {
-            cancelRun(); // interrupt the run now; the timer set by stop() might fire only after we return
+            interruptRun(); // interrupt the run now; the timer set by stop() might fire only after we return
         } catch (InterruptedException e) {
             interrupted = true;
         }
@@ -374,9 +391,9 @@ public final class ScheduledJob implements AutoCloseable {
     private void stop(Duration timeout) {
         steps.execute(() -> {
             if (timeout.isZero()) {
-                cancelRun();
+                interruptRun();
             } else {
-                context.onTimeout(finished, timeout, () -> steps.execute(this::cancelRun));
+                context.onTimeout(finished, timeout, () -> steps.execute(this::interruptRun));
             }
             if (closing) {
                 return;
@@ -391,15 +408,13 @@ public final class ScheduledJob implements AutoCloseable {
         });
     }
 
-    private void cancelRun() {
-        boolean first = !cancelled;
-        // Set the flag before reading the worker field. runTask() uses the opposite order, so one of the two always
+    private void interruptRun() {
+        // Set the flag before reading the attempt. runTask() uses the opposite order, so one of the two always
         // interrupts the task.
-        cancelled = true;
-        Thread thread = worker;
-        if (thread != null && first) {
-            LOG.info("interrupting a run because its job was closed path={}", path);
-            thread.interrupt();
+        shutdownTimedOut = true;
+        JobAttempt current = attempt;
+        if (current != null) {
+            current.interruptForClose();
         }
     }
 
@@ -478,6 +493,12 @@ public final class ScheduledJob implements AutoCloseable {
 
         @Override
         public void tryLock() {
+            if (tasks >= HUNG_TASKS_MAX) {
+                failures.warn(tasks + " runs of a job have ignored their interrupt and are still running; this instance"
+                        + " leaves the job to others until one of them returns");
+                steps.execute(machine::busy);
+                return;
+            }
             long requestedMillis = nowMillis();
             mutex.tryAcquireAsync()
                     .whenComplete((taken, error) -> steps.execute(() -> {
@@ -562,29 +583,23 @@ public final class ScheduledJob implements AutoCloseable {
         @Override
         public void runTask(JobRun run) {
             LockHandle held = lock;
-            if (held == null || cancelled) {
-                String why = held == null ? "the lock was lost" : "the job was closed before the task started";
-                steps.execute(() -> machine.ran(JobOutcome.FAILED, why, nowMillis()));
+            if (held == null) {
+                steps.execute(() -> machine.ran(JobOutcome.FAILED, "the lock was lost", nowMillis()));
                 return;
             }
-            LOG.info(
-                    "starting a job path={} due={} token={} manual={}",
-                    path,
-                    run.due().toEpochMilli(),
-                    run.fencingToken(),
-                    run.manual());
-            Thread thread = new Thread(() -> work(run, held), "baton-job-" + spec.name());
-            thread.setDaemon(true);
-            // Publish the thread before starting it, because the task may close its own job.
-            worker = thread;
-            if (!isStarted(thread)) {
-                worker = null;
-                steps.execute(() -> machine.ran(JobOutcome.FAILED, "no thread could be started", nowMillis()));
-                return;
+            JobAttempt started = new JobAttempt(context, path, spec, run, held, task);
+            attempt = started;
+            tasks++;
+            started.returned.thenRun(() -> steps.execute(() -> tasks--));
+            started.ended.thenAccept(failure -> steps.execute(() -> {
+                attempt = null;
+                machine.ran(failure.isEmpty() ? JobOutcome.DONE : JobOutcome.FAILED, failure, nowMillis());
+            }));
+            if (shutdownTimedOut) {
+                started.interruptForClose();
             }
-            if (cancelled) {
-                thread.interrupt();
-            }
+            abortIfCancelled(); // the watch may have reported a cancellation before the reply to our write arrived
+            started.start();
         }
 
         @Override
@@ -618,69 +633,6 @@ public final class ScheduledJob implements AutoCloseable {
             finish();
         } else {
             timer = context.scheduleWhileOpen(time, () -> steps.execute(machine::tick));
-        }
-    }
-
-    /**
-     * Starts a thread, and returns false if that is impossible. The run must then fail, or this instance would hold the
-     * lock without ever running the job.
-     */
-    static boolean isStarted(Thread thread) {
-        try {
-            thread.start();
-            return true;
-        } catch (OutOfMemoryError e) {
-            LOG.warn("cannot start a thread for a job name={}", thread.getName(), e);
-            return false;
-        }
-    }
-
-    private void work(JobRun run, LockHandle held) {
-        JobOutcome outcome = JobOutcome.FAILED;
-        String message = "the task failed with an error";
-        try {
-            if (held.state() == LockState.SUSPENDED) {
-                awaitEndOfSuspension(held);
-            }
-            held.run(context -> {
-                task.run(new JobContext(run, context, () -> cancelled));
-                return true;
-            });
-            outcome = JobOutcome.DONE;
-            message = "";
-        } catch (LockLostException e) {
-            message = String.valueOf(e.getMessage());
-            LOG.warn("a job stopped because it lost its lock path={}", path, e);
-        } catch (InterruptedException | RequestInterruptedException e) {
-            message = "the task was interrupted";
-            if (!cancelled) {
-                LOG.warn("a job failed because its thread was interrupted path={}", path, e);
-            }
-        } catch (Throwable e) {
-            message = e.toString();
-            LOG.warn("a job failed path={}", path, e);
-        } finally {
-            JobOutcome how = outcome;
-            String why = message;
-            steps.execute(() -> {
-                worker = null;
-                machine.ran(how, why, nowMillis());
-            });
-        }
-    }
-
-    /** Waits while the lock is suspended. The run is already recorded, so no instance would make up for it. */
-    private static void awaitEndOfSuspension(LockHandle held) throws InterruptedException {
-        CompletableFuture<LockState> over = new CompletableFuture<>();
-        ListenerRegistration states = held.addListener(state -> {
-            if (state != LockState.SUSPENDED) {
-                over.complete(state);
-            }
-        });
-        try {
-            Futures.await(over);
-        } finally {
-            states.close();
         }
     }
 

@@ -222,7 +222,7 @@ class JobOperationsIT extends RecipeSuite {
         assertThat(Mutex.on(client(kind), job + "/lock").tryAcquire()).isEmpty();
         permits.add(true);
         get(scheduled.closeAsync());
-        assertThat(scheduled.history()).extracting(JobRun::outcome).containsExactly(JobOutcome.DONE);
+        assertThat(scheduled.history()).extracting(JobRun::outcome).containsExactly(JobOutcome.FAILED);
     }
 
     @ParameterizedTest

@@ -23,11 +23,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests schedule changes, pauses and manual runs over several days of virtual time, starting on January 1 at midnight.
+ * Tests schedule changes, pauses, manual runs and retries over several days of virtual time, starting on January 1 at midnight.
  */
 class JobSchedulesTest {
     private static final JobSpec AT_3 = cron("0 3 * * *");
@@ -223,6 +224,120 @@ class JobSchedulesTest {
         assertThat(locked).isFalse();
     }
 
+    private static JobSpec retrying(JobSpec spec, int maxAttempts) {
+        return spec.withMaxAttempts(maxAttempts).withBackoff(Duration.ofHours(1), Duration.ofHours(3));
+    }
+
+    @ParameterizedTest
+    @EnumSource(MisfirePolicy.class)
+    void attemptsAndBackoffSurviveAChangeOfInstance(MisfirePolicy misfire) {
+        outcome = JobOutcome.FAILED;
+        Instance first = new Instance(retrying(AT_3.withMisfire(misfire), 4));
+        runUntil("01T05:00");
+        first.close();
+        assertThat(status().nextAttempt()).contains(time("01T06:00"));
+        new Instance(first.spec);
+        runUntil("02T03:30");
+
+        assertThat(runs)
+                .containsExactly(
+                        "01T03:00",
+                        "01T03:00 #2 at 01T04:00",
+                        "01T03:00 #3 at 01T06:00",
+                        "01T03:00 #4 at 01T09:00",
+                        "02T03:00");
+    }
+
+    @Test
+    void anAbandonedRunIsRetriedUntilItSucceeds() {
+        hanging = true;
+        Instance dead = new Instance(retrying(AT_3, 5));
+        runUntil("01T03:30");
+        instances.remove(dead);
+        locked = false;
+        hanging = false;
+        new Instance(dead.spec);
+        runUntil("02T00:00");
+
+        assertThat(runs).containsExactly("01T03:00", "01T03:00 #2 at 01T04:30");
+        assertThat(overdue()).isZero();
+    }
+
+    @Test
+    void retriesEndWhenTheNextRunIsDue() {
+        outcome = JobOutcome.FAILED;
+        new Instance(retrying(cron("0 3,6 * * *"), 5));
+        runUntil("01T05:00");
+        assertThat(status().nextAttempt()).isEmpty();
+        runUntil("01T06:30");
+
+        assertThat(runs).containsExactly("01T03:00", "01T03:00 #2 at 01T04:00", "01T06:00");
+    }
+
+    @Test
+    void aFixedDelayCountsFromTheLastAttempt() {
+        outcome = JobOutcome.FAILED;
+        new Instance(retrying(JobSpec.ofFixedDelay("job", Duration.ofHours(2)), 5));
+        runUntil("01T05:30");
+
+        assertThat(runs).containsExactly("01T02:00", "01T02:00 #2 at 01T03:00", "01T05:00");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"01T12:00, 01T03:00 #2 at 01T12:00", "02T12:00,"})
+    void aPauseHoldsARetryBackUntilTheNextScheduledTime(String resumed, @Nullable String retry) {
+        outcome = JobOutcome.FAILED;
+        new Instance(retrying(AT_3, 2));
+        runUntil("01T03:30");
+        operate(job -> job.withMode(Mode.PAUSED));
+        runUntil(resumed);
+        operate(JobState::resumed);
+
+        assertThat(runs).isEqualTo(retry == null ? List.of("01T03:00") : List.of("01T03:00", retry));
+        assertThat(status().nextAttempt()).isEmpty();
+    }
+
+    @Test
+    void aManualRunReplacesARetryAndIsRetriedEvenDuringAPause() {
+        outcome = JobOutcome.FAILED;
+        new Instance(retrying(cron("0 3,5 * * *"), 3));
+        runUntil("01T03:30");
+        operate(job -> job.withMode(Mode.PAUSED).requested());
+        runUntil("02T00:00");
+
+        assertThat(runs)
+                .containsExactly(
+                        "01T03:00",
+                        "01T03:30 manual",
+                        "01T03:30 manual #2 at 01T04:30",
+                        "01T03:30 manual #3 at 01T06:30");
+    }
+
+    @Test
+    void aRetrySurvivesAChangeOfTheSchedule() {
+        outcome = JobOutcome.FAILED;
+        new Instance(retrying(AT_3, 2));
+        runUntil("01T03:30");
+        new Instance(retrying(AT_9, 2));
+        runUntil("01T09:30");
+
+        assertThat(runs).containsExactly("01T03:00", "01T03:00 #2 at 01T04:00", "01T09:00");
+    }
+
+    @Test
+    void aCancellationDropsTheRetryOfItsRunButNotOfALaterOne() {
+        outcome = JobOutcome.FAILED;
+        new Instance(retrying(AT_3, 2));
+        runUntil("01T03:30");
+        JobRun cancelled = status().lastRun().orElseThrow();
+        operate(job -> job.cancelled(cancelled));
+        runUntil("02T03:30");
+        operate(job -> job.cancelled(cancelled));
+        runUntil("02T12:00");
+
+        assertThat(runs).containsExactly("01T03:00", "02T03:00", "02T03:00 #2 at 02T04:00");
+    }
+
     private static JobSpec at3FailingOn(IntPredicate failingCall) {
         Cron cron = new Cron("0 3 * * *");
         AtomicInteger calls = new AtomicInteger();
@@ -320,7 +435,10 @@ class JobSchedulesTest {
 
         @Override
         public void runTask(JobRun run) {
-            runs.add(run.due().toString().substring(8, 16) + (run.manual() ? " manual" : ""));
+            String retry = run.attempt() == 1
+                    ? ""
+                    : " #" + run.attempt() + " at " + run.started().toString().substring(8, 16);
+            runs.add(run.due().toString().substring(8, 16) + (run.manual() ? " manual" : "") + retry);
             if (!hanging) {
                 replies.add(() -> machine.ran(outcome, "", now));
             }

@@ -101,6 +101,7 @@ class MetadataTest {
     private static final List<String> SWITCHES = List.of(
             "baton.enabled",
             "baton.discovery.enabled",
+            "baton.jobs.enabled",
             "baton.metrics.detailed",
             "baton.tracing.enabled",
             "management.endpoint.baton.access",

@@ -1,6 +1,7 @@
 package dev.baton.samples.kotlin
 
 import dev.baton.recipes.FencedLease
+import dev.baton.recipes.scheduler.JobContext
 import dev.baton.recipes.scheduler.JobOutcome
 import dev.baton.spring.annotation.BatonAnnotationsAutoConfiguration
 import dev.baton.spring.annotation.ClusterScheduled
@@ -41,7 +42,10 @@ open class Reports {
 
     // The first scheduled run is ten years away, so the job runs only on request.
     @ClusterScheduled(name = "reports", fixedDelayString = "3650d")
-    open suspend fun write() = execute()
+    open suspend fun write(run: JobContext) {
+        check(run.isManual)
+        execute()
+    }
 
     @LeaderOnly("reports")
     open suspend fun send() = execute()

@@ -82,11 +82,19 @@ final class GroupExamples {
         });
         List<JobRun> latestFirst = job.history();
         // end::scheduler[]
+        // tag::attempts[]
+        JobSpec billing = JobSpec.of("billing", "0 4 * * *", ZoneId.of("Europe/Berlin"))
+                .withMaxAttempts(5)
+                .withBackoff(Duration.ofSeconds(30), Duration.ofMinutes(10))
+                .withTimeout(Duration.ofHours(1));
+        // end::attempts[]
+        scheduler.schedule(billing, run -> {}).close();
         // A pause creates the job's state, even if the scheduler has not written it yet.
         job.pause();
         // tag::operate[]
         JobInspector jobs = JobInspector.on(client); // a ScheduledJob has the same methods, without the path
         jobs.runNow("/jobs/nightly-report");
+        jobs.cancel("/jobs/nightly-report");
         jobs.pause("/jobs/nightly-report");
         jobs.resume("/jobs/nightly-report");
         // end::operate[]

@@ -166,7 +166,7 @@ final class Shop implements AutoCloseable {
         }
     }
 
-    private Connection connect(String schema) throws SQLException {
+    Connection connect(String schema) throws SQLException {
         return DriverManager.getConnection("jdbc:h2:tcp://127.0.0.1:" + databasePort + "/./" + schema, "sa", "");
     }
 

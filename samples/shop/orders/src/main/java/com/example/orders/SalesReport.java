@@ -1,12 +1,14 @@
 package com.example.orders;
 
 import dev.baton.spring.annotation.ClusterScheduled;
-import java.util.concurrent.TimeUnit;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
 import org.springframework.transaction.annotation.Transactional;
 
-/** Once a second, sums up the sales of each item. Each run takes place on one of the instances. */
+/**
+ * Sums up the sales of each item, on one of the instances. If that instance dies, another one repeats the run, which is
+ * safe because the statement is idempotent.
+ */
 @Component
 class SalesReport {
     private final JdbcClient database;
@@ -15,7 +17,7 @@ class SalesReport {
         this.database = database;
     }
 
-    @ClusterScheduled(name = "sales-report", fixedRate = 1, timeUnit = TimeUnit.SECONDS)
+    @ClusterScheduled(name = "sales-report", fixedDelayString = "5s", maxAttempts = "3", timeout = "1m")
     @Transactional
     void update() {
         database.sql("merge into sales key (item) select item, sum(quantity) from orders group by item")

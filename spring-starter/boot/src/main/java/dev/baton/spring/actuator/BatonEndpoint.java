@@ -78,14 +78,13 @@ public final class BatonEndpoint {
     }
 
     /**
-     * Triggers, pauses or resumes a job across all instances, for example {@code POST
+     * Triggers, cancels, pauses or resumes a job across all instances, for example {@code POST
      * /actuator/baton/jobs/clean-up/run}.
      *
      * @param kind {@code jobs}
      * @param name the name of the job
-     * @param action {@code run}, {@code pause} or {@code resume}
-     * @return the state of the job. For {@code run}, only {@code accepted}, which is false if an earlier request is
-     *     still pending
+     * @param action {@code run}, {@code cancel}, {@code pause} or {@code resume}
+     * @return the state of the job. For {@code run} and {@code cancel}, only {@code accepted}, which is false if the call changed nothing
      */
     @WriteOperation
     @RegisterReflectionForBinding(JobRun.class)
@@ -101,9 +100,10 @@ public final class BatonEndpoint {
         }
         return switch (action) {
             case "run" -> Map.of("path", job.path(), "accepted", job.runNow());
+            case "cancel" -> Map.of("path", job.path(), "accepted", job.cancel());
             case "pause" -> describe(job.pause());
             case "resume" -> describe(job.resume());
-            default -> throw invalid("unknown action '" + action + "'; expected run, pause or resume");
+            default -> throw invalid("unknown action '" + action + "'; expected run, cancel, pause or resume");
         };
     }
 
@@ -203,14 +203,12 @@ public final class BatonEndpoint {
         description.put("paused", job.paused());
         description.put("runRequested", job.runRequested());
         job.nextRun().ifPresent(time -> description.put("nextRun", time.toString()));
+        job.nextAttempt().ifPresent(time -> description.put("nextAttempt", time.toString()));
         job.running().ifPresent(run -> {
             description.put("runningOn", run.instance());
             description.put("runningSince", run.started().toString());
         });
-        job.history().stream()
-                .skip(job.running().isPresent() ? 1 : 0)
-                .findFirst()
-                .ifPresent(run -> description.put("lastRun", run));
+        job.lastRun().ifPresent(run -> description.put("lastRun", run));
         job.lastSuccess()
                 .ifPresent(run -> description.put("lastSuccess", run.ended().toString()));
         description.put("overdue", job.overdue(Instant.now()).toString());

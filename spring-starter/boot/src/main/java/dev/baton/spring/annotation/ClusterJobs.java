@@ -15,6 +15,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,6 +49,7 @@ final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource, Sma
     private final ConfigurableListableBeanFactory beans;
     private final Supplier<String> root;
     private final String instance;
+    private final boolean enabled;
     private final Supplier<ObservationRegistry> observations;
     private final Map<String, Job> found = new ConcurrentHashMap<>();
     private final Map<String, ScheduledJob> scheduled = new ConcurrentHashMap<>();
@@ -78,6 +80,7 @@ final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource, Sma
         this.beans = beans;
         this.root = SingletonSupplier.of(() -> ScopedPath.of(environment, "jobs", "@ClusterScheduled"))::obtain;
         this.instance = instance;
+        this.enabled = environment.getProperty("baton.jobs.enabled", Boolean.class, true);
         ObjectProvider<ObservationRegistry> registry = beans.getBeanProvider(ObservationRegistry.class);
         this.observations = () -> registry.getIfUnique(() -> ObservationRegistry.NOOP);
     }
@@ -139,7 +142,9 @@ final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource, Sma
         if (found.isEmpty()) {
             return;
         }
-        if (client() == null) {
+        if (!enabled) {
+            LOG.info("baton.jobs.enabled is false, so this instance will not schedule jobs={}", found.keySet());
+        } else if (client() == null) {
             LOG.warn("there is no BatonClient, so methods with @ClusterScheduled will not run");
         } else {
             var unused = root.get();
@@ -151,13 +156,14 @@ final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource, Sma
     }
 
     private void add(String beanName, Object bean, Method method, ClusterScheduled annotation) {
-        // Allow for the continuation parameter that the Kotlin compiler adds to a suspend function.
-        if (method.getParameterCount() > (KotlinDetector.isSuspendingFunction(method) ? 1 : 0)) {
+        // Leave out the continuation parameter that the Kotlin compiler adds to a suspend function.
+        int parameters = method.getParameterCount() - (KotlinDetector.isSuspendingFunction(method) ? 1 : 0);
+        if (parameters > 1 || (parameters == 1 && method.getParameterTypes()[0] != JobContext.class)) {
             throw ProxyCheck.refusal(
                     ClusterScheduled.class,
                     method,
-                    "the method has parameters",
-                    "Remove the parameters. Use CurrentLease to get the fencing token.");
+                    "the method has parameters other than one JobContext",
+                    "Remove them. A JobContext provides the due time, the attempt and the fencing token.");
         }
         JobSpecReader reader = new JobSpecReader(annotation, new EmbeddedValueResolver(beans));
         Optional<JobSpec> spec = specOf(reader, method);
@@ -235,7 +241,7 @@ final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource, Sma
 
     ClusterJobs start() {
         synchronized (this) {
-            running = true;
+            running = enabled;
         }
         scheduleIfRunning();
         return this;
@@ -271,7 +277,7 @@ final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource, Sma
         starting.add(run);
         try {
             CurrentLease.call(run, null, () -> {
-                observation.observeChecked(() -> invoke(job, observation));
+                observation.observeChecked(() -> invoke(job, run, observation));
                 return null;
             });
         } catch (Exception | Error e) {
@@ -285,14 +291,17 @@ final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource, Sma
     }
 
     /** Blocks until the job's work is complete, even if it is asynchronous, so that an interrupt can cancel it. */
-    private static void invoke(Job job, Observation observation) throws Throwable {
+    private static void invoke(Job job, JobContext run, Observation observation) throws Throwable {
+        Object[] arguments = Arrays.stream(job.method().getParameterTypes())
+                .map(type -> type == JobContext.class ? run : null) // Spring fills in a Kotlin continuation
+                .toArray();
         if (KotlinDetector.isSuspendingFunction(job.method())) {
-            ReactiveCalls.awaitSuspending(job.method(), job.bean(), observation);
+            ReactiveCalls.awaitSuspending(job.method(), job.bean(), arguments, observation);
             return;
         }
         Object result;
         try {
-            result = job.method().invoke(job.bean());
+            result = job.method().invoke(job.bean(), arguments);
         } catch (InvocationTargetException e) {
             throw e.getTargetException();
         }

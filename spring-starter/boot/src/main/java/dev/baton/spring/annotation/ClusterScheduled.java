@@ -19,25 +19,26 @@ import org.springframework.aot.hint.annotation.Reflective;
  * }</pre>
  *
  * <ul>
- *   <li><b>Guarantee:</b> the method runs at most once for each scheduled time, as described in
+ *   <li><b>Guarantee:</b> the method runs at most once for each scheduled time, or up to {@link #maxAttempts()} times, as described in
  *       {@link dev.baton.recipes.scheduler.DistributedScheduler}. If all instances were down at a scheduled time, the
  *       method runs once when the first one is ready; see {@link #misfire()}. A changed schedule takes effect from its
  *       first scheduled time after the change.
- *   <li><b>Run now, pause and resume:</b> see {@link dev.baton.spring.recipes.BatonJobRegistry}.
+ *   <li><b>Run now, cancel, pause and resume:</b> see {@link dev.baton.spring.recipes.BatonJobRegistry}.
  *   <li><b>Graceful shutdown:</b> when the application shuts down, no new run starts, and the current one may finish
  *       within {@code spring.lifecycle.timeout-per-shutdown-phase}.
- *   <li><b>Threads:</b> each run has its own thread, which the scheduler interrupts after that timeout, or when the
+ *   <li><b>Threads:</b> each run has its own thread, which the scheduler interrupts after that timeout or {@link #timeout()}, or when the
  *       job's lock may be lost. It then also cancels a future, a publisher or a coroutine. Publishers and coroutines
  *       start on Reactor's {@code boundedElastic} scheduler. Like {@code @Scheduled}, a job keeps the JVM alive until
  *       the context is closed.
  *   <li><b>Errors:</b> the scheduler logs an exception and adds it to the history of the job.
- *   <li><b>Fencing token:</b> available from {@link CurrentLease#fencingToken()}. It increases with each run.
+ *   <li><b>Fencing token:</b> available from {@link CurrentLease#fencingToken()}. It increases with each attempt.
+ *   <li><b>Switch:</b> with {@code baton.jobs.enabled=false}, this instance schedules nothing. Direct calls still work.
  * </ul>
  *
- * <p>The attributes are those of Spring's {@code @Scheduled}. Set exactly one of {@link #cron()}, {@link #fixedRate()}
+ * <p>The schedule's attributes are those of Spring's {@code @Scheduled}. Set exactly one of {@link #cron()}, {@link #fixedRate()}
  * and {@link #fixedDelay()}, or one of their string variants. String attributes support placeholders and expressions.
  *
- * <p>The method must have no parameters. It returns {@code void}, a {@code CompletableFuture}, a
+ * <p>The method has no parameters, or a {@link dev.baton.recipes.scheduler.JobContext}, which provides the due time and the attempt. It returns {@code void}, a {@code CompletableFuture}, a
  * {@code CompletionStage} or a publisher such as a {@code Mono}, or is a Kotlin {@code suspend} function; the run lasts
  * until that completes. It needs neither {@code @Scheduled} nor {@code @EnableScheduling}. Startup fails if it also has
  * {@code @Scheduled}, {@code @Async}, {@code @Cacheable} or {@link LeaderOnly}. The proxy restrictions of
@@ -45,8 +46,7 @@ import org.springframework.aot.hint.annotation.Reflective;
  *
  * <p><b>A direct call</b> through the bean works like {@link ClusterLock} with the job's lock. It runs on the calling
  * instance, even if the job is paused, and the caller gets its result or exception. If a run is still in progress after
- * ten seconds of waiting, the call throws a {@link LockNotAcquiredException}. A direct call does not appear in the
- * history of the job.
+ * ten seconds of waiting, the call throws a {@link LockNotAcquiredException}. A direct call has no timeout, is not retried, and does not appear in the history of the job.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
@@ -95,6 +95,30 @@ public @interface ClusterScheduled {
 
     /** How to handle scheduled times that were missed because no instance was up or the job was still running. */
     MisfirePolicy misfire() default MisfirePolicy.RUN_ONCE;
+
+    /**
+     * The maximum number of attempts per run. With more than one, the method must be idempotent; see
+     * {@link dev.baton.recipes.scheduler.JobSpec#withMaxAttempts}.
+     */
+    String maxAttempts() default "1";
+
+    /** The delay before the first retry, such as {@code 500ms}. It doubles with each further failure. */
+    String backoff() default "1s";
+
+    /** The maximum delay between retries. The default is one minute, or {@link #backoff} if that is longer. */
+    String maxBackoff() default "";
+
+    /**
+     * How long each attempt may take before it is interrupted and fails, such as {@code 10m}. By default there is no
+     * limit.
+     */
+    String timeout() default "";
+
+    /**
+     * How long the method has to return after a timeout or a cancellation, before it loses its lease; see
+     * {@link dev.baton.recipes.scheduler.JobSpec#withGracePeriod}. The default is ten seconds.
+     */
+    String gracePeriod() default "";
 
     /** The time unit of all values that are given without one. */
     TimeUnit timeUnit() default TimeUnit.MILLISECONDS;

@@ -50,10 +50,11 @@ final class Coroutines {
         return changed;
     }
 
-    /** Returns a publisher that calls a suspend function without parameters, with a lease. */
-    static Publisher<?> invoke(Method method, Object bean, CurrentLease.Scope scope, UseCount users) {
+    /** Returns a publisher that calls a suspend function with a lease. */
+    static Publisher<?> invoke(
+            Method method, Object bean, Object[] arguments, CurrentLease.Scope scope, UseCount users) {
         CoroutineContext context = Dispatchers.getUnconfined().plus(new Lease(scope, users));
-        return CoroutinesUtils.invokeSuspendingFunction(context, method, bean, new Object[1]);
+        return CoroutinesUtils.invokeSuspendingFunction(context, method, bean, arguments);
     }
 
     /** Returns a flow that attaches a lease to the coroutine that collects it. */

@@ -6,8 +6,11 @@ import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.format.annotation.DurationFormat;
@@ -55,8 +58,22 @@ record JobSpecReader(ClusterScheduled annotation, StringValueResolver resolver) 
             }
             spec = JobSpec.of(name(), times::next, cron, zone());
         }
-        spec = spec.withMisfire(annotation.misfire());
+        spec = withAttempts(spec.withMisfire(annotation.misfire()));
         return Optional.of(initial == null || initial.isNegative() ? spec : spec.withInitialDelay(initial));
+    }
+
+    private JobSpec withAttempts(JobSpec schedule) {
+        Duration backoff = Objects.requireNonNullElse(duration("backoff", annotation.backoff()), Duration.ofSeconds(1));
+        Duration maxBackoff = Objects.requireNonNullElse(
+                duration("maxBackoff", annotation.maxBackoff()),
+                Collections.max(List.of(backoff, Duration.ofMinutes(1))));
+        Duration timeout = duration("timeout", annotation.timeout());
+        Duration gracePeriod = duration("gracePeriod", annotation.gracePeriod());
+        JobSpec spec = schedule.withMaxAttempts(
+                        parse("maxAttempts", resolve(annotation.maxAttempts()), Integer::parseInt))
+                .withBackoff(backoff, maxBackoff);
+        spec = timeout == null ? spec : spec.withTimeout(timeout);
+        return gracePeriod == null ? spec : spec.withGracePeriod(gracePeriod);
     }
 
     private ZoneId zone() {
@@ -70,15 +87,31 @@ record JobSpecReader(ClusterScheduled annotation, StringValueResolver resolver) 
     }
 
     private @Nullable Duration duration(String attribute, long number, String string) {
-        String text = resolve(string);
-        if (text.isEmpty()) {
-            return number < 0 ? null : Duration.of(number, annotation.timeUnit().toChronoUnit());
+        Duration parsed = duration(attribute + "String", string);
+        if (number < 0) {
+            return parsed;
         }
-        if (number >= 0) {
+        if (parsed != null) {
             throw new IllegalArgumentException("both " + attribute + " and " + attribute + "String are set");
         }
-        return DurationFormatterUtils.detectAndParse(
-                text, DurationFormat.Unit.fromChronoUnit(annotation.timeUnit().toChronoUnit()));
+        return Duration.of(number, annotation.timeUnit().toChronoUnit());
+    }
+
+    private @Nullable Duration duration(String attribute, String string) {
+        String text = resolve(string);
+        DurationFormat.Unit unit =
+                DurationFormat.Unit.fromChronoUnit(annotation.timeUnit().toChronoUnit());
+        return text.isEmpty()
+                ? null
+                : parse(attribute, text, value -> DurationFormatterUtils.detectAndParse(value, unit));
+    }
+
+    private static <T> T parse(String attribute, String text, Function<String, T> parser) {
+        try {
+            return parser.apply(text);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(attribute + " = \"" + text + "\" is not valid: " + e.getMessage(), e);
+        }
     }
 
     private String resolve(String text) {

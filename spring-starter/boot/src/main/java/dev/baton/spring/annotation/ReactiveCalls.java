@@ -180,8 +180,9 @@ final class ReactiveCalls {
     }
 
     /** Runs a job's suspend function and waits for its coroutine to complete, even after an interrupt. */
-    static void awaitSuspending(Method method, Object bean, Observation observation) throws Throwable {
-        await((scope, users) -> Coroutines.invoke(method, bean, scope, users), observation);
+    static void awaitSuspending(Method method, Object bean, Object[] arguments, Observation observation)
+            throws Throwable {
+        await((scope, users) -> Coroutines.invoke(method, bean, arguments, scope, users), observation);
     }
 
     private static void await(BiFunction<CurrentLease.Scope, UseCount, Publisher<?>> work, Observation observation)

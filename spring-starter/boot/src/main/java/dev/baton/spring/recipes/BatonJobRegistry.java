@@ -6,7 +6,7 @@ import java.util.List;
 import org.springframework.beans.factory.ObjectProvider;
 
 /**
- * Looks up this application's scheduled jobs, in order to trigger, pause or resume them across all instances.
+ * Looks up this application's scheduled jobs, in order to trigger, cancel, pause or resume them across all instances.
  *
  * <pre>{@code
  * jobs.get("clean-up").runNow();
@@ -54,7 +54,7 @@ public final class BatonJobRegistry {
         }
         throw new IllegalArgumentException("there is no job '" + name + "'; "
                 + (all.isEmpty()
-                        ? "jobs are scheduled only while the application is ready"
+                        ? "jobs are scheduled only while the application is ready, and unless baton.jobs.enabled is false"
                         : "expected one of "
                                 + all.stream().map(ScheduledJob::name).toList()));
     }

@@ -137,6 +137,7 @@ class BatonEndpointAutoConfigurationTest {
                         assertThat(endpoint.operate("jobs", "report", "run")).containsEntry("accepted", true);
                         await().atMost(PATIENCE)
                                 .until(() -> endpoint.state().toString().contains("lastSuccess="));
+                        assertThat(endpoint.operate("jobs", "report", "cancel")).containsEntry("accepted", false);
                         assertThat(endpoint.operate("jobs", "report", "resume")).containsEntry("paused", false);
                         assertThatThrownBy(() -> endpoint.operate("jobs", "typo", "run"))
                                 .isInstanceOf(InvalidEndpointRequestException.class)

@@ -185,6 +185,18 @@ class ClusterScheduledTest {
         assertThatThrownBy(() -> ofBaton(Map.of("initialDelay", 5000L))).hasMessageContaining("exactly one of");
     }
 
+    @Test
+    void attemptsAndTimeoutsAreRead() {
+        JobSpec job = ofBaton(
+                Map.of("cron", "@daily", "maxAttempts", "3", "backoff", "5m", "timeout", "1h", "gracePeriod", "2s"));
+
+        assertThat(job.toString()).contains("maxAttempts=3, backoff=5min..5min, timeout=1h");
+        assertThat(ReflectionTestUtils.<Duration>invokeMethod(job, "gracePeriod"))
+                .hasSeconds(2);
+        assertThatThrownBy(() -> ofBaton(Map.of("cron", "@daily", "timeout", "soon")))
+                .hasMessageContaining("timeout = \"soon\" is not valid");
+    }
+
     @Retention(RetentionPolicy.RUNTIME)
     @ClusterScheduled(name = "composed", cron = "@daily")
     @interface Daily {}

@@ -10,6 +10,7 @@ import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.recipes.leader.Leadership;
 import dev.baton.recipes.lock.Mutex;
+import dev.baton.recipes.scheduler.JobContext;
 import dev.baton.recipes.scheduler.JobInspector;
 import dev.baton.recipes.scheduler.JobOutcome;
 import dev.baton.recipes.scheduler.JobRun;
@@ -425,6 +426,50 @@ class JobRunsTest {
             assertThat(nested.lease()).isSameAs(run.lease());
             assertThat(ended("paging", 1).get(0).outcome()).isEqualTo(JobOutcome.DONE);
         });
+    }
+
+    static class Retried {
+        @Autowired
+        private Works works;
+
+        @ClusterScheduled(name = "retried", fixedDelayString = TEN_YEARS, maxAttempts = "${attempts:2}", backoff = "0")
+        public CompletableFuture<String> work(JobContext run) {
+            return works.start(run);
+        }
+    }
+
+    @Test
+    void aRetryHasTheSameDueTimeAndTheNextAttempt() {
+        runner.withBean(Retried.class).run(context -> {
+            job(context, "retried").runNow();
+            Work first = works.next();
+            first.result().completeExceptionally(new IllegalStateException("no paper"));
+            Work second = works.next();
+            second.result().complete("done");
+
+            JobContext retry = (JobContext) second.lease();
+            assertThat(retry.attempt()).isEqualTo(2);
+            assertThat(retry.due()).isEqualTo(((JobContext) first.lease()).due());
+            assertThat(ended("retried", 2))
+                    .extracting(JobRun::outcome)
+                    .containsExactly(JobOutcome.DONE, JobOutcome.FAILED);
+        });
+    }
+
+    @Test
+    void withJobsSwitchedOffNothingIsScheduledButADirectCallWorks() {
+        runner.withBean(Jobs.class)
+                .withPropertyValues("baton.jobs.enabled=false")
+                .run(context -> {
+                    CompletionStage<String> call = context.getBean(Jobs.class).future();
+                    Work work = works.next();
+                    assertThat(isLocked("future")).isTrue();
+                    work.result().complete("done");
+
+                    assertThat(call).succeedsWithin(PATIENCE).isEqualTo("done");
+                    assertThat(context.getBean(BatonJobRegistry.class).all()).isEmpty();
+                    assertThat(JobInspector.on(other).jobs("/scopes/" + scope)).isEmpty();
+                });
     }
 
     static class Leader {

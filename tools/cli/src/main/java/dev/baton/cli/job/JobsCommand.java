@@ -6,7 +6,6 @@ import dev.baton.cli.output.Printer;
 import dev.baton.cli.output.Table;
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.scheduler.JobInspector;
-import dev.baton.recipes.scheduler.JobOutcome;
 import dev.baton.recipes.scheduler.JobRun;
 import dev.baton.recipes.scheduler.JobStatus;
 import java.time.Instant;
@@ -20,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Lists, triggers, pauses and resumes scheduled jobs. */
+/** Lists, triggers, cancels, pauses and resumes scheduled jobs. */
 @Command(
         name = "jobs",
         description = {
-            "Lists, triggers, pauses and resumes scheduled jobs.",
+            "Lists, triggers, cancels, pauses and resumes scheduled jobs.",
             "Pausing and resuming apply to all instances of a job."
         },
         footer = {
@@ -32,6 +31,7 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  baton jobs",
             "  baton jobs run /scopes/shop/jobs/clean-up",
+            "  baton jobs cancel /scopes/shop/jobs/clean-up",
             "  baton jobs pause /scopes/shop/jobs/clean-up"
         })
 public final class JobsCommand implements Callable<Integer> {
@@ -51,10 +51,12 @@ public final class JobsCommand implements Callable<Integer> {
     private @Nullable String root;
 
     private record Row(JobStatus job, int instances) {
-        Optional<JobRun> lastRun() {
-            return job.history().stream()
-                    .filter(run -> run.outcome() != JobOutcome.RUNNING)
-                    .findFirst();
+        @Nullable
+        String lastError() {
+            return job.lastRun()
+                    .map(JobRun::message)
+                    .filter(message -> !message.isEmpty())
+                    .orElse(null);
         }
 
         String state() {
@@ -64,6 +66,9 @@ public final class JobsCommand implements Callable<Integer> {
             }
             if (job.running().isPresent()) {
                 states.add("running");
+            }
+            if (job.nextAttempt().isPresent()) {
+                states.add("retrying");
             }
             if (job.runRequested()) {
                 states.add("requested");
@@ -114,6 +119,18 @@ public final class JobsCommand implements Callable<Integer> {
     }
 
     @Command(
+            name = "cancel",
+            description = "Interrupts the current run, or drops its pending retry. Later runs are not affected.")
+    int cancel(@Parameters(paramLabel = "JOB", description = JOB_HELP) String path) throws InterruptedException {
+        boolean accepted = JobInspector.on(baton.client()).cancel(path);
+        baton.printer()
+                .print(
+                        accepted ? "Cancelled the current run of " + path + "." : path + " has no run left to cancel.",
+                        Map.of("job", path, "accepted", accepted));
+        return ExitCode.OK;
+    }
+
+    @Command(
             name = "pause",
             description = "Suspends scheduled runs until the job is resumed. A run in progress continues.")
     int pause(@Parameters(paramLabel = "JOB", description = JOB_HELP) String path) throws InterruptedException {
@@ -143,18 +160,25 @@ public final class JobsCommand implements Callable<Integer> {
                 .column(
                         "LAST RUN",
                         "lastOutcome",
-                        row -> row.lastRun().map(run -> run.outcome().name()).orElse(null))
+                        row -> row.job()
+                                .lastRun()
+                                .map(run -> run.outcome().name())
+                                .orElse(null))
                 .column(
                         "LAST SUCCESS",
                         "lastSuccess",
                         row -> time(row.job().lastSuccess().map(JobRun::ended)))
                 .column("NEXT RUN", "nextRun", row -> time(row.job().nextRun()))
+                .column("LAST ERROR", "lastError", Row::lastError)
                 .field("paused", row -> row.job().paused())
                 .field("runRequested", row -> row.job().runRequested())
                 .field(
                         "runningOn",
                         row -> row.job().running().map(JobRun::instance).orElse(null))
-                .field("lastError", row -> row.lastRun().map(JobRun::message).orElse(null))
+                .field(
+                        "lastAttempt",
+                        row -> row.job().lastRun().map(JobRun::attempt).orElse(null))
+                .field("nextAttempt", row -> time(row.job().nextAttempt()))
                 .field("overdueSeconds", row -> row.job().overdue(Instant.now()).toSeconds());
     }
 

@@ -22,6 +22,7 @@ import dev.baton.recipes.lock.Mutex;
 import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.recipes.queue.WorkQueueOptions;
 import dev.baton.recipes.scheduler.DistributedScheduler;
+import dev.baton.recipes.scheduler.JobSpec;
 import dev.baton.recipes.scheduler.ScheduledJob;
 import dev.baton.server.BatonServer;
 import dev.baton.server.PortReservation;
@@ -208,6 +209,26 @@ class RunningServerTest {
 
     private static String now() {
         return "0x" + Long.toHexString(client.lastZxid());
+    }
+
+    @Test
+    void aFailedJobShowsItsErrorAndItsRetryIsCancelled() {
+        Duration hour = Duration.ofHours(1);
+        JobSpec spec = JobSpec.ofFixedDelay("export", Duration.ofDays(2))
+                .withMaxAttempts(2)
+                .withBackoff(hour, hour);
+        try (ScheduledJob job = DistributedScheduler.on(client, "/failing", "pod-7")
+                .schedule(spec, run -> {
+                    throw new IllegalStateException("no paper");
+                })) {
+            job.runNow();
+            await().until(() -> job.status().nextAttempt().isPresent());
+
+            assertThat(run(0, "jobs /failing")).contains("2d after each run", "retrying", "FAILED", "no paper");
+            assertThat(run(0, "jobs cancel " + job.path())).contains("Cancelled");
+            assertThat(run(0, "jobs cancel " + job.path())).contains("no run left");
+            assertThat(run(0, "jobs /failing")).contains("idle");
+        }
     }
 
     @Test

@@ -58,9 +58,8 @@ public final class InstrumentingClassLoader extends ClassLoader {
 
     /** The classes whose threads are replaced by simulated threads. */
     private static final Set<String> WITH_THREADS = Set.of(
-            "dev.baton.recipes.scheduler.ScheduledJob",
-            "dev.baton.recipes.scheduler.ScheduledJob$Commands",
-            "dev.baton.recipes.lock.TaskContext",
+            "dev.baton.recipes.scheduler.JobAttempt",
+            "dev.baton.client.internal.TaskThread",
             "dev.baton.recipes.lock.LockOwner");
 
     static {

@@ -109,6 +109,11 @@ public final class SimThread {
         return name;
     }
 
+    /** Returns no frames. */
+    public StackTraceElement[] getStackTrace() {
+        return new StackTraceElement[0];
+    }
+
     /** Does nothing. */
     public void setDaemon(boolean daemon) {
         // Nothing to do, since a simulated thread never keeps a process alive.

@@ -26,8 +26,8 @@ import java.util.regex.Pattern;
  * The rules of a scheduled job. It sees the runs, the calls of operators, and each committed state of the job.
  *
  * <ul>
- *   <li>No two runs overlap, unless the first has lost its session and knows that it no longer holds the lock.
- *   <li>No scheduled time runs twice, and each run has a fencing token of its own.
+ *   <li>No two runs overlap, unless the first has lost its session or outlived its grace period, and knows that it no longer holds the lock.
+ *   <li>No scheduled time runs twice, except as {@link JobAttemptChecker} allows, and each attempt has a fencing token of its own.
  *   <li>No scheduled run starts between an acknowledged pause and the next resume.
  *   <li>Each accepted request starts exactly one manual run.
  *   <li>Only the schedule in force starts runs. A resume or a change of the schedule runs no time that has passed.
@@ -39,13 +39,15 @@ final class JobChecker implements RecipeChecker {
     private static final Pattern CURSOR = Pattern.compile("\"cursor\":(\\d+)");
     private static final Pattern MODE = Pattern.compile("\"mode\":\"(\\w+)\"");
     private static final Pattern SCHEDULE = Pattern.compile("\"schedule\":\"([^\"]*)\"");
-    private static final Pattern RUNNING =
-            Pattern.compile("\"running\":\\{\"due\":(\\d+)[^}]*\"token\":(\\d+),\"manual\":(\\w+)");
 
     /** A schedule with its stored description. It fires once per period, at a fixed offset. */
     record Schedule(JobSpec spec, String text, long periodMillis, long remainderMillis) {
         boolean has(long millis) {
             return millis % periodMillis == remainderMillis;
+        }
+
+        long nextAfter(long millis) {
+            return millis + periodMillis - Math.floorMod(millis - remainderMillis, periodMillis);
         }
     }
 
@@ -54,6 +56,8 @@ final class JobChecker implements RecipeChecker {
 
     /** A task that is still running. The session id is 0 if its lock was already gone when it started. */
     private record Task(JobWorkload program, JobContext run, long sessionId) {}
+
+    final JobAttemptChecker attempts;
 
     private final RecipeWorkloads recipeWorkloads;
     private final String job;
@@ -99,8 +103,9 @@ final class JobChecker implements RecipeChecker {
         List<Schedule> all = List.of(
                 cron("*/10 * * * * *", misfire, 0),
                 cron("3/10 * * * * *", misfire, 3_000),
-                new Schedule(JobSpec.of("job", Duration.ofSeconds(5)).withMisfire(misfire), "every PT5S", 5_000, 0));
+                new Schedule(JobSpec.of("job", Duration.ofSeconds(5)).withMisfire(misfire), "every 5s", 5_000, 0));
         this.schedules = random.oneIn(3) ? all.subList(0, 1) : all;
+        this.attempts = new JobAttemptChecker(recipeWorkloads, random);
         recipeWorkloads.historyChecker.watch(zxid -> recipeWorkloads.guarded(this::committed));
     }
 
@@ -127,9 +132,14 @@ final class JobChecker implements RecipeChecker {
         }
         stateZxid = node.mzxid();
         String json = new String(Objects.requireNonNull(node.data()), StandardCharsets.UTF_8);
-        Matcher running = RUNNING.matcher(json);
-        if (running.find() && scheduleByStartedToken.putIfAbsent(Long.valueOf(running.group(2)), schedule) == null) {
-            started(Long.parseLong(running.group(1)), Boolean.parseBoolean(running.group(3)));
+        Schedule inForce = schedules.stream()
+                .filter(one -> one.text().equals(schedule))
+                .findFirst()
+                .orElse(null);
+        JobAttemptChecker.Attempt attempt = attempts.committed(json, inForce, !serverClockIsWrong);
+        if (attempt != null) {
+            scheduleByStartedToken.put(attempt.token(), schedule);
+            started(attempt);
         }
         cursor = Long.parseLong(field(CURSOR, json));
         runRequested = json.contains("\"runRequested\":true");
@@ -153,8 +163,14 @@ final class JobChecker implements RecipeChecker {
         }
     }
 
-    private void started(long due, boolean manual) {
-        if (manual) {
+    private void started(JobAttemptChecker.Attempt attempt) {
+        long due = attempt.due();
+        if (attempt.number() > 1) {
+            ViolationError.unless(
+                    attempt.manual() || !isPaused(), "RECIPE", "%s started while the job was paused", attempt);
+            return;
+        }
+        if (attempt.manual()) {
             manualStarts++;
             ViolationError.unless(
                     runRequested && manualStarts <= requestsPossible,
@@ -214,7 +230,7 @@ final class JobChecker implements RecipeChecker {
                 token);
         if (run.isManual()) {
             recipeWorkloads.reached(CoveragePoint.RECIPE_JOB_RAN_MANUALLY);
-        } else {
+        } else if (run.attempt() == 1) {
             beganOnSchedule(program, own, run.due().toEpochMilli(), inForce);
         }
         Task task = new Task(program, run, ownerOfLock(token));
@@ -255,7 +271,7 @@ final class JobChecker implements RecipeChecker {
     }
 
     /**
-     * Checks that a task keeps its lock while it runs, unless it loses its session. The check for overlapping runs
+     * Checks that a task keeps its lock while it runs, unless it loses its session or its grace period ends. The check for overlapping runs
      * would miss an early release, because such a task no longer has a valid lease.
      */
     private void checkKeepsLock(long token, Task task) {
@@ -265,7 +281,7 @@ final class JobChecker implements RecipeChecker {
                 && client.sessionId() == task.sessionId()
                 && !RecipeContext.of(client).isClosing();
         ViolationError.unless(
-                !keepsSession || ownerOfLock(token) != 0,
+                !keepsSession || ownerOfLock(token) != 0 || attempts.mayLoseLease(token),
                 "RECIPE",
                 "%s released the lock while still running the job",
                 task.program());
@@ -351,6 +367,6 @@ final class JobChecker implements RecipeChecker {
             cursorWhenCalm = cursor;
         }
         // A server clock that is behind may delay the job for longer than the simulation waits.
-        return !runRequested && (cursor > cursorWhenCalm || serverClockIsWrong);
+        return !runRequested && ((cursor > cursorWhenCalm && !attempts.awaitsRetry()) || serverClockIsWrong);
     }
 }

@@ -16,8 +16,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a scheduled job together with others, and operates it: it requests manual runs, pauses and resumes the job, and
- * redeploys it with a graceful shutdown, sometimes with another schedule. Runs take time, and some ignore interrupts.
+ * Runs a scheduled job together with others, and operates it: it requests manual runs, cancels runs, pauses and resumes the job, and
+ * redeploys it with a graceful shutdown, sometimes with another schedule. Runs take time. Some fail, ignore interrupts or hang.
  * {@link JobChecker} has the rules.
  */
 final class JobWorkload extends RecipeProgram {
@@ -25,7 +25,12 @@ final class JobWorkload extends RecipeProgram {
     private static final List<Duration> SHUTDOWN_TIMEOUTS =
             List.of(Duration.ZERO, Duration.ofSeconds(1), Duration.ofSeconds(3), Duration.ofSeconds(30));
 
+    /** Stays below the number of hung tasks at which an instance leaves the job to others. */
+    private static final int HANGS_MAX = 3;
+
     private final JobChecker checker;
+    private final JobAttemptChecker attempts;
+    private int hangs;
     private @Nullable Deployment deployment;
 
     /** The job on this instance, from its start until it is closed. */
@@ -34,7 +39,8 @@ final class JobWorkload extends RecipeProgram {
         final ScheduledJob job = DistributedScheduler.on(client(), root, id())
                 .withClock(() -> Instant.ofEpochMilli(System.currentTimeMillis()))
                 .schedule(
-                        schedule.spec().withInitialDelay(Duration.ofSeconds(random.oneIn(5) ? 3 : 0)),
+                        attempts.configure(schedule.spec())
+                                .withInitialDelay(Duration.ofSeconds(random.oneIn(5) ? 3 : 0)),
                         run -> work(this, run));
 
         /** The time after which a graceful shutdown may interrupt a running task. */
@@ -50,6 +56,7 @@ final class JobWorkload extends RecipeProgram {
     JobWorkload(RecipeWorkloads recipeWorkloads, SimClient process, SeededRandom random, JobChecker checker) {
         super(recipeWorkloads, process, random);
         this.checker = checker;
+        this.attempts = checker.attempts;
     }
 
     @Override
@@ -67,39 +74,56 @@ final class JobWorkload extends RecipeProgram {
             ViolationError.unless(!from.closed, "RECIPE", "%s started a run after its job was closed", this);
             checker.began(this, from.schedule, run);
         });
-        boolean stubborn = random.oneIn(4);
-        long end = System.nanoTime() + (random.oneIn(3) ? 0 : random.nanos(WORK_NANOS_MAX));
         try {
-            while (System.nanoTime() < end) {
-                try {
-                    if (!SimThread.pass(end - System.nanoTime())) {
-                        return;
-                    }
-                } catch (InterruptedException e) {
-                    recipeWorkloads.guarded(() -> interrupted(from, run));
-                    if (!stubborn) {
-                        throw e;
-                    }
-                }
+            if (attempts.awaitsRetry() || random.oneIn(4)) {
+                throw new IllegalStateException("failed on purpose");
             }
-            if (!from.isClosing() && !run.isHeld()) {
-                recipeWorkloads.noticed(this, "its run does not hold the lock");
-            }
-            if (from.isClosing() && !run.isCancelled()) {
-                recipeWorkloads.reached(CoveragePoint.RECIPE_JOB_FINISHED_WHILE_CLOSING);
-            }
+            passTime(from, run);
+            attempts.returnedNormally(run);
         } finally {
             checker.returned(run);
         }
     }
 
+    private void passTime(Deployment from, JobContext run) throws InterruptedException {
+        // A task that hangs never returns, so the job continues only if the timeout takes its lease.
+        boolean hanging = attempts.hasTimeout() && random.oneIn(6) && hangs++ < HANGS_MAX;
+        boolean stubborn = hanging || random.oneIn(4);
+        long end =
+                System.nanoTime() + (hanging ? ever().toNanos() : random.oneIn(3) ? 0 : random.nanos(WORK_NANOS_MAX));
+        while (System.nanoTime() < end) {
+            try {
+                if (!SimThread.pass(end - System.nanoTime())) {
+                    return;
+                }
+            } catch (InterruptedException e) {
+                recipeWorkloads.guarded(() -> interrupted(from, run));
+                if (!stubborn && random.oneIn(2)) {
+                    throw e;
+                } else if (!stubborn) {
+                    return;
+                }
+            }
+        }
+        if (!from.isClosing() && !run.isHeld() && !attempts.mayLoseLease(run.fencingToken())) {
+            recipeWorkloads.noticed(this, "its run does not hold the lock");
+        }
+        if (from.isClosing() && !run.isCancelled()) {
+            recipeWorkloads.reached(CoveragePoint.RECIPE_JOB_FINISHED_WHILE_CLOSING);
+        }
+    }
+
     private void interrupted(Deployment from, JobContext run) {
         recipeWorkloads.reached(CoveragePoint.RECIPE_JOB_INTERRUPTED);
-        if (!from.isClosing()) {
+        if (attempts.mayLoseLease(run.fencingToken()) && !run.isHeld()) {
+            recipeWorkloads.reached(CoveragePoint.RECIPE_JOB_OUTLIVED_LEASE);
+        }
+        boolean aborted = attempts.mayInterrupt(run.fencingToken());
+        if (!from.isClosing() && !aborted) {
             recipeWorkloads.noticed(this, "its run was interrupted");
         }
         ViolationError.unless(
-                !run.isHeld() || System.nanoTime() >= from.deadlineNanos,
+                !run.isHeld() || aborted || System.nanoTime() >= from.deadlineNanos,
                 "RECIPE",
                 "%s was interrupted although it holds the lock and has time to finish",
                 this);
@@ -123,6 +147,7 @@ final class JobWorkload extends RecipeProgram {
                 case 8, 9 -> close(now, random.of(SHUTDOWN_TIMEOUTS));
                 case 10, 11 -> track(now.job.historyAsync());
                 case 12 -> track(JobInspector.on(client()).jobsAsync(root));
+                case 13, 14 -> cancel(now.job);
                 default -> {
                     // Do nothing, to leave time for scheduled runs.
                 }
@@ -133,6 +158,11 @@ final class JobWorkload extends RecipeProgram {
     private void runNow(ScheduledJob job) {
         JobChecker.Call call = checker.requesting();
         track(job.runNowAsync(), accepted -> checker.requested(call, accepted));
+    }
+
+    private void cancel(ScheduledJob job) {
+        int call = attempts.cancelling();
+        track(job.cancelAsync(), accepted -> attempts.cancelled(call, accepted));
     }
 
     private void pause(ScheduledJob job) {

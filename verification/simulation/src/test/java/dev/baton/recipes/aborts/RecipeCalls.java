@@ -54,6 +54,7 @@ import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.recipes.queue.WorkQueueOptions;
 import dev.baton.recipes.scheduler.DistributedScheduler;
 import dev.baton.recipes.scheduler.JobInspector;
+import dev.baton.recipes.scheduler.JobSpec;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -892,6 +893,21 @@ public final class RecipeCalls {
         add("JobInspector.resume ScheduledJob.resume", inspector, (c, i) -> {
             i.pause(c.path + "/job");
             c.is(() -> i.resume(c.path + "/job"), () -> i.resumeAsync(c.path + "/job"))
+                    .plain();
+        });
+        add("JobInspector.cancel ScheduledJob.cancel", c -> {
+            JobSpec spec = JobSpec.of("job", Duration.ofDays(9_999))
+                    .withMaxAttempts(2)
+                    .withBackoff(Duration.ofHours(1), Duration.ofHours(1));
+            var job = DistributedScheduler.on(c.other, c.path, "a").schedule(spec, run -> {
+                throw new IllegalStateException("on purpose");
+            });
+            job.runNow();
+            AbortedCall.pass(Duration.ofMillis(500));
+            job.closeAsync().get();
+            AbortedCall.pass(Duration.ofMillis(100));
+            JobInspector i = JobInspector.on(c.client);
+            c.is(() -> i.cancel(c.path + "/job"), () -> i.cancelAsync(c.path + "/job"))
                     .plain();
         });
         add("ScheduledJob.close", c -> {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-class ScheduledJobTest {
+class JobAttemptTest {
     /** Failing to start a thread must not throw an exception, or the run would never finish and would keep its lock. */
     @Test
     void aThreadThatCannotBeStartedIsNoReasonToThrow() {
@@ -14,7 +14,7 @@ class ScheduledJobTest {
                 throw new OutOfMemoryError("unable to create native thread");
             }
         };
-        assertThat(ScheduledJob.isStarted(impossible)).isFalse();
-        assertThat(ScheduledJob.isStarted(new Thread(() -> {}, "job"))).isTrue();
+        assertThat(JobAttempt.isStarted(impossible)).isFalse();
+        assertThat(JobAttempt.isStarted(new Thread(() -> {}, "job"))).isTrue();
     }
 }

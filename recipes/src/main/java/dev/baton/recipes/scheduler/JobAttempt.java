@@ -1,0 +1,175 @@
+package dev.baton.recipes.scheduler;
+
+import dev.baton.client.error.ErrorContext;
+import dev.baton.client.error.RequestInterruptedException;
+import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.Durations;
+import dev.baton.client.internal.Futures;
+import dev.baton.client.internal.SafeLogger;
+import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.recipes.LockLostException;
+import dev.baton.recipes.LockState;
+import dev.baton.recipes.internal.node.Failures;
+import dev.baton.recipes.lock.LockHandle;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+
+/**
+ * Runs a job's task once, and enforces its timeout. Each attempt has a new thread, so that an interrupt cannot reach a
+ * later one, and a task that hangs does not hold up the next. Thread-safe.
+ */
+final class JobAttempt {
+    private static final Logger LOG = SafeLogger.of(ScheduledJob.class);
+
+    final JobRun run;
+
+    /**
+     * Completes when the task has returned or its grace period is over, with the reason why the attempt failed, or an
+     * empty string if it succeeded.
+     */
+    final CompletableFuture<String> ended = new CompletableFuture<>();
+
+    /** Completes when the thread is finished, which can be long after {@link #ended}. */
+    final CompletableFuture<Void> returned = new CompletableFuture<>();
+
+    /** Completes with the first reason why the task was told to stop. */
+    private final CompletableFuture<String> stopped = new CompletableFuture<>();
+
+    private final RecipeContext context;
+    private final String path;
+    private final JobSpec spec;
+    private final Thread thread;
+
+    JobAttempt(RecipeContext context, String path, JobSpec spec, JobRun run, LockHandle lock, JobTask task) {
+        this.context = context;
+        this.path = path;
+        this.spec = spec;
+        this.run = run;
+        this.thread = new Thread(() -> work(lock, task), "baton-job-" + spec.name());
+    }
+
+    void start() {
+        LOG.info(
+                "starting a job path={} due={} attempt={} token={} manual={}",
+                path,
+                run.due().toEpochMilli(),
+                run.attempt(),
+                run.fencingToken(),
+                run.manual());
+        Duration timeout = spec.timeout();
+        if (timeout != null) {
+            context.onTimeout(ended, timeout, () -> abort("the run timed out after " + Durations.format(timeout)));
+        }
+        thread.setDaemon(true);
+        if (!isStarted(thread)) {
+            finish("no thread could be started");
+        }
+    }
+
+    /**
+     * Starts a thread, and returns false if that is impossible. The run must then fail, or this instance would hold the
+     * lock without ever running the job.
+     */
+    static boolean isStarted(Thread thread) {
+        try {
+            thread.start();
+            return true;
+        } catch (OutOfMemoryError e) {
+            LOG.warn("cannot start a thread for a job name={}", thread.getName(), e);
+            return false;
+        }
+    }
+
+    /** Interrupts the task, and lets it keep the lock until it returns. */
+    void interruptForClose() {
+        if (!ended.isDone() && stopped.complete("the run was interrupted because its job was closed")) {
+            LOG.info("interrupting a run because its job was closed path={}", path);
+            context.newWorker().execute(thread::interrupt); // on a worker of its own, because an interrupt can block
+        }
+    }
+
+    /** Interrupts the task, and ends the attempt without it if it does not return within the grace period. */
+    void abort(String reason) {
+        if (!ended.isDone() && stopped.complete(reason)) {
+            context.newWorker().execute(() -> {
+                Throwable position = new Throwable("the task is here");
+                position.setStackTrace(thread.getStackTrace());
+                LOG.warn("interrupting a job because {} path={}", reason, path, position);
+                thread.interrupt();
+            });
+        }
+        context.onTimeout(ended, spec.gracePeriod(), () -> {
+            String failure = reason + ", and ignored the interrupt for " + Durations.format(spec.gracePeriod());
+            if (ended.complete(failure)) {
+                LOG.warn("a job continues without its task, which is still running: {} path={}", failure, path);
+            }
+        });
+    }
+
+    boolean isCurrentThread() {
+        return Thread.currentThread().equals(thread);
+    }
+
+    boolean isStopped() {
+        return stopped.isDone();
+    }
+
+    /** Throws if the attempt has ended. Its lock is released only later, once the outcome is recorded. */
+    void requireNotEnded() {
+        if (ended.isDone()) {
+            String why = stopped.getNow("the run has ended");
+            throw Failures.withStackTrace(new LockLostException(new ErrorContext("job", path, 0), why));
+        }
+    }
+
+    private void work(LockHandle lock, JobTask task) {
+        String failure = "the task failed with an error";
+        try {
+            if (!isStopped()) { // an interrupt may have come before this thread was started
+                if (lock.state() == LockState.SUSPENDED) {
+                    awaitEndOfSuspension(lock);
+                }
+                lock.run(lease -> {
+                    task.run(new JobContext(this, lease));
+                    return true;
+                });
+            }
+            failure = "";
+        } catch (LockLostException e) {
+            failure = String.valueOf(e.getMessage());
+            LOG.warn("a job stopped because it lost its lock path={}", path, e);
+        } catch (InterruptedException | RequestInterruptedException e) {
+            failure = "the task was interrupted";
+            if (!isStopped()) {
+                LOG.warn("a job failed because its thread was interrupted path={}", path, e);
+            }
+        } catch (Throwable e) {
+            failure = e.toString();
+            LOG.warn("a job failed path={} attempt={}", path, run.attempt(), e);
+        } finally {
+            // A task that was told to stop has failed even if it returns normally, since it may have left work undone.
+            finish(stopped.getNow(failure));
+        }
+    }
+
+    private void finish(String failure) {
+        returned.complete(null);
+        ended.complete(failure);
+    }
+
+    /** Waits while the lock is suspended. The attempt is already recorded, and may be the only one. */
+    private static void awaitEndOfSuspension(LockHandle lock) throws InterruptedException {
+        CompletableFuture<LockState> over = new CompletableFuture<>();
+        ListenerRegistration states = lock.addListener(state -> {
+            if (state != LockState.SUSPENDED) {
+                over.complete(state);
+            }
+        });
+        try {
+            Futures.await(over);
+        } finally {
+            states.close();
+        }
+    }
+}
