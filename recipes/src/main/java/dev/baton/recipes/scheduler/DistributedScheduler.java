@@ -12,7 +12,8 @@ import java.util.Objects;
  *
  * <ul>
  *   <li><b>Guarantee:</b> a job runs at most once for each scheduled time, or up to its
- *       {@linkplain JobSpec#withMaxAttempts maximum number of attempts}. The transaction that records the start of a run also checks the job's lock. Runs of a job do not overlap as long as the lock is held, and each has a larger
+ *       {@linkplain JobSpec#withMaxAttempts maximum number of attempts}. The transaction that records the start of a
+ *       run also checks the job's lock. Runs of a job do not overlap as long as the lock is held, and each has a larger
  *       fencing token than all previous runs.
  *   <li><b>Operators</b> can trigger, cancel, pause and resume a job for all instances with {@link ScheduledJob} and
  *       {@link JobInspector}.

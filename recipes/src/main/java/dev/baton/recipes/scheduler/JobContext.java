@@ -64,8 +64,8 @@ public final class JobContext implements FencedLease {
     }
 
     /**
-     * Returns how long no other instance can run the job, even if this one were to lose its connection now. A timeout or
-     * a cancellation can end the lease earlier.
+     * Returns how long no other instance can run the job, even if this one were to lose its connection now. A timeout
+     * or a cancellation can end the lease earlier.
      */
     @Override
     public Duration remainingLease() {

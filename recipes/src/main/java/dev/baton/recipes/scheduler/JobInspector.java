@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists, triggers, cancels, pauses and resumes scheduled jobs from a process that does not run them, such as an operator's tool.
- * A job's path is the path of its {@link DistributedScheduler} followed by its name, for example
+ * Lists, triggers, cancels, pauses and resumes scheduled jobs from a process that does not run them, such as an
+ * operator's tool. A job's path is the path of its {@link DistributedScheduler} followed by its name, for example
  * {@code /jobs/nightly-report}. This class is thread-safe and does not need to be closed.
  *
  * <p>The methods for a single job work like those of {@link ScheduledJob}. They throw a {@link NoSuchJobException} if

@@ -151,8 +151,8 @@ public final class JobSpec {
 
     /**
      * Sets how often a run is attempted. The default is 1. An attempt that fails, is interrupted or is
-     * {@linkplain JobOutcome#ABANDONED abandoned} is retried for the same {@linkplain JobContext#due() due time}, on any
-     * instance. An abandoned attempt may have finished its work, so a job with several attempts must be idempotent.
+     * {@linkplain JobOutcome#ABANDONED abandoned} is retried for the same {@linkplain JobContext#due() due time}, on
+     * any instance. An abandoned attempt may have finished its work, so a job with several attempts must be idempotent.
      *
      * <p>Retries end when the next run is due or requested, and when the run is {@linkplain ScheduledJob#cancel()
      * cancelled}. A fixed delay counts from the end of the last attempt, so it must be longer than the backoff.
@@ -163,8 +163,8 @@ public final class JobSpec {
     }
 
     /**
-     * Sets the exponential backoff between attempts, which doubles with each failure. By default it starts at one second
-     * and is capped at one minute.
+     * Sets the exponential backoff between attempts, which doubles with each failure. By default it starts at one
+     * second and is capped at one minute.
      *
      * @param initial the delay after the first failure; zero retries immediately
      * @param max the maximum delay
@@ -174,8 +174,8 @@ public final class JobSpec {
     }
 
     /**
-     * Sets how long each attempt may take. By default there is no limit. An attempt that takes longer is interrupted and
-     * recorded as {@link JobOutcome#FAILED}; see also {@link #withGracePeriod}.
+     * Sets how long each attempt may take. By default there is no limit. An attempt that takes longer is interrupted
+     * and recorded as {@link JobOutcome#FAILED}; see also {@link #withGracePeriod}.
      */
     public JobSpec withTimeout(Duration newTimeout) {
         Arguments.positive("timeout", newTimeout);

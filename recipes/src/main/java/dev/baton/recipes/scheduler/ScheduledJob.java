@@ -43,8 +43,8 @@ import org.slf4j.Logger;
 
 /**
  * A job that a {@link DistributedScheduler} runs on this instance until it is closed. {@link #runNow()},
- * {@link #cancel()}, {@link #pause()} and {@link #resume()} apply to all instances, and still work after this object is closed.
- * Thread-safe.
+ * {@link #cancel()}, {@link #pause()} and {@link #resume()} apply to all instances, and still work after this object is
+ * closed. Thread-safe.
  */
 public final class ScheduledJob implements AutoCloseable {
     private static final Logger LOG = SafeLogger.of(ScheduledJob.class);
@@ -197,9 +197,16 @@ public final class ScheduledJob implements AutoCloseable {
         if (before == null
                 || now == null
                 || !before.control().equals(now.control())
+                || startsManualRun(before, now)
                 || !before.plan().schedule().equals(now.plan().schedule())) {
             machine.changed();
         }
+    }
+
+    /** The watch can miss a request that is served quickly, yet this instance must notice if that run is abandoned. */
+    private static boolean startsManualRun(JobState before, JobState now) {
+        JobRun run = now.running();
+        return run != null && run.manual() && !run.equals(before.running());
     }
 
     private void abortIfCancelled() {
@@ -251,8 +258,8 @@ public final class ScheduledJob implements AutoCloseable {
     }
 
     /**
-     * Pauses scheduled runs and their retries on all instances until {@link #resume()}. The pause is stored with the job, so it survives
-     * restarts and deployments. Manual runs are still possible. Pausing a paused job has no effect.
+     * Pauses scheduled runs and their retries on all instances until {@link #resume()}. The pause is stored with the
+     * job, so it survives restarts and deployments. Manual runs are still possible. Pausing a paused job has no effect.
      *
      * @return the state of the paused job. A run that it shows as {@linkplain JobStatus#running() running} continues; no
      *     other scheduled run starts
@@ -333,8 +340,8 @@ public final class ScheduledJob implements AutoCloseable {
     /**
      * Shuts the job down gracefully on this instance: it starts no more runs, and lets the current one finish. When the
      * timeout expires, it interrupts that run, which then counts as failed, and returns. The instance keeps the job's
-     * lock until the task has actually returned, unless the run times out or is cancelled. A run whose start is being recorded counts as the current one; if the timeout expires first,
-     * it fails without starting its task.
+     * lock until the task has actually returned, unless the run times out or is cancelled. A run whose start is being
+     * recorded counts as the current one; if the timeout expires first, it fails without starting its task.
      *
      * <p>If this method is called from the task or on the client's callback thread, or if the calling thread is
      * interrupted while it waits, it returns immediately and the shutdown continues in the background. If the interrupt

@@ -28,7 +28,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests schedule changes, pauses, manual runs and retries over several days of virtual time, starting on January 1 at midnight.
+ * Tests schedule changes, pauses, manual runs and retries over several days of virtual time, starting on January 1 at
+ * midnight.
  */
 class JobSchedulesTest {
     private static final JobSpec AT_3 = cron("0 3 * * *");

@@ -84,7 +84,8 @@ public final class BatonEndpoint {
      * @param kind {@code jobs}
      * @param name the name of the job
      * @param action {@code run}, {@code cancel}, {@code pause} or {@code resume}
-     * @return the state of the job. For {@code run} and {@code cancel}, only {@code accepted}, which is false if the call changed nothing
+     * @return the state of the job. For {@code run} and {@code cancel}, only {@code accepted}, which is false if the
+     *     call changed nothing
      */
     @WriteOperation
     @RegisterReflectionForBinding(JobRun.class)

@@ -19,34 +19,36 @@ import org.springframework.aot.hint.annotation.Reflective;
  * }</pre>
  *
  * <ul>
- *   <li><b>Guarantee:</b> the method runs at most once for each scheduled time, or up to {@link #maxAttempts()} times, as described in
- *       {@link dev.baton.recipes.scheduler.DistributedScheduler}. If all instances were down at a scheduled time, the
- *       method runs once when the first one is ready; see {@link #misfire()}. A changed schedule takes effect from its
- *       first scheduled time after the change.
+ *   <li><b>Guarantee:</b> the method runs at most once for each scheduled time, or up to {@link #maxAttempts()} times,
+ *       as described in {@link dev.baton.recipes.scheduler.DistributedScheduler}. If all instances were down at a
+ *       scheduled time, the method runs once when the first one is ready; see {@link #misfire()}. A changed schedule
+ *       takes effect from its first scheduled time after the change.
  *   <li><b>Run now, cancel, pause and resume:</b> see {@link dev.baton.spring.recipes.BatonJobRegistry}.
  *   <li><b>Graceful shutdown:</b> when the application shuts down, no new run starts, and the current one may finish
  *       within {@code spring.lifecycle.timeout-per-shutdown-phase}.
- *   <li><b>Threads:</b> each run has its own thread, which the scheduler interrupts after that timeout or {@link #timeout()}, or when the
- *       job's lock may be lost. It then also cancels a future, a publisher or a coroutine. Publishers and coroutines
- *       start on Reactor's {@code boundedElastic} scheduler. Like {@code @Scheduled}, a job keeps the JVM alive until
- *       the context is closed.
+ *   <li><b>Threads:</b> each run has its own thread, which the scheduler interrupts after that timeout or
+ *       {@link #timeout()}, or when the job's lock may be lost. It then also cancels a future, a publisher or a
+ *       coroutine. Publishers and coroutines start on Reactor's {@code boundedElastic} scheduler. Like
+ *       {@code @Scheduled}, a job keeps the JVM alive until the context is closed.
  *   <li><b>Errors:</b> the scheduler logs an exception and adds it to the history of the job.
  *   <li><b>Fencing token:</b> available from {@link CurrentLease#fencingToken()}. It increases with each attempt.
  *   <li><b>Switch:</b> with {@code baton.jobs.enabled=false}, this instance schedules nothing. Direct calls still work.
  * </ul>
  *
- * <p>The schedule's attributes are those of Spring's {@code @Scheduled}. Set exactly one of {@link #cron()}, {@link #fixedRate()}
- * and {@link #fixedDelay()}, or one of their string variants. String attributes support placeholders and expressions.
+ * <p>The schedule's attributes are those of Spring's {@code @Scheduled}. Set exactly one of {@link #cron()},
+ * {@link #fixedRate()} and {@link #fixedDelay()}, or one of their string variants. String attributes support
+ * placeholders and expressions.
  *
- * <p>The method has no parameters, or a {@link dev.baton.recipes.scheduler.JobContext}, which provides the due time and the attempt. It returns {@code void}, a {@code CompletableFuture}, a
- * {@code CompletionStage} or a publisher such as a {@code Mono}, or is a Kotlin {@code suspend} function; the run lasts
- * until that completes. It needs neither {@code @Scheduled} nor {@code @EnableScheduling}. Startup fails if it also has
- * {@code @Scheduled}, {@code @Async}, {@code @Cacheable} or {@link LeaderOnly}. The proxy restrictions of
- * {@link ClusterLock} apply.
+ * <p>The method has no parameters, or a {@link dev.baton.recipes.scheduler.JobContext}, which provides the due time and
+ * the attempt. It returns {@code void}, a {@code CompletableFuture}, a {@code CompletionStage} or a publisher such as a
+ * {@code Mono}, or is a Kotlin {@code suspend} function; the run lasts until that completes. It needs neither
+ * {@code @Scheduled} nor {@code @EnableScheduling}. Startup fails if it also has {@code @Scheduled}, {@code @Async},
+ * {@code @Cacheable} or {@link LeaderOnly}. The proxy restrictions of {@link ClusterLock} apply.
  *
  * <p><b>A direct call</b> through the bean works like {@link ClusterLock} with the job's lock. It runs on the calling
  * instance, even if the job is paused, and the caller gets its result or exception. If a run is still in progress after
- * ten seconds of waiting, the call throws a {@link LockNotAcquiredException}. A direct call has no timeout, is not retried, and does not appear in the history of the job.
+ * ten seconds of waiting, the call throws a {@link LockNotAcquiredException}. A direct call has no timeout, is not
+ * retried, and does not appear in the history of the job.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)

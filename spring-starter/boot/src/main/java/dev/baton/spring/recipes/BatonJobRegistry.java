@@ -54,7 +54,7 @@ public final class BatonJobRegistry {
         }
         throw new IllegalArgumentException("there is no job '" + name + "'; "
                 + (all.isEmpty()
-                        ? "jobs are scheduled only while the application is ready, and unless baton.jobs.enabled is false"
+                        ? "jobs are scheduled only while the application is ready and baton.jobs.enabled is true"
                         : "expected one of "
                                 + all.stream().map(ScheduledJob::name).toList()));
     }

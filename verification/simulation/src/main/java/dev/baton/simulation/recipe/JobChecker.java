@@ -26,8 +26,10 @@ import java.util.regex.Pattern;
  * The rules of a scheduled job. It sees the runs, the calls of operators, and each committed state of the job.
  *
  * <ul>
- *   <li>No two runs overlap, unless the first has lost its session or outlived its grace period, and knows that it no longer holds the lock.
- *   <li>No scheduled time runs twice, except as {@link JobAttemptChecker} allows, and each attempt has a fencing token of its own.
+ *   <li>No two runs overlap, unless the first has lost its session or outlived its grace period, and knows that it no
+ *       longer holds the lock.
+ *   <li>No scheduled time runs twice, except as {@link JobAttemptChecker} allows, and each attempt has a fencing token
+ *       of its own.
  *   <li>No scheduled run starts between an acknowledged pause and the next resume.
  *   <li>Each accepted request starts exactly one manual run.
  *   <li>Only the schedule in force starts runs. A resume or a change of the schedule runs no time that has passed.
@@ -271,8 +273,8 @@ final class JobChecker implements RecipeChecker {
     }
 
     /**
-     * Checks that a task keeps its lock while it runs, unless it loses its session or its grace period ends. The check for overlapping runs
-     * would miss an early release, because such a task no longer has a valid lease.
+     * Checks that a task keeps its lock while it runs, unless it loses its session or its grace period ends. The check
+     * for overlapping runs would miss an early release, because such a task no longer has a valid lease.
      */
     private void checkKeepsLock(long token, Task task) {
         BatonClient client = task.program().client();

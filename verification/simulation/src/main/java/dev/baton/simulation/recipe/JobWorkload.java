@@ -16,9 +16,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a scheduled job together with others, and operates it: it requests manual runs, cancels runs, pauses and resumes the job, and
- * redeploys it with a graceful shutdown, sometimes with another schedule. Runs take time. Some fail, ignore interrupts or hang.
- * {@link JobChecker} has the rules.
+ * Runs a scheduled job together with others, and operates it: it requests manual runs, cancels runs, pauses and resumes
+ * the job, and redeploys it with a graceful shutdown, sometimes with another schedule. Runs take time. Some fail,
+ * ignore interrupts or hang. {@link JobChecker} has the rules.
  */
 final class JobWorkload extends RecipeProgram {
     private static final long WORK_NANOS_MAX = 6 * SimContext.SECOND;
