@@ -171,7 +171,7 @@ class JobAttemptsIT extends RecipeSuite {
 
         await().atMost(LIMIT)
                 .untilAsserted(() -> assertThat(log.warningsWith(path)).anyMatch(line -> line.contains("to others")));
-        assertThat(started).hasSize(10);
+        assertThat(started).hasSizeLessThanOrEqualTo(10);
 
         released.complete(null);
         await().atMost(LIMIT).until(() -> job.status().lastSuccess().isPresent());

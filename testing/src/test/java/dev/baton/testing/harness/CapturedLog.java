@@ -18,7 +18,10 @@ public final class CapturedLog implements AutoCloseable {
 
     /** Collects what all classes below a package log. */
     public CapturedLog(String name) {
-        logger = (Logger) LoggerFactory.getLogger(name);
+        // SLF4J holds this monitor while another test initializes it, and returns substitute loggers until then.
+        synchronized (LoggerFactory.class) {
+            logger = (Logger) LoggerFactory.getLogger(name);
+        }
         events.start();
         logger.addAppender(events);
     }

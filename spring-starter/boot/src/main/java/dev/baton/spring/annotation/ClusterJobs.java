@@ -15,7 +15,6 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -292,9 +291,10 @@ final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource, Sma
 
     /** Blocks until the job's work is complete, even if it is asynchronous, so that an interrupt can cancel it. */
     private static void invoke(Job job, JobContext run, Observation observation) throws Throwable {
-        Object[] arguments = Arrays.stream(job.method().getParameterTypes())
-                .map(type -> type == JobContext.class ? run : null) // Spring fills in a Kotlin continuation
-                .toArray();
+        Object[] arguments = new Object[job.method().getParameterCount()]; // Spring fills in a Kotlin continuation
+        if (arguments.length > 0 && job.method().getParameterTypes()[0] == JobContext.class) {
+            arguments[0] = run;
+        }
         if (KotlinDetector.isSuspendingFunction(job.method())) {
             ReactiveCalls.awaitSuspending(job.method(), job.bean(), arguments, observation);
             return;
