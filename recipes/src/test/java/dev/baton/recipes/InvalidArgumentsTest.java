@@ -290,6 +290,7 @@ class InvalidArgumentsTest {
                 DistributedScheduler.on(client, "/jobs", "instance"),
                 DistributedScheduler.on(client, "/jobs", "instance").schedule("idle", LIMIT, run -> {}),
                 JobInspector.on(client),
+                JobInspector.on(client).job("/jobs/idle"),
                 JobSpec.of("job", LIMIT),
                 discovery,
                 instance,

@@ -191,7 +191,7 @@ class ThreadingIT extends RecipeSuite {
             }
         });
 
-        request.complete(JobInspector.on(client).runNowAsync(job.path()));
+        request.complete(JobInspector.on(client).job(job.path()).runNowAsync());
 
         await().atMost(LIMIT).until(request.join()::isCancelled);
         client.sync("/");

@@ -115,13 +115,13 @@ class UnknownOutcomeIT extends RecipeSuite {
         BatonClient client = connected(link);
         var resume = withLostReply(
                 link,
-                () -> JobInspector.on(client).resumeAsync(job),
-                () -> !get(operator.statusAsync(job)).paused());
-        operator.pause(job);
+                () -> JobInspector.on(client).job(job).resumeAsync(),
+                () -> !get(operator.job(job).statusAsync()).paused());
+        operator.job(job).pause();
         cut(link, client);
         link.heal();
         assertThat(get(resume).paused()).isFalse();
-        assertThat(operator.status(job).paused()).isTrue();
+        assertThat(operator.job(job).status().paused()).isTrue();
     }
 
     @ParameterizedTest

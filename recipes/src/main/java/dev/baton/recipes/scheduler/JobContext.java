@@ -28,7 +28,7 @@ public final class JobContext implements FencedLease {
         return attempt.run.attempt();
     }
 
-    /** Returns whether {@link ScheduledJob#runNow()} requested this run. */
+    /** Returns whether {@link JobControl#runNow()} requested this run. */
     public boolean isManual() {
         return attempt.run.manual();
     }

@@ -1,5 +1,6 @@
 package dev.baton.recipes.scheduler;
 
+import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.recipe.RecipeContext;
@@ -9,78 +10,164 @@ import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import dev.baton.recipes.node.MalformedValueException;
 import dev.baton.recipes.scheduler.JobState.Mode;
+import dev.baton.wire.path.ZnodePath;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/** Reads and updates a job's state on behalf of an operator, without taking the job's lock. Thread-safe. */
-final class JobControl {
+/**
+ * Triggers, cancels, pauses and resumes a job on all instances, and reads its status. A {@link ScheduledJob} controls
+ * the job that it runs, and {@link JobInspector#job} returns the control for any other. Thread-safe.
+ */
+public sealed class JobControl permits ScheduledJob {
     /** The name of the znode that stores the {@link JobState}. */
     static final String STATE = "state";
 
     /** The name of the parent of the instances' ephemeral znodes. */
     static final String INSTANCES = "instances";
 
-    private final RecipeContext context;
-    private final BatonClient client;
-    private final String path;
-    private final String node;
-    private final boolean scheduledHere;
+    final RecipeContext context;
+    final BatonClient client;
+    final String path;
 
-    /**
-     * Creates the control for one job.
-     *
-     * @param scheduledHere whether this process has scheduled the job, so that it is known to exist even if its first
-     *     write is still in flight
-     */
-    JobControl(RecipeContext context, String path, boolean scheduledHere) {
-        this.context = context;
+    /** The path of the znode that stores the {@link JobState}. */
+    final String state;
+
+    JobControl(BatonClient client, String path) {
+        this.context = RecipeContext.of(client);
         this.client = context.client();
         this.path = path;
-        this.node = path + "/" + STATE;
-        this.scheduledHere = scheduledHere;
+        this.state = path + "/" + STATE;
     }
 
-    CompletableFuture<JobStatus> statusAsync() {
+    /** Returns the name of the job. */
+    public String name() {
+        return ZnodePath.name(path);
+    }
+
+    /** Returns the parent path of the job's znodes. */
+    public String path() {
+        return path;
+    }
+
+    /**
+     * Requests a manual run, and returns once the request is stored. One of the instances then runs the job once, as
+     * soon as no other run is in progress, even if the job is paused. If no instance is up, the request waits for the
+     * first one. {@link #status()} shows the request, the run and its outcome.
+     *
+     * <p>A manual run holds the same lock as a scheduled one, so scheduled times that pass in the meantime are subject
+     * to the {@link MisfirePolicy}. It has the same attempts and timeout, and replaces any pending retry.
+     *
+     * @return false if an earlier request is still pending, in which case one run serves both
+     */
+    public boolean runNow() {
+        return context.awaitWrite("runNow", path, this::runNowAsync);
+    }
+
+    /** Asynchronous version of {@link #runNow}. */
+    @CheckReturnValue
+    public CompletableFuture<Boolean> runNowAsync() {
+        return context.call(view -> update(view, "runNow", JobState::requested, NodeUpdate.Result::written));
+    }
+
+    /**
+     * Cancels the run that is in progress on any instance or is waiting for a retry, and returns once that is stored. A
+     * task in progress is treated as if its {@linkplain JobSpec#withTimeout timeout} had expired. The run is not
+     * retried, and later runs are not affected.
+     *
+     * @return false if there is no such run, or if it has already been cancelled
+     */
+    public boolean cancel() {
+        return context.awaitWrite("cancel", path, this::cancelAsync);
+    }
+
+    /** Asynchronous version of {@link #cancel}. */
+    @CheckReturnValue
+    public CompletableFuture<Boolean> cancelAsync() {
+        // Choose the run before the update, which starts over after a conflict and could then find a later run.
+        return context.call(view -> Futures.composed(NodeWatch.readConfirmedAsync(view, state, true), snapshot -> {
+            JobRun run = stateOf("cancel", snapshot).unfinished();
+            return run == null
+                    ? CompletableFuture.completedFuture(false)
+                    : update(view, "cancel", job -> job.cancelled(run), NodeUpdate.Result::written);
+        }));
+    }
+
+    /**
+     * Pauses scheduled runs and their retries on all instances until {@link #resume()}. The pause is stored with the
+     * job, so it survives restarts and deployments. Manual runs are still possible. Pausing a paused job has no effect.
+     *
+     * @return the state of the paused job. A run that it shows as {@linkplain JobStatus#running() running} continues; no
+     *     other scheduled run starts
+     */
+    public JobStatus pause() {
+        return context.awaitWrite("pause", path, this::pauseAsync);
+    }
+
+    /** Asynchronous version of {@link #pause}. */
+    @CheckReturnValue
+    public CompletableFuture<JobStatus> pauseAsync() {
+        return changeMode("pause", job -> job.withMode(Mode.PAUSED));
+    }
+
+    /**
+     * Resumes a paused job. It continues with the first scheduled time after an instance notices the change, or after a
+     * run in progress has ended. Earlier times are skipped regardless of the {@link MisfirePolicy}; call
+     * {@link #runNow()} to make up for them. A pending retry takes place unless a later scheduled time has passed.
+     * Resuming a job that is not paused has no effect.
+     *
+     * <p>If that instance's clock or the server's is behind, the job resumes from that clock's time, so the last
+     * scheduled times within the pause may still run.
+     *
+     * @return the state of the resumed job
+     */
+    public JobStatus resume() {
+        return context.awaitWrite("resume", path, this::resumeAsync);
+    }
+
+    /** Asynchronous version of {@link #resume}. */
+    @CheckReturnValue
+    public CompletableFuture<JobStatus> resumeAsync() {
+        return changeMode("resume", job -> job.control().mode() == Mode.PAUSED ? job.resumed() : job);
+    }
+
+    /**
+     * Reads the job's status. The result reflects everything that any instance recorded before this call. Apache
+     * ZooKeeper can return a stale status shortly after a leader change.
+     *
+     * @throws dev.baton.recipes.node.MalformedValueException if another program has overwritten the state
+     */
+    public JobStatus status() {
+        return context.awaitRead("status", path, this::statusAsync);
+    }
+
+    /** Asynchronous version of {@link #status}. */
+    @CheckReturnValue
+    public CompletableFuture<JobStatus> statusAsync() {
         return readAsync("status", Function.identity());
     }
 
-    CompletableFuture<List<JobRun>> historyAsync() {
+    /** Reads the job's runs on all instances: the {@linkplain JobStatus#history() history} of its {@link #status()}. */
+    public List<JobRun> history() {
+        return context.awaitRead("history", path, this::historyAsync);
+    }
+
+    /** Asynchronous version of {@link #history}. */
+    @CheckReturnValue
+    public CompletableFuture<List<JobRun>> historyAsync() {
         return readAsync("history", JobStatus::history);
     }
 
     private <T> CompletableFuture<T> readAsync(String verb, Function<JobStatus, T> answer) {
-        return context.call(() -> NodeWatch.readEvenIfReadOnlyAsync(client, node)
+        return context.call(() -> NodeWatch.readEvenIfReadOnlyAsync(client, state)
                 .thenApply(snapshot -> answer.apply(stateOf(verb, snapshot).toStatus(path))));
-    }
-
-    CompletableFuture<JobStatus> pauseAsync() {
-        return changeMode("pause", state -> state.withMode(Mode.PAUSED));
-    }
-
-    CompletableFuture<JobStatus> resumeAsync() {
-        return changeMode("resume", state -> state.control().mode() == Mode.PAUSED ? state.resumed() : state);
     }
 
     private CompletableFuture<JobStatus> changeMode(String verb, UnaryOperator<JobState> change) {
         return context.call(view -> update(
                 view, verb, change, result -> stateOf(verb, result.after()).toStatus(path)));
-    }
-
-    CompletableFuture<Boolean> runNowAsync() {
-        return context.call(view -> update(view, "runNow", JobState::requested, NodeUpdate.Result::written));
-    }
-
-    CompletableFuture<Boolean> cancelAsync() {
-        // Choose the run before the update, which starts over after a conflict and could then find a later run.
-        return context.call(view -> Futures.composed(NodeWatch.readConfirmedAsync(view, node, true), snapshot -> {
-            JobRun run = stateOf("cancel", snapshot).unfinished();
-            return run == null
-                    ? CompletableFuture.completedFuture(false)
-                    : update(view, "cancel", state -> state.cancelled(run), NodeUpdate.Result::written);
-        }));
     }
 
     private <T> CompletableFuture<T> update(
@@ -90,13 +177,13 @@ final class JobControl {
             JobState after = change.apply(before);
             return after.equals(before) ? null : JobJson.write(after);
         };
-        return Futures.mapped(NodeUpdate.runAsync(view, verb, node, ifDifferent, client.operationTimeout()), answer);
+        return Futures.mapped(NodeUpdate.runAsync(view, verb, state, ifDifferent, client.operationTimeout()), answer);
     }
 
     private JobState stateOf(String verb, NodeSnapshot snapshot) {
         if (!snapshot.exists()) {
-            if (scheduledHere) {
-                return JobState.NEW;
+            if (this instanceof ScheduledJob) {
+                return JobState.NEW; // the job exists, although its first write is still in flight
             }
             throw new NoSuchJobException(Failures.context(verb, path, client));
         }
@@ -104,7 +191,7 @@ final class JobControl {
             return JobJson.read(snapshot.bytes());
         } catch (IOException e) {
             throw new MalformedValueException(
-                    Failures.context(verb, node, client), "the znode does not contain the state of a job", e);
+                    Failures.context(verb, state, client), "the znode does not contain the state of a job", e);
         }
     }
 }

@@ -20,12 +20,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists, triggers, cancels, pauses and resumes scheduled jobs from a process that does not run them, such as an
+ * Lists and operates scheduled jobs from a process that does not run them, such as an
  * operator's tool. A job's path is the path of its {@link DistributedScheduler} followed by its name, for example
  * {@code /jobs/nightly-report}. This class is thread-safe and does not need to be closed.
- *
- * <p>The methods for a single job work like those of {@link ScheduledJob}. They throw a {@link NoSuchJobException} if
- * no instance has ever scheduled the job.
  */
 public final class JobInspector {
     private static final int BATCH_MAX = 256;
@@ -58,15 +55,12 @@ public final class JobInspector {
         return context.call(() -> new Scan().begin(root));
     }
 
-    /** Returns the status of a job. See {@link ScheduledJob#status()}. */
-    public JobStatus status(String path) {
-        return context.awaitRead("status", path, () -> statusAsync(path));
-    }
-
-    /** Asynchronous version of {@link #status}. */
-    @CheckReturnValue
-    public CompletableFuture<JobStatus> statusAsync(String path) {
-        return control(path).statusAsync();
+    /**
+     * Returns the control for a job. Sends no request. Its methods throw a {@link NoSuchJobException} if no instance
+     * has ever scheduled the job.
+     */
+    public JobControl job(String path) {
+        return new JobControl(context.client(), Arguments.path(path));
     }
 
     /**
@@ -93,62 +87,6 @@ public final class JobInspector {
             Failures.ignoring(NoNodeException.class, error);
             return List.of();
         });
-    }
-
-    /**
-     * Requests a manual run of a job. See {@link ScheduledJob#runNow()}.
-     *
-     * @return false if an earlier request is still pending, in which case one run serves both
-     */
-    public boolean runNow(String path) {
-        return context.awaitWrite("runNow", path, () -> runNowAsync(path));
-    }
-
-    /** Asynchronous version of {@link #runNow}. */
-    @CheckReturnValue
-    public CompletableFuture<Boolean> runNowAsync(String path) {
-        return control(path).runNowAsync();
-    }
-
-    /**
-     * Cancels a job's current run. See {@link ScheduledJob#cancel()}.
-     *
-     * @return false if there is no such run, or if it has already been cancelled
-     */
-    public boolean cancel(String path) {
-        return context.awaitWrite("cancel", path, () -> cancelAsync(path));
-    }
-
-    /** Asynchronous version of {@link #cancel}. */
-    @CheckReturnValue
-    public CompletableFuture<Boolean> cancelAsync(String path) {
-        return control(path).cancelAsync();
-    }
-
-    /** Pauses a job's scheduled runs and returns its status. See {@link ScheduledJob#pause()}. */
-    public JobStatus pause(String path) {
-        return context.awaitWrite("pause", path, () -> pauseAsync(path));
-    }
-
-    /** Asynchronous version of {@link #pause}. */
-    @CheckReturnValue
-    public CompletableFuture<JobStatus> pauseAsync(String path) {
-        return control(path).pauseAsync();
-    }
-
-    /** Resumes a paused job and returns its status. See {@link ScheduledJob#resume()}. */
-    public JobStatus resume(String path) {
-        return context.awaitWrite("resume", path, () -> resumeAsync(path));
-    }
-
-    /** Asynchronous version of {@link #resume}. */
-    @CheckReturnValue
-    public CompletableFuture<JobStatus> resumeAsync(String path) {
-        return control(path).resumeAsync();
-    }
-
-    private JobControl control(String path) {
-        return new JobControl(context, Arguments.path(path), false);
     }
 
     /** Searches a tree for job states, with a bounded number of requests in flight. Confined to the event loop. */

@@ -12,7 +12,7 @@ import java.time.Instant;
  * @param instance the instance that ran the job
  * @param fencingToken the fencing token, which is larger than those of all earlier runs
  * @param message why the attempt failed or was abandoned; otherwise empty
- * @param manual whether the run was requested with {@link ScheduledJob#runNow()}
+ * @param manual whether the run was requested with {@link JobControl#runNow()}
  * @param attempt the number of the attempt for this due time, starting at 1
  */
 public record JobRun(

@@ -154,7 +154,7 @@ public final class JobSpec {
      * {@linkplain JobOutcome#ABANDONED abandoned} is retried for the same {@linkplain JobContext#due() due time}, on
      * any instance. An abandoned attempt may have finished its work, so a job with several attempts must be idempotent.
      *
-     * <p>Retries end when the next run is due or requested, and when the run is {@linkplain ScheduledJob#cancel()
+     * <p>Retries end when the next run is due or requested, and when the run is {@linkplain JobControl#cancel()
      * cancelled}. A fixed delay counts from the end of the last attempt, so it must be longer than the backoff.
      */
     public JobSpec withMaxAttempts(int newMaxAttempts) {
@@ -183,7 +183,7 @@ public final class JobSpec {
     }
 
     /**
-     * Sets how long a task has to return after its timeout or a {@linkplain ScheduledJob#cancel() cancellation}. The
+     * Sets how long a task has to return after its timeout or a {@linkplain JobControl#cancel() cancellation}. The
      * default is ten seconds. It then loses its lease, and the job continues without it. Only a fence keeps such a task
      * from interfering with later runs.
      */

@@ -29,7 +29,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -42,11 +41,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * A job that a {@link DistributedScheduler} runs on this instance until it is closed. {@link #runNow()},
- * {@link #cancel()}, {@link #pause()} and {@link #resume()} apply to all instances, and still work after this object is
- * closed. Thread-safe.
+ * A job that a {@link DistributedScheduler} runs on this instance until it is closed. The methods of
+ * {@link JobControl} apply to all instances, and still work after this object is closed. Thread-safe.
  */
-public final class ScheduledJob implements AutoCloseable {
+public final class ScheduledJob extends JobControl implements AutoCloseable {
     private static final Logger LOG = SafeLogger.of(ScheduledJob.class);
     private static final Duration RETRY = Duration.ofMillis(250);
 
@@ -56,15 +54,10 @@ public final class ScheduledJob implements AutoCloseable {
     /** Limits the threads whose tasks have lost their lease but not returned, because nothing can stop them. */
     private static final int HUNG_TASKS_MAX = 10;
 
-    private final RecipeContext context;
-    private final BatonClient client;
-    private final String path;
-    private final String state;
     private final InstantSource clock;
     private final JobSpec spec;
     private final JobTask task;
     private final Mutex mutex;
-    private final JobControl control;
 
     /** Tells other instances that this one is alive, and which schedule it has. */
     private final PersistentNode registration;
@@ -100,11 +93,8 @@ public final class ScheduledJob implements AutoCloseable {
     private volatile boolean shutdownTimedOut;
 
     ScheduledJob(BatonClient client, String path, String instance, InstantSource clock, JobSpec spec, JobTask task) {
-        this.context = RecipeContext.of(client);
-        this.client = context.client();
+        super(client, path);
         this.steps = context.newWorker();
-        this.path = path;
-        this.state = path + "/" + JobControl.STATE;
         this.clock = clock;
         this.spec = spec;
         this.task = task;
@@ -112,10 +102,9 @@ public final class ScheduledJob implements AutoCloseable {
         this.clockCheck = new ClockCheck(LOG, path, "a job may run late");
         LockOptions owner = LockOptions.DEFAULT.withOwner(LockOwner.of("scheduler", instance));
         this.mutex = Mutex.on(this.client, path + "/lock", owner);
-        this.control = new JobControl(context, path, true);
         this.registration = PersistentNode.on(
                 this.client,
-                path + "/" + JobControl.INSTANCES + "/" + prefixOf(spec.schedule()) + UUID.randomUUID(),
+                path + "/" + INSTANCES + "/" + prefixOf(spec.schedule()) + UUID.randomUUID(),
                 instance.getBytes(StandardCharsets.UTF_8));
         this.machine = new JobMachine(spec, MISFIRE_THRESHOLD.toMillis(), instance, new Commands());
     }
@@ -128,16 +117,6 @@ public final class ScheduledJob implements AutoCloseable {
         CRC32 checksum = new CRC32();
         checksum.update(schedule.getBytes(StandardCharsets.UTF_8));
         return Long.toHexString(checksum.getValue()) + "-";
-    }
-
-    /** Returns the name of the job. */
-    public String name() {
-        return spec.name();
-    }
-
-    /** Returns the parent path of the job's znodes. */
-    public String path() {
-        return path;
     }
 
     void start() {
@@ -221,97 +200,6 @@ public final class ScheduledJob implements AutoCloseable {
     }
 
     /**
-     * Requests a manual run, and returns once the request is stored. One of the instances then runs the job once, as
-     * soon as no other run is in progress, even if the job is paused. If no instance is up, the request waits for the
-     * first one. {@link #status()} shows the request, the run and its outcome.
-     *
-     * <p>A manual run holds the same lock as a scheduled one, so scheduled times that pass in the meantime are subject
-     * to the {@link MisfirePolicy}. It has the same attempts and timeout, and replaces any pending retry.
-     *
-     * @return false if an earlier request is still pending, in which case one run serves both
-     */
-    public boolean runNow() {
-        return context.awaitWrite("runNow", path, this::runNowAsync);
-    }
-
-    /** Asynchronous version of {@link #runNow}. */
-    @CheckReturnValue
-    public CompletableFuture<Boolean> runNowAsync() {
-        return control.runNowAsync();
-    }
-
-    /**
-     * Cancels the run that is in progress on any instance or is waiting for a retry, and returns once that is stored. A
-     * task in progress is treated as if its {@linkplain JobSpec#withTimeout timeout} had expired. The run is not
-     * retried, and later runs are not affected.
-     *
-     * @return false if there is no such run, or if it has already been cancelled
-     */
-    public boolean cancel() {
-        return context.awaitWrite("cancel", path, this::cancelAsync);
-    }
-
-    /** Asynchronous version of {@link #cancel}. */
-    @CheckReturnValue
-    public CompletableFuture<Boolean> cancelAsync() {
-        return control.cancelAsync();
-    }
-
-    /**
-     * Pauses scheduled runs and their retries on all instances until {@link #resume()}. The pause is stored with the
-     * job, so it survives restarts and deployments. Manual runs are still possible. Pausing a paused job has no effect.
-     *
-     * @return the state of the paused job. A run that it shows as {@linkplain JobStatus#running() running} continues; no
-     *     other scheduled run starts
-     */
-    public JobStatus pause() {
-        return context.awaitWrite("pause", path, this::pauseAsync);
-    }
-
-    /** Asynchronous version of {@link #pause}. */
-    @CheckReturnValue
-    public CompletableFuture<JobStatus> pauseAsync() {
-        return control.pauseAsync();
-    }
-
-    /**
-     * Resumes a paused job. It continues with the first scheduled time after an instance notices the change, or after a
-     * run in progress has ended. Earlier times are skipped regardless of the {@link MisfirePolicy}; call
-     * {@link #runNow()} to make up for them. A pending retry takes place unless a later scheduled time has passed.
-     * Resuming a job that is not paused has no effect.
-     *
-     * <p>If that instance's clock or the server's is behind, the job resumes from that clock's time, so the last
-     * scheduled times within the pause may still run.
-     *
-     * @return the state of the resumed job
-     */
-    public JobStatus resume() {
-        return context.awaitWrite("resume", path, this::resumeAsync);
-    }
-
-    /** Asynchronous version of {@link #resume}. */
-    @CheckReturnValue
-    public CompletableFuture<JobStatus> resumeAsync() {
-        return control.resumeAsync();
-    }
-
-    /**
-     * Reads the job's status. The result reflects everything that any instance recorded before this call. Apache
-     * ZooKeeper can return a stale status shortly after a leader change.
-     *
-     * @throws dev.baton.recipes.node.MalformedValueException if another program has overwritten the state
-     */
-    public JobStatus status() {
-        return context.awaitRead("status", path, this::statusAsync);
-    }
-
-    /** Asynchronous version of {@link #status}. */
-    @CheckReturnValue
-    public CompletableFuture<JobStatus> statusAsync() {
-        return control.statusAsync();
-    }
-
-    /**
      * Returns the job's last known status without sending a request, for example for metrics. A watch keeps it up to
      * date while the client is connected and the job is not closed.
      *
@@ -324,17 +212,6 @@ public final class ScheduledJob implements AutoCloseable {
         ConnectionState connection = client.state();
         boolean following = !readRefused && (connection.isConnected() || connection == ConnectionState.SUSPENDED);
         return Optional.ofNullable(following ? observed : null).map(known -> known.toStatus(path));
-    }
-
-    /** Reads the job's runs on all instances: the {@linkplain JobStatus#history() history} of its {@link #status()}. */
-    public List<JobRun> history() {
-        return context.awaitRead("history", path, this::historyAsync);
-    }
-
-    /** Asynchronous version of {@link #history}. */
-    @CheckReturnValue
-    public CompletableFuture<List<JobRun>> historyAsync() {
-        return control.historyAsync();
     }
 
     /**

@@ -186,12 +186,12 @@ class JobAttemptsIT extends RecipeSuite {
         job.runNow();
         nextAttempt();
 
-        assertThat(operator.cancel(job.path())).isTrue();
+        assertThat(operator.job(job.path()).cancel()).isTrue();
 
         assertThat(awaitEnded(job, 1))
                 .extracting(JobRun::outcome, JobRun::message)
                 .containsExactly(tuple(JobOutcome.FAILED, "the run was cancelled"));
         assertThat(job.status().nextAttempt()).isEmpty();
-        assertThat(operator.cancel(job.path())).isFalse();
+        assertThat(operator.job(job.path()).cancel()).isFalse();
     }
 }

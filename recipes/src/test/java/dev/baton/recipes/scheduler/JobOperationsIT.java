@@ -104,8 +104,8 @@ class JobOperationsIT extends RecipeSuite {
         get(before.closeAsync());
         await("no instance").atMost(LIMIT).until(() -> operator.instanceCount(job) == 0);
 
-        assertThat(operator.pause(job).paused()).isTrue();
-        assertThat(operator.runNow(job)).isTrue();
+        assertThat(operator.job(job).pause().paused()).isTrue();
+        assertThat(operator.job(job).runNow()).isTrue();
         ScheduledJob after = schedule(client, JobSpec.of("job", Duration.ofSeconds(1)), started::add);
         assertThat(nextRun().isManual()).isTrue();
         JobStatus paused = awaitStatus(after, JobOperationsIT::isIdle);
@@ -113,7 +113,7 @@ class JobOperationsIT extends RecipeSuite {
         assertThat(paused.nextRun()).isEmpty();
 
         Instant resumed = Instant.now().minusMillis(1);
-        assertThat(operator.resume(job).paused()).isFalse();
+        assertThat(operator.job(job).resume().paused()).isFalse();
         JobContext scheduled = nextRun();
         assertThat(scheduled.isManual()).isFalse();
         assertThat(scheduled.due()).isAfter(resumed);
@@ -131,7 +131,7 @@ class JobOperationsIT extends RecipeSuite {
 
         link.refuse();
         link.cut();
-        JobInspector.on(client(kind)).resume(job);
+        JobInspector.on(client(kind)).job(job).resume();
         await("an unknown status")
                 .atMost(LIMIT)
                 .until(() -> scheduled.lastKnownStatus().isEmpty());
@@ -171,7 +171,7 @@ class JobOperationsIT extends RecipeSuite {
         ReplyBlackhole replies = new ReplyBlackhole(link, OpCode.SET_DATA, job + "/state");
         BatonClient operator = client(link, LONG_SESSION, replies);
 
-        CompletableFuture<Boolean> request = JobInspector.on(operator).runNowAsync(job);
+        CompletableFuture<Boolean> request = JobInspector.on(operator).job(job).runNowAsync();
         // Let the job handle the manual run request before the requesting client can check whether it was stored.
         awaitStatus(scheduled, status -> status.lastSuccess().isPresent());
         link.cut();
@@ -255,11 +255,12 @@ class JobOperationsIT extends RecipeSuite {
         client.create(path + "/reader/state", bytes("{\"cursor\":7,\"topic\":\"orders\"}"), withParents);
 
         assertThat(inspector.jobs(path)).extracting(JobStatus::path).containsExactly(job);
-        assertThatThrownBy(() -> inspector.pause(path + "/partition")).isInstanceOf(MalformedValueException.class);
-        assertThatThrownBy(() -> inspector.pause(path + "/reader")).isInstanceOf(MalformedValueException.class);
-        assertThatThrownBy(() -> inspector.runNow(path + "/typo")).isInstanceOf(NoSuchJobException.class);
-        assertThatThrownBy(() -> inspector.pause(path + "/typo")).isInstanceOf(NoSuchJobException.class);
-        assertThatThrownBy(() -> inspector.resume(path + "/typo")).isInstanceOf(NoSuchJobException.class);
+        assertThatThrownBy(() -> inspector.job(path + "/partition").pause())
+                .isInstanceOf(MalformedValueException.class);
+        assertThatThrownBy(() -> inspector.job(path + "/reader").pause()).isInstanceOf(MalformedValueException.class);
+        assertThatThrownBy(() -> inspector.job(path + "/typo").runNow()).isInstanceOf(NoSuchJobException.class);
+        assertThatThrownBy(() -> inspector.job(path + "/typo").pause()).isInstanceOf(NoSuchJobException.class);
+        assertThatThrownBy(() -> inspector.job(path + "/typo").resume()).isInstanceOf(NoSuchJobException.class);
         assertThat(children(kind, path)).containsExactlyInAnyOrder("job", "partition", "reader");
 
         client.setAcl(job + "/state", List.of(new Acl(Perms.ADMIN, AclId.ANYONE)));

@@ -3,6 +3,7 @@ package dev.baton.samples.kotlin
 import dev.baton.recipes.FencedLease
 import dev.baton.recipes.scheduler.JobContext
 import dev.baton.recipes.scheduler.JobOutcome
+import dev.baton.recipes.scheduler.ScheduledJob
 import dev.baton.spring.annotation.BatonAnnotationsAutoConfiguration
 import dev.baton.spring.annotation.ClusterScheduled
 import dev.baton.spring.annotation.CurrentLease
@@ -119,7 +120,7 @@ class SuspendJobTest(@ConnectString servers: String) {
 
     @Test
     fun `a cancelled flow keeps its run open during its clean-up`() = runBlocking {
-        val job = context.getBean(BatonJobRegistry::class.java).get("export")
+        val job = context.getBean(BatonJobRegistry::class.java).get("export") as ScheduledJob
         job.runNow()
         reports.started.receive()
         val closed = job.closeAsync()

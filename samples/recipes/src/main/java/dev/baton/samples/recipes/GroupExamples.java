@@ -12,6 +12,7 @@ import dev.baton.recipes.group.PartitionAssignerOptions;
 import dev.baton.recipes.group.PartitionListener;
 import dev.baton.recipes.group.ProcessGroup;
 import dev.baton.recipes.scheduler.DistributedScheduler;
+import dev.baton.recipes.scheduler.JobControl;
 import dev.baton.recipes.scheduler.JobInspector;
 import dev.baton.recipes.scheduler.JobRun;
 import dev.baton.recipes.scheduler.JobSpec;
@@ -92,11 +93,11 @@ final class GroupExamples {
         // A pause creates the job's state, even if the scheduler has not written it yet.
         job.pause();
         // tag::operate[]
-        JobInspector jobs = JobInspector.on(client); // a ScheduledJob has the same methods, without the path
-        jobs.runNow("/jobs/nightly-report");
-        jobs.cancel("/jobs/nightly-report");
-        jobs.pause("/jobs/nightly-report");
-        jobs.resume("/jobs/nightly-report");
+        JobControl report = JobInspector.on(client).job("/jobs/nightly-report"); // a ScheduledJob is one too
+        report.runNow();
+        report.cancel();
+        report.pause();
+        report.resume();
         // end::operate[]
         // tag::shutdown[]
         job.close(Duration.ofSeconds(30)); // before you close the client

@@ -33,7 +33,7 @@ class ShopJobIT {
             await("the first report").atMost(Instance.PATIENCE).until(() -> sales(shop), List.of(2)::equals);
             await("its end")
                     .atMost(Instance.PATIENCE)
-                    .until(() -> jobs.status(JOB).running().isEmpty());
+                    .until(() -> jobs.job(JOB).status().running().isEmpty());
 
             // Lock the report's row, so that the next run cannot finish before its instance is killed.
             blocker.setAutoCommit(false);
@@ -41,7 +41,7 @@ class ShopJobIT {
             shop.update("orders", "insert into orders (id, item, quantity) values ('2', 'tea', 3)");
             JobRun killed = await("a run")
                     .atMost(Instance.PATIENCE)
-                    .until(() -> jobs.status(JOB).running(), Optional::isPresent)
+                    .until(() -> jobs.job(JOB).status().running(), Optional::isPresent)
                     .orElseThrow();
             Stream.of(shop.instance("orders-1"), shop.instance("orders-2"))
                     .filter(instance ->
@@ -51,7 +51,7 @@ class ShopJobIT {
 
             await("the next report").atMost(Instance.PATIENCE).until(() -> sales(shop), List.of(5)::equals);
             await().atMost(Instance.PATIENCE)
-                    .untilAsserted(() -> assertThat(jobs.status(JOB).history())
+                    .untilAsserted(() -> assertThat(jobs.job(JOB).status().history())
                             .filteredOn(run -> run.due().equals(killed.due()))
                             .extracting(JobRun::attempt, JobRun::outcome)
                             .containsExactly(tuple(2, JobOutcome.DONE), tuple(1, JobOutcome.ABANDONED)));

@@ -7,9 +7,9 @@ import dev.baton.recipes.discovery.ServiceRegistration;
 import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.recipes.queue.WorkItem;
 import dev.baton.recipes.queue.WorkQueueConsumer;
+import dev.baton.recipes.scheduler.JobControl;
 import dev.baton.recipes.scheduler.JobRun;
 import dev.baton.recipes.scheduler.JobStatus;
-import dev.baton.recipes.scheduler.ScheduledJob;
 import dev.baton.spring.lock.ActiveLock;
 import dev.baton.spring.recipes.BatonJobRegistry;
 import dev.baton.spring.recipes.RecipeSource;
@@ -71,7 +71,7 @@ public final class BatonEndpoint {
                         .map(BatonEndpoint::lock)
                         .toList());
         state.put("leaderships", all(LeaderLatch.class, BatonEndpoint::leadership));
-        state.put("jobs", all(ScheduledJob.class, BatonEndpoint::job));
+        state.put("jobs", all(JobControl.class, BatonEndpoint::job));
         state.put("consumers", all(WorkQueueConsumer.class, BatonEndpoint::consumer));
         state.put("registrations", all(ServiceRegistration.class, BatonEndpoint::registration));
         return state;
@@ -93,7 +93,7 @@ public final class BatonEndpoint {
         if (!kind.equals("jobs")) {
             throw invalid("unknown kind '" + kind + "'; expected jobs");
         }
-        ScheduledJob job;
+        JobControl job;
         try {
             job = new BatonJobRegistry(recipes).get(name);
         } catch (IllegalArgumentException e) {
@@ -184,7 +184,7 @@ public final class BatonEndpoint {
         return description;
     }
 
-    private static Map<String, Object> job(ScheduledJob job) {
+    private static Map<String, Object> job(JobControl job) {
         Map<String, Object> description = new LinkedHashMap<>();
         description.put("path", job.path());
         try {

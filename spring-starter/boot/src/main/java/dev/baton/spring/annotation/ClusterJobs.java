@@ -4,6 +4,8 @@ import dev.baton.client.BatonClient;
 import dev.baton.recipes.FencedLease;
 import dev.baton.recipes.scheduler.DistributedScheduler;
 import dev.baton.recipes.scheduler.JobContext;
+import dev.baton.recipes.scheduler.JobControl;
+import dev.baton.recipes.scheduler.JobInspector;
 import dev.baton.recipes.scheduler.JobSpec;
 import dev.baton.recipes.scheduler.ScheduledJob;
 import dev.baton.spring.internal.ScopedPath;
@@ -51,7 +53,10 @@ final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource, Sma
     private final boolean enabled;
     private final Supplier<ObservationRegistry> observations;
     private final Map<String, Job> found = new ConcurrentHashMap<>();
-    private final Map<String, ScheduledJob> scheduled = new ConcurrentHashMap<>();
+
+    /** Each value is a {@link ScheduledJob}, unless jobs are switched off on this instance. */
+    private final Map<String, JobControl> scheduled = new ConcurrentHashMap<>();
+
     private final Set<String> beansWithJobs = ConcurrentHashMap.newKeySet();
 
     /**
@@ -143,10 +148,11 @@ final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource, Sma
         }
         if (!enabled) {
             LOG.info("baton.jobs.enabled is false, so this instance will not schedule jobs={}", found.keySet());
-        } else if (client() == null) {
-            LOG.warn("there is no BatonClient, so methods with @ClusterScheduled will not run");
-        } else {
+        }
+        if (client() != null) {
             var unused = root.get();
+        } else if (enabled) {
+            LOG.warn("there is no BatonClient, so methods with @ClusterScheduled will not run");
         }
     }
 
@@ -240,7 +246,7 @@ final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource, Sma
 
     ClusterJobs start() {
         synchronized (this) {
-            running = enabled;
+            running = true;
         }
         scheduleIfRunning();
         return this;
@@ -261,7 +267,10 @@ final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource, Sma
         synchronized (this) {
             if (running) {
                 found.forEach((name, job) -> scheduled.computeIfAbsent(
-                        name, absent -> scheduler.schedule(job.spec(), run -> run(job, run))));
+                        name,
+                        absent -> enabled
+                                ? scheduler.schedule(job.spec(), run -> run(job, run))
+                                : JobInspector.on(client).job(root.get() + "/" + name)));
             }
         }
         beans.getBeanProvider(RecipeListener.class)
@@ -314,7 +323,7 @@ final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource, Sma
     }
 
     @Override
-    public Stream<ScheduledJob> recipes() {
+    public Stream<JobControl> recipes() {
         return scheduled.values().stream();
     }
 
@@ -323,7 +332,10 @@ final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource, Sma
         List<ScheduledJob> open;
         synchronized (this) {
             running = false;
-            open = List.copyOf(scheduled.values());
+            open = recipes()
+                    .filter(ScheduledJob.class::isInstance)
+                    .map(ScheduledJob.class::cast)
+                    .toList();
             scheduled.clear();
         }
         return CompletableFuture.allOf(

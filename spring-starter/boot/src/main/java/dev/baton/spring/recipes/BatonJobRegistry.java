@@ -1,6 +1,6 @@
 package dev.baton.spring.recipes;
 
-import dev.baton.recipes.scheduler.ScheduledJob;
+import dev.baton.recipes.scheduler.JobControl;
 import java.util.Comparator;
 import java.util.List;
 import org.springframework.beans.factory.ObjectProvider;
@@ -13,7 +13,8 @@ import org.springframework.beans.factory.ObjectProvider;
  * }</pre>
  *
  * <p>The registry contains the {@code @ClusterScheduled} methods and the jobs that are beans or managed by a
- * {@link RecipeLifecycle}, from the moment the application is ready until it begins to shut down. Thread-safe.
+ * {@link RecipeLifecycle}, from the moment the application is ready until it begins to shut down. It has the methods
+ * even if {@code baton.jobs.enabled} is false, since other instances may run them. Thread-safe.
  */
 public final class BatonJobRegistry {
     private final ObjectProvider<RecipeSource> sources;
@@ -24,13 +25,13 @@ public final class BatonJobRegistry {
     }
 
     /** Returns the jobs, sorted by path. */
-    public List<ScheduledJob> all() {
+    public List<JobControl> all() {
         return sources.stream()
                 .flatMap(RecipeSource::recipes)
                 .distinct() // sources can be nested, so a job may appear twice
-                .filter(ScheduledJob.class::isInstance)
-                .map(ScheduledJob.class::cast)
-                .sorted(Comparator.comparing(ScheduledJob::path))
+                .filter(JobControl.class::isInstance)
+                .map(JobControl.class::cast)
+                .sorted(Comparator.comparing(JobControl::path))
                 .toList();
     }
 
@@ -40,9 +41,9 @@ public final class BatonJobRegistry {
      * @param name the name of the job, or its path if several schedulers have a job with that name
      * @throws IllegalArgumentException unless exactly one job has the name
      */
-    public ScheduledJob get(String name) {
-        List<ScheduledJob> all = all();
-        List<ScheduledJob> matches = all.stream()
+    public JobControl get(String name) {
+        List<JobControl> all = all();
+        List<JobControl> matches = all.stream()
                 .filter(job -> job.name().equals(name) || job.path().equals(name))
                 .toList();
         if (matches.size() == 1) {
@@ -50,12 +51,12 @@ public final class BatonJobRegistry {
         }
         if (!matches.isEmpty()) {
             throw new IllegalArgumentException("several jobs are named '" + name + "'; expected one of the paths "
-                    + matches.stream().map(ScheduledJob::path).toList());
+                    + matches.stream().map(JobControl::path).toList());
         }
         throw new IllegalArgumentException("there is no job '" + name + "'; "
                 + (all.isEmpty()
-                        ? "jobs are scheduled only while the application is ready and baton.jobs.enabled is true"
+                        ? "jobs are scheduled only while the application is ready"
                         : "expected one of "
-                                + all.stream().map(ScheduledJob::name).toList()));
+                                + all.stream().map(JobControl::name).toList()));
     }
 }

@@ -2,11 +2,14 @@ package dev.baton.spring.annotation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.InstanceOfAssertFactories.THROWABLE;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.bindings.jdbc.JdbcFence;
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.FencedLease;
+import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.TestServer;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
@@ -16,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
@@ -177,15 +181,7 @@ class BatonFenceAutoConfigurationTest {
     @Test
     void fencesEachAnnotation(@TempDir Path dir) {
         try (TestServer server = TestServer.start(dir);
-                ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class)
-                        .web(WebApplicationType.NONE)
-                        .initializers(starting -> starting.getBeanFactory().registerSingleton("source", inMemory))
-                        .run(
-                                "--spring.application.name=shop",
-                                "--baton.connect-string=" + server.connectString(),
-                                "--baton.startup=wait",
-                                "--baton.startup-timeout=60s",
-                                "--baton.fence.enabled=true")) {
+                ConfigurableApplicationContext context = start(server)) {
             Work work = context.getBean(Work.class);
             assertThat(work.locked()).containsExactly("/locks/stock");
             assertThat(work.scheduledRun().join()).singleElement().asString().endsWith("/report/lock");
@@ -201,6 +197,56 @@ class BatonFenceAutoConfigurationTest {
             assertThatIllegalStateException()
                     .isThrownBy(() -> caller.executeWithoutResult(status -> work.lead(led)))
                     .withMessageContainingAll("Work.lead", "REQUIRES_NEW");
+        }
+    }
+
+    @Test
+    void theFenceRejectsARunThatIgnoredItsTimeout(@TempDir Path dir) {
+        try (TestServer server = TestServer.start(dir);
+                ConfigurableApplicationContext context = start(server, HungJob.class)) {
+            HungJob job = context.getBean(HungJob.class);
+            assertThat(job.lateWrite()).succeedsWithin(PATIENCE, THROWABLE).isInstanceOf(LockLostException.class);
+        }
+    }
+
+    private ConfigurableApplicationContext start(TestServer server, Class<?>... more) {
+        return new SpringApplicationBuilder(Application.class)
+                .sources(more)
+                .web(WebApplicationType.NONE)
+                .initializers(starting -> starting.getBeanFactory().registerSingleton("source", inMemory))
+                .run(
+                        "--spring.application.name=shop",
+                        "--baton.connect-string=" + server.connectString(),
+                        "--baton.startup=wait",
+                        "--baton.startup-timeout=60s",
+                        "--baton.fence.enabled=true");
+    }
+
+    /** A job whose first run hangs until a later one has written. */
+    static class HungJob {
+        private final TransactionTemplate transactions;
+        private final AtomicBoolean first = new AtomicBoolean(true);
+        private final CompletableFuture<Void> successorWrote = new CompletableFuture<>();
+        private final CompletableFuture<Throwable> lateWrite = new CompletableFuture<>();
+
+        HungJob(PlatformTransactionManager manager) {
+            this.transactions = new TransactionTemplate(manager);
+        }
+
+        @ClusterScheduled(name = "hung", fixedDelayString = "100ms", timeout = "300ms", gracePeriod = "100ms")
+        public void run() {
+            if (first.getAndSet(false)) {
+                successorWrote.join(); // ignores the interrupt
+                boolean unused = Thread.interrupted();
+                lateWrite.complete(catchThrowable(() -> transactions.execute(status -> null)));
+            } else {
+                transactions.execute(status -> null);
+                successorWrote.complete(null);
+            }
+        }
+
+        public CompletableFuture<Throwable> lateWrite() {
+            return lateWrite;
         }
     }
 

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.baton.recipes.scheduler.JobControl;
 import dev.baton.recipes.scheduler.JobOutcome;
 import dev.baton.recipes.scheduler.JobRun;
 import dev.baton.recipes.scheduler.JobSpec;
-import dev.baton.recipes.scheduler.ScheduledJob;
 import dev.baton.spring.TestServer;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import java.lang.annotation.Retention;
@@ -222,9 +222,9 @@ class ClusterScheduledTest {
                                 "--baton.scope=shop",
                                 "--shop.job=paused",
                                 "--shop.seconds=1")) {
-            Map<String, ScheduledJob> jobs = context.getBean(ClusterJobs.class)
+            Map<String, JobControl> jobs = context.getBean(ClusterJobs.class)
                     .recipes()
-                    .collect(Collectors.toMap(ScheduledJob::path, job -> job));
+                    .collect(Collectors.toMap(JobControl::path, job -> job));
             assertThat(jobs)
                     .containsOnlyKeys(
                             "/scopes/shop/jobs/paused", "/scopes/shop/jobs/later", "/scopes/shop/jobs/composed");

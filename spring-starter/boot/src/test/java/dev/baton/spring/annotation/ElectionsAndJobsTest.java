@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.baton.recipes.leader.Leadership;
 import dev.baton.recipes.lock.LockHandle;
-import dev.baton.recipes.scheduler.ScheduledJob;
+import dev.baton.recipes.scheduler.JobControl;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.shedlock.BatonLockProviderAutoConfiguration;
 import dev.baton.testing.BatonTest;
@@ -193,7 +193,7 @@ class ElectionsAndJobsTest {
     }
 
     private static Stream<String> jobs(ConfigurableApplicationContext application) {
-        return application.getBean(ClusterJobs.class).recipes().map(ScheduledJob::path);
+        return application.getBean(ClusterJobs.class).recipes().map(JobControl::path);
     }
 
     private static boolean takesShedLock(ConfigurableApplicationContext application) {

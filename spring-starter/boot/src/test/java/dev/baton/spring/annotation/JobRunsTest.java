@@ -10,6 +10,7 @@ import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.recipes.leader.Leadership;
 import dev.baton.recipes.lock.Mutex;
+import dev.baton.recipes.scheduler.DistributedScheduler;
 import dev.baton.recipes.scheduler.JobContext;
 import dev.baton.recipes.scheduler.JobInspector;
 import dev.baton.recipes.scheduler.JobOutcome;
@@ -145,12 +146,12 @@ class JobRunsTest {
     }
 
     private static ScheduledJob job(ApplicationContext context, String name) {
-        return context.getBean(BatonJobRegistry.class).get(name);
+        return (ScheduledJob) context.getBean(BatonJobRegistry.class).get(name);
     }
 
     private List<JobRun> ended(String job, int count) {
         return soon().until(
-                        () -> JobInspector.on(other).status(pathOf(job)).history(),
+                        () -> JobInspector.on(other).job(pathOf(job)).status().history(),
                         runs -> runs.size() == count && runs.get(0).outcome() != JobOutcome.RUNNING);
     }
 
@@ -273,7 +274,7 @@ class JobRunsTest {
             closing.join();
 
             assertThat(ended(name, 1).get(0).outcome()).isEqualTo(JobOutcome.DONE);
-            assertThat(inspector.status(job.path()).runRequested()).isTrue();
+            assertThat(inspector.job(job.path()).status().runRequested()).isTrue();
         });
     }
 
@@ -467,8 +468,16 @@ class JobRunsTest {
                     work.result().complete("done");
 
                     assertThat(call).succeedsWithin(PATIENCE).isEqualTo("done");
-                    assertThat(context.getBean(BatonJobRegistry.class).all()).isEmpty();
                     assertThat(JobInspector.on(other).jobs("/scopes/" + scope)).isEmpty();
+
+                    // The instance can still operate a job that another one runs.
+                    CompletableFuture<Boolean> manual = new CompletableFuture<>();
+                    try (ScheduledJob elsewhere = DistributedScheduler.on(other, "/scopes/" + scope + "/jobs", "worker")
+                            .schedule("future", Duration.ofDays(9_999), run -> manual.complete(run.isManual()))) {
+                        elsewhere.pause();
+                        context.getBean(BatonJobRegistry.class).get("future").runNow();
+                        assertThat(manual).succeedsWithin(PATIENCE).isEqualTo(true);
+                    }
                 });
     }
 

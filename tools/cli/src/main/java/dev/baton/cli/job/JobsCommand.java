@@ -107,7 +107,7 @@ public final class JobsCommand implements Callable<Integer> {
         JobInspector inspector = JobInspector.on(baton.client());
         // Count the instances first, so that the command cannot fail after it has triggered the job.
         int instances = inspector.instanceCount(path);
-        boolean accepted = inspector.runNow(path);
+        boolean accepted = inspector.job(path).runNow();
         baton.printer()
                 .print(
                         accepted ? "Requested a run of " + path + "." : "A run of " + path + " is already waiting.",
@@ -122,7 +122,7 @@ public final class JobsCommand implements Callable<Integer> {
             name = "cancel",
             description = "Interrupts the current run, or drops its pending retry. Later runs are not affected.")
     int cancel(@Parameters(paramLabel = "JOB", description = JOB_HELP) String path) throws InterruptedException {
-        boolean accepted = JobInspector.on(baton.client()).cancel(path);
+        boolean accepted = JobInspector.on(baton.client()).job(path).cancel();
         baton.printer()
                 .print(
                         accepted ? "Cancelled the current run of " + path + "." : path + " has no run left to cancel.",
@@ -134,7 +134,8 @@ public final class JobsCommand implements Callable<Integer> {
             name = "pause",
             description = "Suspends scheduled runs until the job is resumed. A run in progress continues.")
     int pause(@Parameters(paramLabel = "JOB", description = JOB_HELP) String path) throws InterruptedException {
-        Optional<JobRun> running = JobInspector.on(baton.client()).pause(path).running();
+        Optional<JobRun> running =
+                JobInspector.on(baton.client()).job(path).pause().running();
         baton.printer()
                 .print("Paused " + path + ".", Map.of("job", path, "paused", true, "running", running.isPresent()));
         running.ifPresent(
@@ -146,7 +147,7 @@ public final class JobsCommand implements Callable<Integer> {
             name = "resume",
             description = "Resumes a job at its next scheduled time. Runs missed while it was paused are skipped.")
     int resume(@Parameters(paramLabel = "JOB", description = JOB_HELP) String path) throws InterruptedException {
-        JobInspector.on(baton.client()).resume(path);
+        JobInspector.on(baton.client()).job(path).resume();
         baton.printer().print("Resumed " + path + ".", Map.of("job", path, "paused", false));
         return ExitCode.OK;
     }

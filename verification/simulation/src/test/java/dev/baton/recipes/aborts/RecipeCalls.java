@@ -857,13 +857,12 @@ public final class RecipeCalls {
             await().atMost(Duration.ofMinutes(1)).until(() -> !assigner.held().isEmpty());
             c.is(null, assigner::closeAsync);
         });
-        add("ScheduledJob.history", c -> {
+        add("JobControl.history", c -> {
             var job = c.own(
                     DistributedScheduler.on(c.client, c.path, "a").schedule("job", Duration.ofSeconds(1), run -> {}));
             c.is(job::history, job::historyAsync);
         });
-        // Close the job, so that only the call under test changes its state. ScheduledJob uses the same code for these
-        // calls, so it needs no separate cases.
+        // Close the job, so that only the call under test changes its state.
         Maker<JobInspector> inspector = c -> {
             var job = DistributedScheduler.on(c.other, c.path, "a").schedule("job", Duration.ofDays(9_999), run -> {});
             AbortedCall.pass(Duration.ofMillis(500));
@@ -873,29 +872,37 @@ public final class RecipeCalls {
         };
         add("JobInspector.jobs", inspector, (c, i) -> c.is(() -> i.jobs(c.path), () -> i.jobsAsync(c.path)));
         add(
-                "JobInspector.status ScheduledJob.status",
+                "JobControl.status",
                 inspector,
-                (c, i) -> c.is(() -> i.status(c.path + "/job"), () -> i.statusAsync(c.path + "/job")));
+                (c, i) -> c.is(
+                        () -> i.job(c.path + "/job").status(),
+                        () -> i.job(c.path + "/job").statusAsync()));
         add(
                 "JobInspector.instanceCount",
                 inspector,
                 (c, i) -> c.is(() -> i.instanceCount(c.path + "/job"), () -> i.instanceCountAsync(c.path + "/job")));
         add(
-                "JobInspector.runNow ScheduledJob.runNow",
+                "JobControl.runNow",
                 inspector,
-                (c, i) -> c.is(() -> i.runNow(c.path + "/job"), () -> i.runNowAsync(c.path + "/job"))
+                (c, i) -> c.is(
+                                () -> i.job(c.path + "/job").runNow(),
+                                () -> i.job(c.path + "/job").runNowAsync())
                         .plain());
         add(
-                "JobInspector.pause ScheduledJob.pause",
+                "JobControl.pause",
                 inspector,
-                (c, i) -> c.is(() -> i.pause(c.path + "/job"), () -> i.pauseAsync(c.path + "/job"))
+                (c, i) -> c.is(
+                                () -> i.job(c.path + "/job").pause(),
+                                () -> i.job(c.path + "/job").pauseAsync())
                         .plain());
-        add("JobInspector.resume ScheduledJob.resume", inspector, (c, i) -> {
-            i.pause(c.path + "/job");
-            c.is(() -> i.resume(c.path + "/job"), () -> i.resumeAsync(c.path + "/job"))
+        add("JobControl.resume", inspector, (c, i) -> {
+            i.job(c.path + "/job").pause();
+            c.is(
+                            () -> i.job(c.path + "/job").resume(),
+                            () -> i.job(c.path + "/job").resumeAsync())
                     .plain();
         });
-        add("JobInspector.cancel ScheduledJob.cancel", c -> {
+        add("JobControl.cancel", c -> {
             JobSpec spec = JobSpec.of("job", Duration.ofDays(9_999))
                     .withMaxAttempts(2)
                     .withBackoff(Duration.ofHours(1), Duration.ofHours(1));
@@ -907,7 +914,9 @@ public final class RecipeCalls {
             job.closeAsync().get();
             AbortedCall.pass(Duration.ofMillis(100));
             JobInspector i = JobInspector.on(c.client);
-            c.is(() -> i.cancel(c.path + "/job"), () -> i.cancelAsync(c.path + "/job"))
+            c.is(
+                            () -> i.job(c.path + "/job").cancel(),
+                            () -> i.job(c.path + "/job").cancelAsync())
                     .plain();
         });
         add("ScheduledJob.close", c -> {
