@@ -3,7 +3,7 @@ package dev.baton.spring.annotation;
 import dev.baton.bindings.jdbc.JdbcFence;
 import dev.baton.recipes.FencedLease;
 import dev.baton.spring.autoconfigure.SchemaInitialization;
-import dev.baton.spring.internal.RequiredTable;
+import dev.baton.spring.jdbc.RequiredTable;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;

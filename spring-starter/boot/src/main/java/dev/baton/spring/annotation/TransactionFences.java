@@ -2,7 +2,7 @@ package dev.baton.spring.annotation;
 
 import dev.baton.bindings.jdbc.JdbcFence;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
-import dev.baton.spring.internal.ManagedDataSource;
+import dev.baton.spring.jdbc.ManagedDataSource;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;

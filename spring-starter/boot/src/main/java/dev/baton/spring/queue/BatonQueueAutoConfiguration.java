@@ -6,7 +6,6 @@ import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.workqueue.WorkQueues;
-import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -68,7 +67,7 @@ public final class BatonQueueAutoConfiguration {
         }
 
         @Configuration(proxyBeanMethods = false)
-        @ConditionalOnClass(MeterBinder.class)
+        @ConditionalOnClass(name = "io.micrometer.core.instrument.binder.MeterBinder")
         static class MetricsConfiguration {
             @Bean
             OutboxMetrics batonOutboxMetrics(TransactionalOutbox outbox) {

@@ -233,7 +233,7 @@ class BatonFenceAutoConfigurationTest {
             this.transactions = new TransactionTemplate(manager);
         }
 
-        @ClusterScheduled(name = "hung", fixedDelayString = "100ms", timeout = "300ms", gracePeriod = "100ms")
+        @ClusterScheduled(name = "hung", fixedDelayString = "1s", timeout = "300ms", gracePeriod = "100ms")
         public void run() {
             if (first.getAndSet(false)) {
                 successorWrote.join(); // ignores the interrupt

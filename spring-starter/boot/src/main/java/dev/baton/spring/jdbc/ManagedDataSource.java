@@ -1,4 +1,4 @@
-package dev.baton.spring.internal;
+package dev.baton.spring.jdbc;
 
 import java.lang.reflect.Method;
 import javax.sql.DataSource;

@@ -1,4 +1,4 @@
-package dev.baton.spring.internal;
+package dev.baton.spring.jdbc;
 
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.autoconfigure.SchemaInitialization;
