@@ -398,7 +398,9 @@ final class ElectionPort extends PeerPort {
         }
         peer.connection = null;
         reportDown(peer.serverId);
-        if (network.settings().isPeer(peer.serverId) && peer.hasVoted) {
+        // The peer closes a young connection to replace it, if a request to connect arrives late. Asking again at once
+        // would make it replace the next one too, and so on.
+        if (network.settings().isPeer(peer.serverId) && peer.hasVoted && peer.isSettled) {
             peer.connect();
         } else {
             peer.retryLater();

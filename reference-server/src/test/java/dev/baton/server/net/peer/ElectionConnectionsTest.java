@@ -76,6 +76,20 @@ class ElectionConnectionsTest extends PeerSuite {
                 .isGreaterThanOrEqualTo(Duration.ofMillis(50 + 100 + 200 + 400 + 800));
     }
 
+    /** The peer is probably replacing the connection, and another request would make it replace the next one too. */
+    @Test
+    void aMemberPausesBeforeItAsksAgainIfANewConnectionIsClosed() throws IOException {
+        ServerSocket three = played(members.get(3L).electionPort());
+        member(1);
+        long begin = System.nanoTime();
+        try (Socket connection = callElection(1)) {
+            connection.getOutputStream().write(hello(3));
+            connection.getOutputStream().write(frame(vote(3)));
+        }
+        three.accept().close();
+        assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThanOrEqualTo(Duration.ofMillis(50));
+    }
+
     @Test
     void theLargerNumberCallsBackWhoCalledIt() throws IOException {
         ServerSocket one = played(members.get(1L).electionPort());
