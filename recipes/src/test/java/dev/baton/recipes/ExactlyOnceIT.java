@@ -24,6 +24,7 @@ import dev.baton.testing.harness.OnBackEnds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -170,6 +171,24 @@ class ExactlyOnceIT extends RecipeSuite {
         var take = withLostReply(() -> simple.takeAsync(LIMIT), () -> childCount(kind, path + "/simple") == 0);
         link.heal();
         assertThat(get(take)).isEqualTo("c");
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true, simulated = false)
+    void anUpdateOfARecreatedZnodeDoesNotSucceedBecauseItsReplyWasLost(BackEnd kind) throws Exception {
+        connect(kind);
+        NodeValue<String> value = NodeValue.on(other, "/value", DataCodec.utf8());
+        value.set("old");
+
+        var update = withLostReply(
+                () -> NodeValue.on(client, "/value", DataCodec.utf8()).updateAndGetAsync(old -> {
+                    other.delete("/value");
+                    value.set("new"); // has the same version as the znode that the update has read
+                    return old.orElseThrow() + " and changed";
+                }),
+                () -> value.get().equals(Optional.of("old and changed")));
+        link.heal();
+        assertThatThrownBy(() -> get(update)).hasCauseInstanceOf(OutcomeUnknownException.class);
     }
 
     @ParameterizedTest

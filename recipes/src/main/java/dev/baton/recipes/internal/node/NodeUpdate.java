@@ -237,12 +237,24 @@ public final class NodeUpdate extends SessionTask {
     }
 
     private void written(NodeSnapshot over, byte[] data, Stat stat) {
-        // A result that was recovered after a lost reply has no czxid.
-        if (over.exists() && stat.czxid() != 0 && stat.czxid() != over.czxid()) {
-            failWithUnknownOutcome("another client deleted and recreated the znode between the read and the write, and"
-                    + " the write has replaced its data");
+        NodeSnapshot after = NodeSnapshot.of(stat).withData(data);
+        if (!over.exists() || stat.czxid() != 0) {
+            succeedIfSameNode(over, after, stat.czxid());
+            return;
+        }
+        // A result that was recovered after a lost reply has no czxid, so ask for it.
+        onReply(
+                Requests.retry(client, client.operationTimeout(), () -> client.existsAsync(path)),
+                now -> succeedIfSameNode(over, after, now.map(Stat::czxid).orElse(0L)),
+                this::fail);
+    }
+
+    private void succeedIfSameNode(NodeSnapshot over, NodeSnapshot after, long czxid) {
+        if (over.exists() && czxid != over.czxid()) {
+            failWithUnknownOutcome("another client deleted or recreated the znode during the update, and the write may"
+                    + " have replaced the new znode's data");
         } else {
-            succeed(NodeSnapshot.of(stat).withData(data), true);
+            succeed(after, true);
         }
     }
 
