@@ -1,7 +1,6 @@
 package dev.baton.recipes.queue;
 
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 
 /**
  * An item's attempt history. It is written by the claim transaction, so an attempt counts even if it kills the process.
@@ -15,7 +14,6 @@ record Attempts(int count, boolean unfinished, String error) {
     static final Attempts NONE = new Attempts(0, false, "");
     static final int ERROR_BYTES_MAX = 1_024;
 
-    private static final int CAUSES_MAX = 5;
     private static final String UNFINISHED = "unfinished";
     private static final String FINISHED = "finished";
 
@@ -54,33 +52,5 @@ record Attempts(int count, boolean unfinished, String error) {
         } catch (NumberFormatException e) {
             return NONE;
         }
-    }
-
-    /** Describes an error and its causes. This runs user code, so the event loop must not call it. */
-    static String describe(Throwable error) {
-        StringBuilder text = new StringBuilder();
-        try {
-            Throwable next = error;
-            for (int depth = 0; next != null && depth <= CAUSES_MAX; depth++, next = next.getCause()) {
-                // One long message must not crowd out the causes.
-                int limit = next.getCause() == null ? ERROR_BYTES_MAX : ERROR_BYTES_MAX / 3;
-                text.append(depth == 0 ? "" : "; caused by ").append(truncate(next.toString(), limit));
-            }
-        } catch (RuntimeException | Error e) {
-            // Building the message can fail, for example with a stack overflow on cyclic objects. The failure of the
-            // attempt must still be recorded.
-            return error.getClass().getName();
-        }
-        return truncate(text.toString(), ERROR_BYTES_MAX);
-    }
-
-    /** Returns the longest prefix of a string that fits into the given number of UTF-8 bytes. */
-    static String truncate(String text, int maxBytes) {
-        byte[] bytes = text.substring(0, Math.min(text.length(), maxBytes)).getBytes(StandardCharsets.UTF_8);
-        int end = Math.min(bytes.length, maxBytes);
-        while (end < bytes.length && (bytes[end] & 0xC0) == 0x80) {
-            end--; // do not split a multi-byte character
-        }
-        return new String(Arrays.copyOf(bytes, end), StandardCharsets.UTF_8);
     }
 }

@@ -8,6 +8,7 @@ import dev.baton.client.internal.CallbackFuture;
 import dev.baton.data.CreateMode;
 import dev.baton.data.Stat;
 import dev.baton.recipes.internal.node.Batches;
+import dev.baton.recipes.internal.node.ErrorText;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.Requests;
 import dev.baton.recipes.node.MalformedValueException;
@@ -113,7 +114,7 @@ final class DeadLetterStore<T> {
      */
     CompletableFuture<Optional<Transaction>> creation(String item, long token, Attempts attempts, byte[] data) {
         int room = queue.context.maxFrameBytes() - reserveBytes(queue.layout) + ERROR_BYTES_MIN - data.length;
-        String error = Attempts.truncate(attempts.lastError(), Math.max(0, Math.min(room, Attempts.ERROR_BYTES_MAX)));
+        String error = ErrorText.truncate(attempts.lastError(), Math.max(0, Math.min(room, Attempts.ERROR_BYTES_MAX)));
         byte[] letter = new Content(attempts.count(), error, data).encode();
         Transaction creation = client.transaction().create(pathOf(new Name(item, token, letter.length)), letter);
         return QueueLayout.list(client, path).thenCompose(listing -> {
@@ -273,7 +274,7 @@ final class DeadLetterStore<T> {
         public CompletableFuture<DeadLetter<T>> read() {
             return view.getDataAsync(notePath).thenCombine(view.getDataAsync(itemPath), (note, item) -> {
                 Attempts last = Attempts.decode(note.text());
-                String error = Attempts.truncate(last.lastError(), Attempts.ERROR_BYTES_MAX);
+                String error = ErrorText.truncate(last.lastError(), Attempts.ERROR_BYTES_MAX);
                 byte[] data = Objects.requireNonNullElse(item.data(), new byte[0]);
                 return letterOf(id, new Content(last.count(), error, data), note.stat());
             });

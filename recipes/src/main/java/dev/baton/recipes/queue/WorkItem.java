@@ -17,6 +17,7 @@ import dev.baton.recipes.FencedLease;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.internal.contention.SessionLease;
 import dev.baton.recipes.internal.contention.ZnodeHold;
+import dev.baton.recipes.internal.node.ErrorText;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.Requests;
 import dev.baton.recipes.node.MalformedValueException;
@@ -235,7 +236,8 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
     /** Asynchronous version of {@link #fail}. */
     @CheckReturnValue
     public CompletableFuture<Void> failAsync(Throwable error) {
-        Attempts failed = attempts.failed(Attempts.describe(Objects.requireNonNull(error, "error")));
+        Attempts failed =
+                attempts.failed(ErrorText.describe(Objects.requireNonNull(error, "error"), Attempts.ERROR_BYTES_MAX));
         return finish(() -> failed.isExhausted(queue.options.maxAttempts())
                 ? moveToDeadLetters(failed)
                 : retryAfter(queue.options.backoff(failed.count()), failed));

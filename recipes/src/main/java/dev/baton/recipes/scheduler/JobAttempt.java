@@ -9,6 +9,7 @@ import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LockState;
+import dev.baton.recipes.internal.node.ErrorText;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.lock.LockHandle;
 import java.time.Duration;
@@ -145,7 +146,7 @@ final class JobAttempt {
                 LOG.warn("a job failed because its thread was interrupted path={}", path, e);
             }
         } catch (Throwable e) {
-            failure = e.toString();
+            failure = ErrorText.describe(e, JobJson.MESSAGE_CHARS_MAX);
             LOG.warn("a job failed path={} attempt={}", path, run.attempt(), e);
         } finally {
             // A task that was told to stop has failed even if it returns normally, since it may have left work undone.

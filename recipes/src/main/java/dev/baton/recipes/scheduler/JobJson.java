@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads and writes the state of a job as JSON. */
 final class JobJson {
-    private static final int MESSAGE_CHARS_MAX = 500;
+    static final int MESSAGE_CHARS_MAX = 500;
 
     private JobJson() {}
 

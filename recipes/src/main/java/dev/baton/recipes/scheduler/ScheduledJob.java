@@ -51,8 +51,11 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
     /** How late a run must be for {@link MisfirePolicy#SKIP} to skip it. */
     private static final Duration MISFIRE_THRESHOLD = Duration.ofMinutes(1);
 
-    /** Limits the threads whose tasks have lost their lease but not returned, because nothing can stop them. */
-    private static final int HUNG_TASKS_MAX = 10;
+    /**
+     * Limits the tasks that have lost their lease but not returned. Nothing can stop them, and each may keep a database
+     * connection, of which a pool typically has ten.
+     */
+    private static final int HUNG_TASKS_MAX = 3;
 
     private final InstantSource clock;
     private final JobSpec spec;
