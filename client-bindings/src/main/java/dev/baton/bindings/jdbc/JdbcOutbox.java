@@ -42,6 +42,9 @@ public final class JdbcOutbox {
     private static final int PATH_COLUMN_LENGTH = 500;
     private static final int TRACE_COLUMN_LENGTH = 512;
 
+    /** More than a queue needs of a frame besides the item, so that an item that is too large fails before the commit. */
+    private static final int FRAME_RESERVE_BYTES = 8 * 1024;
+
     // also used by the relay
     final BatonClient client;
     final DataSource database;
@@ -124,7 +127,7 @@ public final class JdbcOutbox {
      * @param connection a connection to this outbox's database
      * @param queue the path of the queue, with at most 500 characters
      * @param item the item as the queue's codec encodes it
-     * @throws RequestTooLargeException if the item is larger than the client's {@code maxFrameBytes}
+     * @throws RequestTooLargeException unless the item is 8 KiB smaller than the client's {@code maxFrameBytes}
      */
     public void put(Connection connection, String queue, byte[] item) throws SQLException {
         put(connection, queue, item, Duration.ZERO, "");
@@ -140,7 +143,8 @@ public final class JdbcOutbox {
             throws SQLException {
         // Check the length here, because MySQL would truncate the path unless it is in strict mode.
         Arguments.between("the length of the path", Arguments.path(queue).length(), 1, PATH_COLUMN_LENGTH);
-        int maxBytes = RecipeContext.of(client).maxFrameBytes();
+        int frameBytes = RecipeContext.of(client).maxFrameBytes();
+        int maxBytes = frameBytes - Math.min(FRAME_RESERVE_BYTES, frameBytes / 2);
         if (item.length > maxBytes) {
             throw new RequestTooLargeException(new ErrorContext("put", queue, 0), item.length, maxBytes);
         }

@@ -13,9 +13,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +30,7 @@ import java.util.concurrent.TimeUnit;
  * <p>In one transaction, the relay locks a batch of rows, puts their items and deletes them. Other relays skip those
  * rows until the transaction ends. A relay uses at most one connection, and locks no rows while its client is
  * disconnected. If a put fails, for example because the queue is full, the row stays and is retried with a backoff of
- * up to 30 seconds. New rows go first, so such rows do not delay them.
+ * up to 30 seconds. Such rows hold up neither new rows nor those of other queues.
  */
 public final class OutboxRelay implements AutoCloseable {
     /** Also bounds the memory of a batch, since each item fits into a frame. */
@@ -57,6 +59,9 @@ public final class OutboxRelay implements AutoCloseable {
     private long nextStatusNanos = System.nanoTime();
     private long nextRetriesNanos = System.nanoTime();
     private boolean moreRows;
+
+    /** The queues whose retries have failed in this pass. Their backlog is skipped, to get to that of other queues. */
+    private final Set<String> refusing = new HashSet<>();
 
     @SuppressWarnings("ArrayRecordComponent") // rows are never compared
     private record Row(
@@ -171,31 +176,48 @@ public final class OutboxRelay implements AutoCloseable {
     }
 
     private void moveRows(Connection connection) throws SQLException {
-        List<Row> rows = table.query(
-                connection,
-                "SELECT " + Row.COLUMNS + " FROM " + table + " WHERE retry_at <= ? AND chroot = ?"
-                        + " ORDER BY retry_at, id LIMIT " + BATCH_ROWS + " FOR UPDATE SKIP LOCKED",
-                Row::read,
-                System.nanoTime() - nextRetriesNanos >= 0 ? System.currentTimeMillis() : JdbcOutbox.NEW_ROW,
-                outbox.chroot);
+        List<Row> rows = lockRows(connection);
         List<CompletableFuture<String>> puts = rows.stream().map(this::putAsync).toList();
         List<Object[]> relayed = new ArrayList<>();
-        boolean retrySucceeded = false;
+        Set<String> accepting = new HashSet<>();
         for (int i = 0; i < rows.size(); i++) {
             try {
                 puts.get(i).join(); // ends with the client's operation timeout
                 relayed.add(new Object[] {rows.get(i).id()});
-                retrySucceeded |= !rows.get(i).isNew();
+                accepting.add(rows.get(i).queue());
             } catch (CompletionException e) {
                 postpone(connection, rows.get(i), e);
             }
         }
         table.executeBatch(connection, "DELETE FROM " + table + " WHERE id = ?", relayed);
-        if (!retrySucceeded && !rows.stream().allMatch(Row::isNew)) {
-            // Keep the backlog of a full queue from occupying the relay and the database.
+
+        moreRows = rows.size() == BATCH_ROWS;
+        rows.stream()
+                .filter(row -> !row.isNew() && !accepting.contains(row.queue()))
+                .forEach(row -> refusing.add(row.queue()));
+        if (!refusing.isEmpty() && (!moreRows || refusing.size() > QUEUES_MAX)) {
+            // The pass over the retries is complete. Pause them, because skipping a backlog is work for the database.
+            refusing.clear();
             nextRetriesNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(BACKOFF_MILLIS_MIN);
         }
-        moreRows = rows.size() == BATCH_ROWS;
+    }
+
+    /** Locks a batch of new rows, followed by rows that are due for a retry. */
+    private List<Row> lockRows(Connection connection) throws SQLException {
+        boolean withRetries = System.nanoTime() - nextRetriesNanos >= 0;
+        List<Object> parameters =
+                new ArrayList<>(List.of(withRetries ? System.currentTimeMillis() : JdbcOutbox.NEW_ROW, outbox.chroot));
+        parameters.addAll(refusing);
+        String skipRefusing = refusing.isEmpty()
+                ? ""
+                : " AND (retry_at = " + JdbcOutbox.NEW_ROW + " OR queue_path NOT IN (?"
+                        + ", ?".repeat(refusing.size() - 1) + "))";
+        return table.query(
+                connection,
+                "SELECT " + Row.COLUMNS + " FROM " + table + " WHERE retry_at <= ? AND chroot = ?" + skipRefusing
+                        + " ORDER BY retry_at, id LIMIT " + BATCH_ROWS + " FOR UPDATE SKIP LOCKED",
+                Row::read,
+                parameters.toArray());
     }
 
     private CompletableFuture<String> putAsync(Row row) {

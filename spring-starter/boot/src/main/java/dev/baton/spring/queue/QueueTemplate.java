@@ -59,8 +59,8 @@ public class QueueTemplate {
      * transaction, or only a reactive one, the item does not wait for a commit. The payload is serialized during this
      * call.
      *
-     * <p>With {@code baton.outbox.enabled=true}, this method writes a row in the transaction, which therefore must not
-     * be read-only. It never waits for the ensemble, and every committed item reaches the queue at least once.
+     * <p>With {@code baton.outbox.enabled=true}, this method writes a row in the transaction. It never waits for the
+     * ensemble, and every committed item reaches the queue at least once.
      *
      * <p>Without the outbox, the item is lost if the process dies after the commit, or if the put fails. The caller of
      * the transactional method then gets the exception, although the transaction has committed. The transaction also

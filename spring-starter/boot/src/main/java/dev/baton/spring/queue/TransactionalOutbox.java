@@ -10,6 +10,8 @@ import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.jdbc.ManagedDataSource;
 import dev.baton.spring.jdbc.RequiredTable;
 import dev.baton.spring.workqueue.WorkQueues;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
@@ -22,8 +24,10 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Writes items to a {@link JdbcOutbox} in Spring's transactions, and runs its relay. Thread-safe. */
@@ -39,6 +43,7 @@ final class TransactionalOutbox
     /** Looked up on first use, because a post-processor is created before the beans that it needs. */
     private final Supplier<Parts> parts = SingletonSupplier.of(this::lookUp);
 
+    private volatile boolean starting = true;
     private volatile @Nullable OutboxRelay relay;
 
     private record Parts(WorkQueues queues, DataSource source, JdbcOutbox outbox, RequiredTable schema) {}
@@ -62,16 +67,27 @@ final class TransactionalOutbox
         DataSource source = dataSource();
         JdbcOutbox byDefault = JdbcOutbox.on(queues.client(), source);
         JdbcOutbox inTable = checked("baton.outbox.table-name", table(), () -> byDefault.withTable(table()));
-        Duration interval = properties.pollInterval();
-        JdbcOutbox outbox = checked("baton.outbox.poll-interval", interval, () -> inTable.withPollInterval(interval));
         // Probe with a DELETE: a relay without that permission would put the same items again and again.
         String probe = "DELETE FROM " + table() + " WHERE 1 = 0";
-        return new Parts(
-                queues,
-                source,
-                outbox,
-                new RequiredTable(
-                        "outbox", source, table(), probe, properties.initializeSchema(), outbox::createTable));
+        RequiredTable schema = new RequiredTable(
+                "outbox", source, table(), probe, properties.initializeSchema(), inTable::createTable);
+        // If the application starts without its database, the relay creates or checks the table. A put cannot, because
+        // it would need a second connection.
+        DataSource initialized = new DelegatingDataSource(source) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                schema.initialize();
+                return super.getConnection();
+            }
+        };
+        Duration interval = properties.pollInterval();
+        JdbcOutbox outbox = checked(
+                "baton.outbox.poll-interval",
+                interval,
+                () -> JdbcOutbox.on(queues.client(), initialized)
+                        .withTable(table())
+                        .withPollInterval(interval));
+        return new Parts(queues, source, outbox, schema);
     }
 
     private DataSource dataSource() {
@@ -97,14 +113,23 @@ final class TransactionalOutbox
     public void put(String queue, byte[] item, Duration delay) {
         Parts found = parts.get();
         OpenTransaction transaction = OpenTransaction.on(found.source());
-        if (transaction == null && OpenTransaction.isElsewhere(found.source())) {
+        if (OpenTransaction.isElsewhere(found.source())) {
             throw new IllegalStateException("cannot put an item into " + queue + " after the commit, because this"
                     + " transaction is not on the outbox's database. Use the transaction manager bean of that database,"
                     + " or set " + MANAGER);
         }
+        boolean readOnly = TransactionSynchronizationManager.isCurrentTransactionReadOnly();
+        if (transaction != null && readOnly && PendingPuts.defer(() -> put(queue, item, delay))) {
+            return; // it cannot write the row, and commits nothing that the item has to be atomic with
+        }
+        if (starting) {
+            found.schema().initializeAtStartup(beans);
+        }
         found.queues().observePut(queue, trace -> {
             ConnectionCallback<Boolean> insert = connection -> {
-                found.schema().initialize(); // if the application is still starting, or started without its database
+                if (transaction == null && readOnly) {
+                    connection.setReadOnly(false); // a read-only transaction has ended, and left its connection bound
+                }
                 found.outbox().put(connection, WorkQueues.pathOf(queue), item, delay, trace);
                 if (transaction == null && !connection.getAutoCommit()) {
                     connection.commit();
@@ -143,6 +168,7 @@ final class TransactionalOutbox
         if (hasClient()) {
             parts.get().schema().initializeAtStartup(beans);
         }
+        starting = false;
     }
 
     @Override

@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.awaitility.core.ConditionFactory;
@@ -53,6 +54,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.orm.jpa.JpaTransactionManager;
@@ -252,11 +254,31 @@ abstract class OutboxSuite {
                 });
             });
             awaitItems(queue, 6);
+
+            TransactionTemplate readOnly = transactions(context);
+            readOnly.setReadOnly(true);
+            readOnly.executeWithoutResult(transaction -> {
+                queues.putAfterCommit(queue, "read-only");
+                TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void afterCompletion(int status) {
+                        queues.putAfterCommit(queue, "after read-only");
+                    }
+                });
+            });
+            awaitItems(queue, 8);
             assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
         });
         assertThat(drain(queue))
                 .containsExactlyInAnyOrder(
-                        "without a transaction", "inner", "suspended", "outer", "afterCommit", "afterCompletion");
+                        "without a transaction",
+                        "inner",
+                        "suspended",
+                        "outer",
+                        "afterCommit",
+                        "afterCompletion",
+                        "read-only",
+                        "after read-only");
     }
 
     @Test
@@ -267,12 +289,14 @@ abstract class OutboxSuite {
         both.run(context -> assertThat(context).getFailure().hasMessageContaining("baton.outbox.transaction-manager"));
 
         both.withPropertyValues("baton.outbox.transaction-manager=transactions").run(context -> {
-            assertThatIllegalStateException()
+            Runnable elsewhere = () -> assertThatIllegalStateException()
                     .isThrownBy(() -> new TransactionTemplate(context.getBean("other", JdbcTransactionManager.class))
                             .executeWithoutResult(transaction -> queues(context).putAfterCommit(queue, "x")))
                     .withMessageContaining("not on the outbox's database");
-            assertThat(rows()).isZero();
+            elsewhere.run();
+            transactions(context).executeWithoutResult(outer -> elsewhere.run());
         });
+        assertThat(drain(queue)).isEmpty();
     }
 
     @Test
@@ -393,8 +417,8 @@ abstract class OutboxSuite {
     void aFullQueueAndItemsThatCanNeverBePutBlockNoOthers() throws Exception {
         String full = queue + "-full";
         commit(outbox, full, IntStream.range(0, 130).mapToObj(i -> "item " + i).toList());
-        // This fits into the outbox, but leaves no room in a frame for the queue's own data.
-        commit(outbox, queue, List.of("x".repeat(ClientOptions.of("any").maxFrameBytes())));
+        commit(outbox, queue, List.of("large"));
+        database.update("update baton_outbox set payload = ? where queue_path = ?", new byte[1_100_000], queue);
         commit(outbox, queue, List.of("damaged"));
         database.update(
                 "update baton_outbox set queue_path = 'no path' where octet_length(payload) = 7 and queue_path = ?",
@@ -414,8 +438,55 @@ abstract class OutboxSuite {
     }
 
     @Test
-    void anItemThatIsPlainlyTooLargeFailsItsTransaction() {
-        assertThatThrownBy(() -> commit(outbox, queue, List.of("x".repeat(2_000_000))))
+    void theBacklogOfAFullQueueDoesNotHoldUpTheRetriesOfAnother() throws Exception {
+        commit(
+                outbox,
+                queue + "-full",
+                IntStream.range(0, 200).mapToObj(i -> "item " + i).toList());
+        commit(outbox, queue, List.of("last"));
+        database.update("update baton_outbox set retry_at = 1");
+
+        closeAfterTest(outbox.withPollInterval(NEVER)
+                .withQueueOptions(path -> WorkQueueOptions.DEFAULT.withMaxItems(1))
+                .startRelay());
+        awaitItems(queue, 1);
+    }
+
+    @Test
+    void worksOnceTheDatabaseIsBackIfTheApplicationStartedWithoutIt() {
+        AtomicBoolean down = new AtomicBoolean(true);
+        DataSource flaky = new DelegatingDataSource(pool(1)) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                if (down.get()) {
+                    throw new SQLException("the database is down");
+                }
+                return super.getConnection();
+            }
+        };
+        application(client, flaky)
+                .withPropertyValues(
+                        "baton.outbox.table-name=late",
+                        "baton.outbox.initialize-schema=always",
+                        "baton.outbox.poll-interval=20ms")
+                .run(context -> {
+                    down.set(false);
+                    awaitFast()
+                            .until(() -> context.getBean(TransactionalOutbox.class)
+                                    .lastKnownStatus()
+                                    .isPresent());
+                    transactions(context)
+                            .executeWithoutResult(transaction -> queues(context).putAfterCommit(queue, "x"));
+                    awaitItems(queue, 1);
+                });
+    }
+
+    @Test
+    void anItemThatIsTooLargeFailsItsTransaction() {
+        assertThatThrownBy(() -> commit(
+                        outbox,
+                        queue,
+                        List.of("x".repeat(ClientOptions.of("any").maxFrameBytes() - 100))))
                 .isInstanceOf(RequestTooLargeException.class);
     }
 
