@@ -51,6 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -297,6 +298,21 @@ abstract class OutboxSuite {
             transactions(context).executeWithoutResult(outer -> elsewhere.run());
         });
         assertThat(drain(queue)).isEmpty();
+    }
+
+    @Test
+    void needsSpringJdbcButNeitherMicrometerNorAClient() {
+        application(client, source)
+                .withClassLoader(new FilteredClassLoader("org.springframework.jdbc"))
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("spring-jdbc is not on the"));
+        application(client, source)
+                .withClassLoader(new FilteredClassLoader("io.micrometer.core"))
+                .run(context -> assertThat(context).hasNotFailed().doesNotHaveBean(OutboxMetrics.class));
+        new ApplicationContextRunner() // as with baton.enabled=false
+                .withConfiguration(
+                        AutoConfigurations.of(BatonQueueAutoConfiguration.class, BatonOutboxAutoConfiguration.class))
+                .withPropertyValues("baton.outbox.enabled=true")
+                .run(context -> assertThat(context).hasNotFailed());
     }
 
     @Test
@@ -564,7 +580,8 @@ abstract class OutboxSuite {
 
     private static ApplicationContextRunner application(BatonClient client, PlatformTransactionManager manager) {
         return new ApplicationContextRunner()
-                .withConfiguration(AutoConfigurations.of(BatonQueueAutoConfiguration.class))
+                .withConfiguration(
+                        AutoConfigurations.of(BatonQueueAutoConfiguration.class, BatonOutboxAutoConfiguration.class))
                 .withInitializer(context -> context.getBeanFactory().registerSingleton("client", client))
                 .withBean("transactions", PlatformTransactionManager.class, () -> manager)
                 .withPropertyValues("baton.outbox.enabled=true", "baton.outbox.poll-interval=" + NEVER);

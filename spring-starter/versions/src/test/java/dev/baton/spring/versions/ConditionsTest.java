@@ -55,7 +55,7 @@ import org.springframework.util.ClassUtils;
 class ConditionsTest {
     /** Auto-configurations that need an in-process server, Docker Compose or a database. Separate tests check them. */
     private static final List<String> OTHERS = List.of(
-            "BatonEmbeddedAutoConfiguration", "BatonDockerComposeAutoConfiguration", "BatonFenceAutoConfiguration");
+            "BatonEmbeddedAutoConfiguration", "BatonDockerComposeAutoConfiguration", "BatonFenceAutoConfiguration", "BatonOutboxAutoConfiguration");
 
     /** Conditions from other libraries, each with a property that makes it fail. */
     private static final Map<String, String> PROPERTIES = Map.of(
