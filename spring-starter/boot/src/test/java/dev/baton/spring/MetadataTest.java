@@ -4,13 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.baton.spring.annotation.BatonElectionProperties;
-import dev.baton.spring.annotation.BatonFenceProperties;
 import dev.baton.spring.autoconfigure.BatonProperties;
 import dev.baton.spring.config.BatonConfigProperties;
 import dev.baton.spring.discovery.BatonDiscoveryProperties;
 import dev.baton.spring.embedded.BatonEmbeddedProperties;
-import dev.baton.spring.lock.BatonLockRegistryProperties;
+import dev.baton.spring.fence.BatonFenceProperties;
+import dev.baton.spring.job.BatonJobProperties;
+import dev.baton.spring.leader.BatonElectionProperties;
+import dev.baton.spring.lock.BatonLockProperties;
+import dev.baton.spring.queue.BatonListenerProperties;
 import dev.baton.spring.queue.BatonOutboxProperties;
 import java.io.IOException;
 import java.io.InputStream;
@@ -51,7 +53,7 @@ class MetadataTest {
             Map.entry("baton.sasl.kerberos.ticket-cache", "true"),
             Map.entry("baton.acl", "auth::cdrwa"),
             Map.entry("baton.scope", "shop"),
-            Map.entry("baton.first-election-timeout", "7s"),
+            Map.entry("baton.election.first-result-timeout", "7s"),
             Map.entry("baton.config.name", "shop"),
             Map.entry("baton.ssl.enabled", "true"),
             Map.entry("baton.ssl.bundle", "shop"),
@@ -98,10 +100,10 @@ class MetadataTest {
             Map.entry("baton.outbox.transaction-manager", "orders"),
             Map.entry("baton.election.root", "/leaders"),
             Map.entry("baton.election.layout", "selector"),
-            Map.entry("baton.lock-registry.enabled", "false"),
-            Map.entry("baton.lock-registry.key-mapping", "verbatim"),
-            Map.entry("baton.lock-registry.layout", "kazoo"),
-            Map.entry("baton.lock-registry.root", "/elsewhere"));
+            Map.entry("baton.lock.registry-enabled", "false"),
+            Map.entry("baton.lock.key-mapping", "verbatim"),
+            Map.entry("baton.lock.layout", "kazoo"),
+            Map.entry("baton.lock.root", "/elsewhere"));
 
     /** Properties that are read only by conditions. The auto-configuration tests cover them. */
     private static final List<String> SWITCHES = List.of(
@@ -189,8 +191,10 @@ class MetadataTest {
                 "baton.election", binder.bindOrCreate("baton.election", BatonElectionProperties.class),
                 "baton.embedded", binder.bindOrCreate("baton.embedded", BatonEmbeddedProperties.class),
                 "baton.fence", binder.bindOrCreate("baton.fence", BatonFenceProperties.class),
+                "baton.jobs", binder.bindOrCreate("baton.jobs", BatonJobProperties.class),
+                "baton.listeners", binder.bindOrCreate("baton.listeners", BatonListenerProperties.class),
                 "baton.outbox", binder.bindOrCreate("baton.outbox", BatonOutboxProperties.class),
-                "baton.lock-registry", binder.bindOrCreate("baton.lock-registry", BatonLockRegistryProperties.class));
+                "baton.lock", binder.bindOrCreate("baton.lock", BatonLockProperties.class));
     }
 
     /** Reads a property's value by following the accessors that its name implies. */

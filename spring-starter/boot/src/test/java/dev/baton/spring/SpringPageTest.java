@@ -137,11 +137,11 @@ class SpringPageTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "annotation/DocumentedAnnotations",
-                "annotation/DocumentedBusyLock",
-                "annotation/DocumentedQueue",
-                "annotation/DocumentedJobs",
-                "annotation/LeaderEventsTest",
+                "lock/DocumentedAnnotations",
+                "lock/DocumentedBusyLock",
+                "queue/DocumentedQueue",
+                "job/DocumentedJobs",
+                "leader/LeaderEventsTest",
                 "lock/DocumentedTransactions",
                 "recipes/DocumentedBeans"
             })

@@ -1,6 +1,7 @@
 package dev.baton.spring;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -15,6 +16,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import dev.baton.spring.lock.LockedCalls;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -36,23 +38,23 @@ class StarterArchitectureTest {
     /** Optional libraries, and the only packages that may depend on them. */
     private static final Map<String, List<String>> OPTIONAL = Map.ofEntries(
             Map.entry("dev.baton.server..", List.of("embedded")),
-            Map.entry("io.micrometer.core..", List.of("metrics")),
-            Map.entry("org.springframework.integration..", List.of("lock", "annotation")),
-            Map.entry("org.springframework.transaction..", List.of("lock", "annotation", "queue", "jdbc")),
-            Map.entry("org.springframework.jdbc..", List.of("annotation", "queue", "jdbc")),
-            Map.entry("org.springframework.orm..", List.of("annotation")),
-            Map.entry("jakarta.persistence..", List.of("annotation")),
+            Map.entry("io.micrometer.core..", List.of("metrics", "lock", "job", "queue")),
+            Map.entry("org.springframework.integration..", List.of("lock", "leader")),
+            Map.entry("org.springframework.transaction..", List.of("intercept", "lock", "fence", "queue", "jdbc")),
+            Map.entry("org.springframework.jdbc..", List.of("fence", "queue", "jdbc")),
+            Map.entry("org.springframework.orm..", List.of("fence")),
+            Map.entry("jakarta.persistence..", List.of("fence")),
             Map.entry("org.springframework.boot.actuate..", List.of("actuator")),
             Map.entry("net.javacrumbs.shedlock..", List.of("shedlock")),
-            Map.entry("org.springframework.test..", List.of("lock", "test")),
+            Map.entry("org.springframework.test..", List.of("intercept", "test")),
             Map.entry("dev.baton.testing..", List.of("testcontainers", "test")),
             Map.entry("org.testcontainers..", List.of("testcontainers")),
             Map.entry("org.springframework.boot.testcontainers..", List.of("testcontainers")),
             Map.entry("org.springframework.boot.docker.compose..", List.of("compose")),
             Map.entry("org.springframework.cloud..", List.of("config", "discovery")),
-            Map.entry("kotlin..", List.of("annotation")),
-            Map.entry("kotlinx..", List.of("annotation")),
-            Map.entry("reactor..", List.of("annotation", "discovery")));
+            Map.entry("kotlin..", List.of("intercept")),
+            Map.entry("kotlinx..", List.of("intercept")),
+            Map.entry("reactor..", List.of("intercept", "lock", "leader", "discovery")));
 
     @Test
     void findsTheClassesOfTheStarter() {
@@ -129,6 +131,25 @@ class StarterArchitectureTest {
                             || (call.getName().endsWith("Async") && !hasExecutor));
         });
         noClasses().should().callMethodWhere(usesThem).check(STARTER);
+    }
+
+    /** Features know only the shared packages, and only the actuator endpoint knows features. */
+    @Test
+    void featuresAreIndependent() {
+        for (String feature : List.of("config", "discovery", "fence", "job", "leader", "lock", "queue", "shedlock")) {
+            String own = "dev.baton.spring." + feature;
+            noClasses()
+                    .that(not(resideInAnyPackage(own, "dev.baton.spring.actuator")))
+                    .should()
+                    // A direct call of a job takes the job's lock, exactly as @ClusterLock would.
+                    .dependOnClassesThat(resideInAPackage(own).and(not(equivalentTo(LockedCalls.class))))
+                    .check(STARTER);
+        }
+        noClasses()
+                .that(not(resideInAnyPackage("dev.baton.spring.lock", "dev.baton.spring.job")))
+                .should()
+                .dependOnClassesThat(equivalentTo(LockedCalls.class))
+                .check(STARTER);
     }
 
     @Test

@@ -32,7 +32,7 @@ public enum ParticipantLayout {
     SEMAPHORE("Curator's InterProcessSemaphoreV2 or InterProcessSemaphoreMutex", "a DistributedSemaphore"),
     KAZOO(
             "kazoo's locks",
-            "a Mutex with LockOptions.Layout.KAZOO (in Spring, baton.lock-registry.layout=kazoo), or"
+            "a Mutex with LockOptions.Layout.KAZOO (in Spring, baton.lock.layout=kazoo), or"
                     + " Layout.CURATOR_AND_KAZOO if kazoo has matching extra_lock_patterns");
 
     private static final String LEASES = "leases";

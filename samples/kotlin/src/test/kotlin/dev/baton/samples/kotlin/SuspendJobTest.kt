@@ -4,12 +4,13 @@ import dev.baton.recipes.FencedLease
 import dev.baton.recipes.scheduler.JobContext
 import dev.baton.recipes.scheduler.JobOutcome
 import dev.baton.recipes.scheduler.ScheduledJob
-import dev.baton.spring.annotation.BatonAnnotationsAutoConfiguration
+import dev.baton.spring.job.BatonJobAutoConfiguration
+import dev.baton.spring.leader.BatonLeaderAutoConfiguration
 import dev.baton.spring.annotation.ClusterScheduled
 import dev.baton.spring.annotation.CurrentLease
 import dev.baton.spring.annotation.LeaderOnly
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration
-import dev.baton.spring.recipes.BatonJobRegistry
+import dev.baton.spring.job.BatonJobRegistry
 import dev.baton.testing.BatonTest
 import dev.baton.testing.ConnectString
 import kotlinx.coroutines.CompletableDeferred
@@ -93,10 +94,10 @@ open class SuspendingFlowJob {
 class SuspendJobTest(@ConnectString servers: String) {
     private val context = SpringApplicationBuilder(
         BatonAutoConfiguration::class.java,
-        BatonAnnotationsAutoConfiguration::class.java,
+        BatonJobAutoConfiguration::class.java, BatonLeaderAutoConfiguration::class.java,
         Reports::class.java,
     ).web(WebApplicationType.NONE)
-        .run("--baton.scope=kotlin", "--baton.connect-string=$servers", "--baton.first-election-timeout=10m")
+        .run("--baton.scope=kotlin", "--baton.connect-string=$servers", "--baton.election.first-result-timeout=10m")
     private val reports = context.getBean(Reports::class.java)
 
     @AfterAll
@@ -143,7 +144,7 @@ class SuspendJobTest(@ConnectString servers: String) {
     }
 
     private fun startupFailureOf(bean: Class<*>) = assertThrows<RuntimeException> {
-        AnnotationConfigApplicationContext(BatonAnnotationsAutoConfiguration::class.java, bean).close()
+        AnnotationConfigApplicationContext(BatonJobAutoConfiguration::class.java, BatonLeaderAutoConfiguration::class.java, bean).close()
     }.message.orEmpty()
 
     @Test

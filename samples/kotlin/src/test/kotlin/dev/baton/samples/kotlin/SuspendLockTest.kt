@@ -4,7 +4,7 @@ import dev.baton.client.BatonClient
 import dev.baton.recipes.FencedLease
 import dev.baton.recipes.LockLostException
 import dev.baton.recipes.lock.LockHandle
-import dev.baton.spring.annotation.BatonAnnotationsAutoConfiguration
+import dev.baton.spring.lock.BatonLockAutoConfiguration
 import dev.baton.spring.annotation.ClusterLock
 import dev.baton.spring.annotation.CurrentLease
 import dev.baton.spring.annotation.LockNotAcquiredException
@@ -66,7 +66,7 @@ open class Payments {
 class SuspendLockTest(private val client: BatonClient) {
     private val context = AnnotationConfigApplicationContext().apply {
         beanFactory.registerSingleton("client", client)
-        register(BatonAnnotationsAutoConfiguration::class.java, Payments::class.java)
+        register(BatonLockAutoConfiguration::class.java, Payments::class.java)
         refresh()
     }
     private val payments = context.getBean(Payments::class.java)

@@ -1,6 +1,6 @@
 package dev.baton.samples.kotlin
 
-import dev.baton.spring.annotation.BatonAnnotationsAutoConfiguration
+import dev.baton.spring.queue.BatonQueueAutoConfiguration
 import dev.baton.spring.annotation.QueueListener
 import dev.baton.spring.autoconfigure.BatonConfigurationException
 import org.junit.jupiter.api.Assertions.assertTrue
@@ -27,7 +27,7 @@ class TextListener {
  */
 class ValueClassPayloadTest {
     private fun start(listener: Class<*>) =
-        AnnotationConfigApplicationContext(BatonAnnotationsAutoConfiguration::class.java, listener).close()
+        AnnotationConfigApplicationContext(BatonQueueAutoConfiguration::class.java, listener).close()
 
     @Test
     fun `a value class that wraps a string fails the start`() {

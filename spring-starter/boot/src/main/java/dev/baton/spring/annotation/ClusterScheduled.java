@@ -23,7 +23,7 @@ import org.springframework.aot.hint.annotation.Reflective;
  *       as described in {@link dev.baton.recipes.scheduler.DistributedScheduler}. If all instances were down at a
  *       scheduled time, the method runs once when the first one is ready; see {@link #misfire()}. A changed schedule
  *       takes effect from its first scheduled time after the change.
- *   <li><b>Run now, cancel, pause and resume:</b> see {@link dev.baton.spring.recipes.BatonJobRegistry}.
+ *   <li><b>Run now, cancel, pause and resume:</b> see {@link dev.baton.spring.job.BatonJobRegistry}.
  *   <li><b>Graceful shutdown:</b> when the application shuts down, no new run starts, and the current one may finish
  *       within {@code spring.lifecycle.timeout-per-shutdown-phase}.
  *   <li><b>Threads:</b> each run has its own thread, which the scheduler interrupts after that timeout or

@@ -1,7 +1,7 @@
 package dev.baton.spring.annotation;
 
 import dev.baton.recipes.FencedLease;
-import org.jspecify.annotations.Nullable;
+import dev.baton.spring.intercept.LeaseScope;
 
 /**
  * Provides the lease and fencing token to a method annotated with {@link ClusterLock}, {@link LeaderOnly},
@@ -22,25 +22,6 @@ import org.jspecify.annotations.Nullable;
  * <p>A unit test that runs without Spring provides a lease with {@link TestLease}.
  */
 public final class CurrentLease {
-    private static final ThreadLocal<@Nullable Scope> CURRENT = new ThreadLocal<>();
-
-    /**
-     * One invocation of an annotated method on a thread.
-     *
-     * @param hold the lock, which nested calls share; null if the method takes no lock
-     */
-    record Scope(
-            FencedLease lease,
-            @Nullable Hold hold,
-            @Nullable Scope outer) {}
-
-    /** An invocation of an annotated method, with its arguments bound. */
-    @FunctionalInterface
-    interface Call {
-        @Nullable
-        Object run() throws Throwable;
-    }
-
     private CurrentLease() {}
 
     /**
@@ -59,7 +40,7 @@ public final class CurrentLease {
      * @throws IllegalStateException if this thread is not running an annotated method
      */
     public static FencedLease get() {
-        Scope scope = CURRENT.get();
+        LeaseScope scope = LeaseScope.current();
         if (scope == null) {
             throw new IllegalStateException(
                     "this thread is not running a method with @ClusterLock, @LeaderOnly, @ClusterScheduled or"
@@ -68,36 +49,5 @@ public final class CurrentLease {
                             + " FencedLease.class. In a unit test, provide one with TestLease.open.");
         }
         return scope.lease();
-    }
-
-    /** Returns the innermost scope of this thread. */
-    static @Nullable Scope scope() {
-        return CURRENT.get();
-    }
-
-    /** Runs a method on this thread with the given lease as the current one. */
-    static @Nullable Object call(FencedLease lease, @Nullable Hold hold, Call method) throws Throwable {
-        return call(new Scope(lease, hold, CURRENT.get()), method);
-    }
-
-    /** Runs a method on this thread in the given scope. */
-    static @Nullable Object call(Scope scope, Call method) throws Throwable {
-        Scope previous = swap(scope);
-        try {
-            return method.run();
-        } finally {
-            swap(previous);
-        }
-    }
-
-    /** Sets the innermost scope of this thread, and returns the previous one. */
-    static @Nullable Scope swap(@Nullable Scope scope) {
-        Scope previous = CURRENT.get();
-        if (scope == null) {
-            CURRENT.remove();
-        } else {
-            CURRENT.set(scope);
-        }
-        return previous;
     }
 }

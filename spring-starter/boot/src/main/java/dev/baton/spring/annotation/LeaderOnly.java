@@ -20,9 +20,9 @@ import org.springframework.aot.hint.annotation.Reflective;
  *   <li><b>Election:</b> the instance joins the election {@code billing} when the application is ready, or at the first
  *       call if that comes earlier, and leaves it on shutdown. Methods that use the same name share a leader, across
  *       all applications with the same {@code baton.scope} (by default, {@code spring.application.name}). To share
- *       an election with another library, see {@link BatonElectionProperties}.
+ *       an election with another library, see {@link dev.baton.spring.leader.BatonElectionProperties}.
  *   <li><b>Early calls:</b> a call waits for the first result of the election, for up to
- *       {@code baton.first-election-timeout} after the instance joined. Without a result, it is skipped with a warning.
+ *       {@code baton.election.first-result-timeout} after the instance joined. Without a result, it is skipped, and the first such call logs a warning.
  *       Later calls never wait, so a call during a failover does not run on any instance.
  *   <li><b>Graceful handover:</b> when the application shuts down or another instance requests leadership, running
  *       methods finish before another instance can become the leader. On shutdown, they keep the leadership for up to

@@ -16,9 +16,12 @@ public final class LockNotAcquiredException extends RuntimeException {
     /**
      * Creates the exception.
      *
+     * @param method the method that did not run, such as {@code Orders.ship}
+     * @param path the path of the lock
+     * @param busy see {@link #isBusy()}
      * @param cause null if the call did not wait and another caller held the lock
      */
-    LockNotAcquiredException(String method, String path, boolean busy, @Nullable Throwable cause) {
+    public LockNotAcquiredException(String method, String path, boolean busy, @Nullable Throwable cause) {
         super(
                 method + " did not run because it could not acquire the lock " + path + ": "
                         + (cause == null ? "another caller holds it" : cause.getMessage()),

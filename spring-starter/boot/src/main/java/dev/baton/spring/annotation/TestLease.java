@@ -5,6 +5,7 @@ import dev.baton.client.error.ErrorContext;
 import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.FencedLease;
 import dev.baton.recipes.LockLostException;
+import dev.baton.spring.intercept.LeaseScope;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,7 @@ public final class TestLease implements FencedLease, AutoCloseable {
     private static final Duration REMAINING = Duration.ofHours(1);
 
     private final long fencingToken;
-    private final CurrentLease.@Nullable Scope previous = CurrentLease.scope();
+    private final @Nullable LeaseScope previous = LeaseScope.current();
     private volatile boolean held = true;
     private boolean closed;
 
@@ -36,7 +37,7 @@ public final class TestLease implements FencedLease, AutoCloseable {
     /** Makes a new lease with the given token the current lease of this thread, until it is closed. */
     public static TestLease open(long fencingToken) {
         TestLease lease = new TestLease(fencingToken);
-        CurrentLease.swap(new CurrentLease.Scope(lease, null, lease.previous));
+        LeaseScope.swap(new LeaseScope(lease, null, lease.previous));
         return lease;
     }
 
@@ -95,13 +96,13 @@ public final class TestLease implements FencedLease, AutoCloseable {
         if (closed) {
             return;
         }
-        CurrentLease.Scope current = CurrentLease.scope();
+        LeaseScope current = LeaseScope.current();
         if (current == null || current.lease() != this) {
             throw new IllegalStateException(
                     "close a TestLease on the thread that opened it, and close nested leases first");
         }
         closed = true;
         held = false;
-        CurrentLease.swap(previous);
+        LeaseScope.swap(previous);
     }
 }

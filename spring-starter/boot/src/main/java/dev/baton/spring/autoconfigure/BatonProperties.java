@@ -35,8 +35,6 @@ import org.springframework.util.unit.DataSize;
  * @param startupTimeout Maximum time that startup waits for a session with baton.startup=wait.
  * @param scope Namespace for jobs, elections and ShedLock names. Applications with the same scope share them. The
  *     default is spring.application.name. Locks are not scoped.
- * @param firstElectionTimeout Maximum time that calls to LeaderOnly methods wait for the first result of their
- *     election.
  */
 @ConfigurationProperties("baton")
 public record BatonProperties(
@@ -57,8 +55,7 @@ public record BatonProperties(
         @DefaultValue Ssl ssl,
         @DefaultValue("background") StartupMode startup,
         @DefaultValue("10s") Duration startupTimeout,
-        @Nullable String scope,
-        @DefaultValue("10s") Duration firstElectionTimeout) {
+        @Nullable String scope) {
 
     /**
      * Delay before retrying after all servers have been tried without success. It doubles each time, with jitter.

@@ -43,12 +43,14 @@ final class BatonRuntimeHints implements RuntimeHintsRegistrar {
         // Key expressions of @ClusterLock read these properties through #root.
         hints.reflection()
                 .registerTypeIfPresent(
-                        loader, "dev.baton.spring.annotation.LockRequest$Root", MemberCategory.INVOKE_PUBLIC_METHODS);
+                        loader,
+                        "dev.baton.spring.lock.ClusterLockInterceptor$Root",
+                        MemberCategory.INVOKE_PUBLIC_METHODS);
         // The config import binds these before any bean exists, even if they are not registered as beans.
         BindableRuntimeHintsRegistrar.forTypes(
                         BatonProperties.class,
                         SslProperties.class,
-                        ClassUtils.resolveClassName("dev.baton.spring.annotation.BatonFenceProperties", loader),
+                        ClassUtils.resolveClassName("dev.baton.spring.fence.BatonFenceProperties", loader),
                         ClassUtils.resolveClassName("dev.baton.spring.queue.BatonOutboxProperties", loader),
                         ClassUtils.resolveClassName("dev.baton.spring.config.BatonConfigProperties", loader))
                 .registerHints(hints);

@@ -1,7 +1,6 @@
 package dev.baton.spring.internal;
 
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
-import dev.baton.spring.lock.LockPath;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
@@ -29,7 +28,7 @@ public final class ScopedPath {
                     "Set spring.application.name or baton.scope, to the same value on all instances. Applications with"
                             + " the same scope share their jobs, elections and ShedLock names.");
         }
-        return LockPath.of(ROOT, scope) + "/" + kind;
+        return PathNames.child(ROOT, PathNames.encode(scope)) + "/" + kind;
     }
 
     /**

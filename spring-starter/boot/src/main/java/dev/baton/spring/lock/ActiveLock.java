@@ -1,7 +1,6 @@
 package dev.baton.spring.lock;
 
 import dev.baton.recipes.lock.LockHandle;
-import dev.baton.spring.metrics.LockObservations;
 import io.micrometer.observation.Observation;
 import java.time.Instant;
 import java.util.List;

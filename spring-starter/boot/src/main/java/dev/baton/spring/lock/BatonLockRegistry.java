@@ -5,7 +5,6 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.lock.LockOptions;
 import dev.baton.recipes.lock.Mutex;
-import dev.baton.spring.metrics.LockObservations;
 import org.springframework.integration.support.locks.ExpirableLockRegistry;
 
 /**

@@ -6,8 +6,6 @@ import dev.baton.recipes.lock.LockOptions;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
-import dev.baton.spring.metrics.LockObservations;
-import dev.baton.spring.metrics.NamedLockMetrics;
 import io.micrometer.observation.ObservationRegistry;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -23,8 +21,8 @@ import org.springframework.integration.support.locks.LockRegistry;
 @AutoConfiguration(after = BatonAutoConfiguration.class)
 @ConditionalOnClass({BatonClient.class, Mutex.class, LockRegistry.class})
 @ConditionalOnSingleCandidate(BatonClient.class)
-@ConditionalOnBooleanProperty(name = "baton.lock-registry.enabled", matchIfMissing = true)
-@EnableConfigurationProperties(BatonLockRegistryProperties.class)
+@ConditionalOnBooleanProperty(name = "baton.lock.registry-enabled", matchIfMissing = true)
+@EnableConfigurationProperties(BatonLockProperties.class)
 public final class BatonLockRegistryAutoConfiguration {
     BatonLockRegistryAutoConfiguration() {}
 
@@ -32,14 +30,14 @@ public final class BatonLockRegistryAutoConfiguration {
     @ConditionalOnMissingBean(LockRegistry.class)
     BatonLockRegistry batonLockRegistry(
             BatonClient client,
-            BatonLockRegistryProperties properties,
+            BatonLockProperties properties,
             ObjectProvider<LockListener> listener,
             ObjectProvider<ObservationRegistry> observations) {
         LockListener unique = listener.getIfUnique();
         LockOptions options = unique == null
                 ? LockOptions.DEFAULT
                 : LockOptions.DEFAULT.withListener(NamedLockMetrics.forRegistry(unique));
-        String root = BatonConfigurationException.checkedPath("baton.lock-registry.root", properties.root());
+        String root = BatonConfigurationException.checkedPath("baton.lock.root", properties.root());
         return new BatonLockRegistry(
                 client,
                 root,

@@ -1,10 +1,15 @@
 package dev.baton.spring.lock;
 
+import dev.baton.spring.internal.PathNames;
+
 /**
  * The strategy for mapping a key to the path of its lock. All applications that share a root must use the same mapping.
  */
 public enum KeyMapping {
-    /** Accepts any key, and encodes it as a single path element; see {@link LockPath}. */
+    /**
+     * Accepts any key, and encodes it as a single path element. Letters, digits and {@code -_.~:@+=,} are kept, and all
+     * other bytes are percent-encoded.
+     */
     ENCODED,
     /**
      * Appends the key unchanged, like Spring Integration's {@code ZookeeperLockRegistry}. A slash in a key creates a
@@ -31,6 +36,6 @@ public enum KeyMapping {
         if (key.isEmpty()) {
             throw new IllegalArgumentException("the lock key is empty. Use a key whose toString() is not empty.");
         }
-        return (root.equals("/") ? "" : root) + "/" + (this == VERBATIM ? key : LockPath.nameOf(key));
+        return PathNames.child(root, this == VERBATIM ? key : PathNames.encode(key));
     }
 }

@@ -5,7 +5,7 @@ import dev.baton.recipes.LockState;
 import dev.baton.recipes.lock.JavaLock;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
-import dev.baton.spring.metrics.LockObservations;
+import dev.baton.spring.intercept.Transactions;
 import java.util.ConcurrentModificationException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -92,7 +92,7 @@ final class RegistryLock implements FencedRegistryLock {
     @Override
     public void unlock() {
         LockHandle handle = handle();
-        if (TransactionCheck.isInTransaction()) {
+        if (Transactions.isInTransaction()) {
             TransactionSynchronizationManager.registerSynchronization(new ReleaseAfterTransaction());
             requireNeverLost();
             return;

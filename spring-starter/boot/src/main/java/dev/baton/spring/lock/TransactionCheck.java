@@ -1,9 +1,7 @@
 package dev.baton.spring.lock;
 
 import dev.baton.recipes.internal.hook.BlockingLockHook;
-import org.springframework.test.context.transaction.TestTransaction;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ClassUtils;
+import dev.baton.spring.intercept.Transactions;
 
 /**
  * Rejects acquiring a lock that would be released before the current transaction commits, since the next holder would
@@ -13,18 +11,10 @@ import org.springframework.util.ClassUtils;
  * because the code under test often manages its own transactions correctly.
  */
 public final class TransactionCheck {
-    private static final boolean HAS_TRANSACTIONS =
-            isPresent("org.springframework.transaction.support.TransactionSynchronizationManager");
-    private static final boolean HAS_TESTS = isPresent("org.springframework.test.context.transaction.TestTransaction");
-
     /** Set while this thread acquires a registry lock, which is released only after the transaction. */
     private static final ThreadLocal<Boolean> SUSPENDED = new ThreadLocal<>();
 
     private TransactionCheck() {}
-
-    private static boolean isPresent(String type) {
-        return ClassUtils.isPresent(type, TransactionCheck.class.getClassLoader());
-    }
 
     /**
      * Suspends the check for this thread until the result is closed, for callers that release the lock after the
@@ -47,28 +37,12 @@ public final class TransactionCheck {
     }
 
     private static void check(String path) {
-        if (SUSPENDED.get() == null && isBeforeCommit()) {
+        if (SUSPENDED.get() == null && Transactions.isBeforeCommit()) {
             throw new IllegalStateException("the lock " + path
                     + " would be released before the current transaction commits, and its next holder would not see the"
                     + " changes. Acquire the lock first, and begin the transaction while holding it."
                     + " Alternatively, use a LockRegistry lock, which is released only after the transaction"
                     + " completes");
         }
-    }
-
-    /** Returns whether this thread has a transaction that can commit changes after the release of a lock. */
-    public static boolean isBeforeCommit() {
-        return HAS_TRANSACTIONS && isInTransaction() && canCommitChanges();
-    }
-
-    /** Returns whether this thread has a transaction that can still commit; false in after-completion callbacks. */
-    static boolean isInTransaction() {
-        return TransactionSynchronizationManager.isSynchronizationActive()
-                && TransactionSynchronizationManager.isActualTransactionActive();
-    }
-
-    private static boolean canCommitChanges() {
-        return !TransactionSynchronizationManager.isCurrentTransactionReadOnly()
-                && !(HAS_TESTS && TestTransaction.isActive());
     }
 }

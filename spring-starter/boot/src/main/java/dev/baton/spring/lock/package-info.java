@@ -1,6 +1,6 @@
 /**
- * A Spring Integration {@code LockRegistry} with distributed locks. It works with everything that uses such a registry:
- * aggregators, pollers, leader initiators, and an application's own code. Each lock has a fencing token.
+ * Distributed locks: {@link dev.baton.spring.annotation.ClusterLock}, and a Spring Integration {@code LockRegistry}
+ * for aggregators, pollers, leader initiators and an application's own code. Each lock has a fencing token.
  */
 @NullMarked
 package dev.baton.spring.lock;

@@ -3,22 +3,19 @@ package dev.baton.spring.metrics;
 import dev.baton.bindings.metrics.RequestMetrics;
 import dev.baton.bindings.metrics.RequestObservations;
 import dev.baton.client.BatonClient;
-import dev.baton.recipes.lock.LockListener;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.autoconfigure.BatonClientCustomizer;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * Records metrics for each request and lock if {@code baton.metrics.detailed=true}. Creates an observation for each
+ * Records metrics for each request if {@code baton.metrics.detailed=true}. Creates an observation for each
  * request if {@code baton.tracing.enabled=true}, which Micrometer Tracing turns into a span.
  */
 @AutoConfiguration(before = BatonAutoConfiguration.class)
@@ -29,7 +26,7 @@ public final class BatonRequestMetricsAutoConfiguration {
     BatonRequestMetricsAutoConfiguration() {}
 
     @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass({MeterRegistry.class, LockListener.class})
+    @ConditionalOnClass(MeterRegistry.class)
     @ConditionalOnBooleanProperty("baton.metrics.detailed")
     static class MetricsConfiguration {
         @Bean
@@ -37,13 +34,6 @@ public final class BatonRequestMetricsAutoConfiguration {
             return options -> registry.stream().findAny().isEmpty()
                     ? options
                     : RequestListeners.add(options, new RequestMetrics(registry.getObject(), CLIENT));
-        }
-
-        @Bean
-        @ConditionalOnMissingBean(LockListener.class)
-        LockListener batonLockMetrics(ObjectProvider<MeterRegistry> registry) {
-            // Without a registry bean, fall back to an empty composite, which discards all metrics.
-            return new NamedLockMetrics(() -> registry.getIfAvailable(CompositeMeterRegistry::new));
         }
     }
 

@@ -1,5 +1,5 @@
 /**
- * Micrometer metrics and observations for clients, locks and jobs. The connection meters add no per-request overhead;
+ * Micrometer metrics and observations for clients. The connection meters add no per-request overhead;
  * request metrics and tracing are opt-in.
  */
 @NullMarked

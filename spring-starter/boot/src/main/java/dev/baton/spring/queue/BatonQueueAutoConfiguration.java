@@ -1,21 +1,31 @@
 package dev.baton.spring.queue;
 
+import dev.baton.bindings.metrics.QueueMetrics;
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
-import dev.baton.spring.workqueue.WorkQueues;
+import dev.baton.spring.intercept.TransactionGuardConfiguration;
+import dev.baton.spring.recipes.RecipeLifecycle;
+import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
 
-/** Creates the {@code QueueTemplate}, which adds items to work queues. */
+/** Enables {@code @QueueListener}, creates the {@code QueueTemplate}, and registers meters for every queue. */
 @AutoConfiguration(after = BatonAutoConfiguration.class)
 @ConditionalOnClass({BatonClient.class, WorkQueue.class})
+@EnableConfigurationProperties(BatonListenerProperties.class)
+@Import(TransactionGuardConfiguration.class)
 public final class BatonQueueAutoConfiguration {
     BatonQueueAutoConfiguration() {}
 
@@ -41,5 +51,25 @@ public final class BatonQueueAutoConfiguration {
                     "Add spring-boot-starter-jdbc or spring-boot-starter-data-jpa, or remove the property.");
         }
         return new QueueTemplate(queues, found);
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static QueueListeners batonQueueListeners(ConfigurableListableBeanFactory beans) {
+        return new QueueListeners(beans);
+    }
+
+    @Bean
+    RecipeLifecycle<QueueListeners> batonQueueConsumers(QueueListeners listeners, BatonListenerProperties properties) {
+        return RecipeLifecycle.graceful(() -> listeners.start(properties.enabled()), QueueListeners::closeAsync);
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(MeterBinder.class)
+    static class MetricsConfiguration {
+        @Bean
+        MeterBinder batonQueueMetrics(WorkQueues queues) {
+            return registry -> queues.observe((path, queue) -> new QueueMetrics(queue, path).bindTo(registry));
+        }
     }
 }

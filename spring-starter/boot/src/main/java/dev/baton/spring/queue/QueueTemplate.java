@@ -1,10 +1,9 @@
 package dev.baton.spring.queue;
 
 import dev.baton.recipes.queue.WorkQueue;
-import dev.baton.spring.workqueue.WorkQueues;
+import dev.baton.spring.intercept.Transactions;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
-import org.springframework.util.ClassUtils;
 
 /**
  * Adds items to the queues that {@link dev.baton.spring.annotation.QueueListener} methods consume. Thread-safe.
@@ -20,10 +19,6 @@ import org.springframework.util.ClassUtils;
  * before that transaction commits. {@link #putAfterCommit} avoids both.
  */
 public class QueueTemplate {
-    private static final boolean TRANSACTIONS = ClassUtils.isPresent(
-            "org.springframework.transaction.support.TransactionSynchronizationManager",
-            QueueTemplate.class.getClassLoader());
-
     private final WorkQueues queues;
     private final @Nullable Outbox outbox;
 
@@ -88,7 +83,7 @@ public class QueueTemplate {
             return;
         }
         Runnable put = () -> queues.put(queue, item, delay);
-        if (!TRANSACTIONS || !PendingPuts.defer(put)) {
+        if (!Transactions.areAvailable() || !PendingPuts.defer(put)) {
             put.run();
         }
     }

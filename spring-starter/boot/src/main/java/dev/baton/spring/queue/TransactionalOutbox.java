@@ -9,7 +9,6 @@ import dev.baton.client.BatonClient;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.jdbc.ManagedDataSource;
 import dev.baton.spring.jdbc.RequiredTable;
-import dev.baton.spring.workqueue.WorkQueues;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

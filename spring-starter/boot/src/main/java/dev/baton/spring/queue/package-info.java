@@ -1,5 +1,6 @@
 /**
- * Support for adding items to the work queues that {@link dev.baton.spring.annotation.QueueListener} methods consume.
+ * Work queues: {@link dev.baton.spring.annotation.QueueListener}, the {@link dev.baton.spring.queue.QueueTemplate} that
+ * adds items, and its transactional outbox.
  */
 @NullMarked
 package dev.baton.spring.queue;

@@ -8,7 +8,7 @@ import dev.baton.client.error.RequestInterruptedException;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
-import dev.baton.spring.lock.LockPath;
+import dev.baton.spring.internal.PathNames;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -57,7 +57,7 @@ public final class BatonLockProvider implements ExtensibleLockProvider {
      */
     @Override
     public Optional<SimpleLock> lock(LockConfiguration task) {
-        String path = LockPath.of(root, task.getName());
+        String path = PathNames.child(root, PathNames.encode(task.getName()));
         cleaner.start();
         try {
             LockHandle handle = Mutex.on(client, path).tryAcquire().orElse(null);

@@ -8,12 +8,14 @@ import static org.awaitility.Awaitility.await;
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.TestServer;
-import dev.baton.spring.annotation.BatonAnnotationsAutoConfiguration;
 import dev.baton.spring.annotation.ClusterLock;
 import dev.baton.spring.annotation.ClusterScheduled;
 import dev.baton.spring.annotation.CurrentLease;
 import dev.baton.spring.annotation.LeaderOnly;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
+import dev.baton.spring.job.BatonJobAutoConfiguration;
+import dev.baton.spring.leader.BatonLeaderAutoConfiguration;
+import dev.baton.spring.lock.BatonLockAutoConfiguration;
 import dev.baton.spring.metrics.BatonMetricsAutoConfiguration;
 import dev.baton.spring.recipes.RecipeSource;
 import io.micrometer.core.instrument.Gauge;
@@ -51,7 +53,9 @@ class BatonEndpointAutoConfigurationTest {
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
                     BatonAutoConfiguration.class,
-                    BatonAnnotationsAutoConfiguration.class,
+                    BatonJobAutoConfiguration.class,
+                    BatonLeaderAutoConfiguration.class,
+                    BatonLockAutoConfiguration.class,
                     BatonEndpointAutoConfiguration.class))
             .withPropertyValues(
                     "management.endpoints.web.exposure.include=baton",

@@ -2,11 +2,10 @@ package dev.baton.spring.fence;
 
 import dev.baton.client.error.ErrorContext;
 import dev.baton.recipes.LockLostException;
-import dev.baton.spring.annotation.BatonAnnotationsAutoConfiguration;
-import dev.baton.spring.annotation.BatonFenceAutoConfiguration;
 import dev.baton.spring.annotation.ClusterLock;
 import dev.baton.spring.annotation.CurrentLease;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
+import dev.baton.spring.lock.BatonLockAutoConfiguration;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
@@ -30,7 +29,7 @@ import org.springframework.transaction.annotation.Transactional;
 @EnableTransactionManagement(proxyTargetClass = true)
 @ImportAutoConfiguration({
     BatonAutoConfiguration.class,
-    BatonAnnotationsAutoConfiguration.class,
+    BatonLockAutoConfiguration.class,
     BatonFenceAutoConfiguration.class
 })
 class Shop {

@@ -35,7 +35,7 @@ class BatonLockRegistryAutoConfigurationTest {
 
     @Test
     void readsTheRootFromAProperty() {
-        runner.withPropertyValues("baton.lock-registry.root=/SpringIntegration-LockRegistry")
+        runner.withPropertyValues("baton.lock.root=/SpringIntegration-LockRegistry")
                 .run(context -> assertThat(
                                 context.getBean(BatonLockRegistry.class).pathOfKey("x"))
                         .isEqualTo("/SpringIntegration-LockRegistry/x"));
@@ -59,9 +59,9 @@ class BatonLockRegistryAutoConfigurationTest {
 
     @Test
     void aWrongRootNamesItsProperty() {
-        runner.withPropertyValues("baton.lock-registry.root=locks").run(context -> {
+        runner.withPropertyValues("baton.lock.root=locks").run(context -> {
             assertThat(context).hasFailed();
-            assertThat(context.getStartupFailure()).hasStackTraceContaining("baton.lock-registry.root=locks");
+            assertThat(context.getStartupFailure()).hasStackTraceContaining("baton.lock.root=locks");
         });
     }
 
@@ -117,7 +117,7 @@ class BatonLockRegistryAutoConfigurationTest {
 
     @Test
     void canBeDisabled() {
-        runner.withPropertyValues("baton.lock-registry.enabled=false")
+        runner.withPropertyValues("baton.lock.registry-enabled=false")
                 .run(context -> assertThat(context).hasNotFailed().doesNotHaveBean(LockRegistry.class));
     }
 

@@ -63,7 +63,7 @@ class TransactionTest {
         // the auto-configuration installs the check for the whole process
         BlockingLockHook.set(path -> {});
         new ApplicationContextRunner()
-                .withConfiguration(AutoConfigurations.of(BatonTransactionCheckAutoConfiguration.class))
+                .withConfiguration(AutoConfigurations.of(BatonLockAutoConfiguration.class))
                 .run(context -> assertThat(context).hasNotFailed());
         here = BatonClient.connect(ClientOptions.of(server.connectString()));
         there = BatonClient.connect(ClientOptions.of(server.connectString()));

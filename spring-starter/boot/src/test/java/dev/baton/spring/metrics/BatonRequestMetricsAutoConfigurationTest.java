@@ -8,10 +8,10 @@ import dev.baton.client.BatonClient;
 import dev.baton.recipes.lock.LockListener;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.TestServer;
-import dev.baton.spring.annotation.BatonAnnotationsAutoConfiguration;
 import dev.baton.spring.annotation.ClusterLock;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.autoconfigure.BatonClientCustomizer;
+import dev.baton.spring.lock.BatonLockAutoConfiguration;
 import dev.baton.spring.lock.BatonLockRegistry;
 import dev.baton.spring.lock.BatonLockRegistryAutoConfiguration;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -39,7 +39,7 @@ class BatonRequestMetricsAutoConfigurationTest {
             .withConfiguration(AutoConfigurations.of(
                     BatonRequestMetricsAutoConfiguration.class,
                     BatonAutoConfiguration.class,
-                    BatonAnnotationsAutoConfiguration.class))
+                    BatonLockAutoConfiguration.class))
             .withPropertyValues("baton.connect-string=127.0.0.1:1", "baton.close-timeout=100ms");
 
     static class Shop {

@@ -7,7 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.LayoutMismatchException;
-import dev.baton.spring.annotation.BatonAnnotationsAutoConfiguration;
+import dev.baton.spring.leader.BatonLeaderAutoConfiguration;
+import dev.baton.spring.lock.BatonLockAutoConfiguration;
 import dev.baton.spring.annotation.ClusterLock;
 import dev.baton.spring.annotation.LeaderOnly;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
@@ -65,7 +66,7 @@ class LockMigrationTest {
 
     @ImportAutoConfiguration({
         BatonAutoConfiguration.class,
-        BatonAnnotationsAutoConfiguration.class,
+        BatonLeaderAutoConfiguration.class, BatonLockAutoConfiguration.class,
         BatonLockRegistryAutoConfiguration.class,
         BatonLockProviderAutoConfiguration.class
     })
@@ -104,7 +105,7 @@ class LockMigrationTest {
         var before = new ZookeeperLockRegistry(curator, root);
         open.push(before::destroy);
         var application =
-                start(Map.of("baton.lock-registry.root", root, "baton.lock-registry.key-mapping", "verbatim"));
+                start(Map.of("baton.lock.root", root, "baton.lock.key-mapping", "verbatim"));
         BatonLockRegistry after = application.getBean(BatonLockRegistry.class);
         Billing billing = application.getBean(Billing.class);
 
@@ -125,7 +126,7 @@ class LockMigrationTest {
     void theDefaultRootOfTheOldRegistryImpliesItsKeyMapping() throws Exception {
         var before = new ZookeeperLockRegistry(curator);
         open.push(before::destroy);
-        var application = start(Map.of("baton.lock-registry.root", DEFAULT_ROOT));
+        var application = start(Map.of("baton.lock.root", DEFAULT_ROOT));
         var byHand = new BatonLockRegistry(application.getBean(BatonClient.class), DEFAULT_ROOT);
 
         for (String key : KEYS) {
@@ -143,7 +144,7 @@ class LockMigrationTest {
         open.push(before::destroy);
         before.obtain("orders:1").lock();
 
-        var application = start(Map.of("baton.lock-registry.layout", "kazoo"));
+        var application = start(Map.of("baton.lock.layout", "kazoo"));
 
         assertThatThrownBy(application.getBean(BatonLockRegistry.class).obtain("orders:1")::tryLock)
                 .hasStackTraceContaining("Layout.CURATOR");
@@ -175,7 +176,7 @@ class LockMigrationTest {
     void leaderOnlyInTheWrongLayoutSkipsCallsWithoutWaiting() {
         await().atMost(PATIENCE).until(startInitiator().getContext()::isLeader);
 
-        var application = start(Map.of("baton.election.root", ELECTIONS, "baton.first-election-timeout", "1h"));
+        var application = start(Map.of("baton.election.root", ELECTIONS, "baton.election.first-result-timeout", "1h"));
 
         assertThat(leads(application)).isFalse();
     }

@@ -1,0 +1,54 @@
+package dev.baton.spring.fence;
+
+import dev.baton.spring.autoconfigure.BatonConfigurationException;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.context.annotation.Role;
+import org.springframework.core.env.Environment;
+
+/**
+ * Fences the JDBC and JPA transactions of {@code @ClusterLock}, {@code @LeaderOnly}, {@code @ClusterScheduled} and
+ * {@code @QueueListener} if {@code baton.fence.enabled=true}.
+ */
+@AutoConfiguration
+@ConditionalOnBooleanProperty(TransactionFences.ENABLED)
+@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+public final class BatonFenceAutoConfiguration {
+    private static final String SPRING_JDBC = "org.springframework.jdbc.datasource.DataSourceUtils";
+
+    BatonFenceAutoConfiguration() {}
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = SPRING_JDBC)
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static class JdbcConfiguration {
+        @Bean
+        @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+        static TransactionFences batonTransactionFences(ListableBeanFactory beans, Environment environment) {
+            // Post-processors are created before @ConfigurationProperties beans are available.
+            return new TransactionFences(
+                    beans, Binder.get(environment).bindOrCreate("baton.fence", BatonFenceProperties.class));
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnMissingClass(SPRING_JDBC)
+    @Lazy(false) // the constructor must run even with lazy initialization
+    static class NoJdbcConfiguration {
+        NoJdbcConfiguration() {
+            throw new BatonConfigurationException(
+                    TransactionFences.ENABLED,
+                    "true",
+                    "the fence works with JDBC and JPA, but spring-jdbc is not on the class path",
+                    "Add spring-boot-starter-jdbc or spring-boot-starter-data-jpa, or remove the property.");
+        }
+    }
+}

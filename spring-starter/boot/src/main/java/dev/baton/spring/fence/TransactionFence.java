@@ -1,0 +1,154 @@
+package dev.baton.spring.fence;
+
+import dev.baton.client.error.RequestInterruptedException;
+import dev.baton.recipes.FencedLease;
+import dev.baton.spring.intercept.LeaseScope;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.transaction.CannotCreateTransactionException;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
+
+/** Fences each new transaction with all leases that the current thread holds. */
+final class TransactionFence implements TransactionExecutionListener {
+    private static final boolean HAS_JPA = Stream.of(
+                    "jakarta.persistence.EntityManager", "org.springframework.orm.jpa.JpaTransactionManager")
+            .allMatch(type -> ClassUtils.isPresent(type, TransactionFence.class.getClassLoader()));
+
+    private final AbstractPlatformTransactionManager manager;
+    private final FenceTable table;
+    private final OpenTransactions transactions;
+
+    TransactionFence(AbstractPlatformTransactionManager manager, FenceTable table, OpenTransactions transactions) {
+        this.manager = manager;
+        this.table = table;
+        this.transactions = transactions;
+    }
+
+    /**
+     * Fences off previous holders in a separate transaction. This applies to read-only transactions too, because a
+     * method may read in one transaction and write in the next, as calls to a Spring Data repository do.
+     */
+    @Override
+    public void beforeBegin(TransactionExecution transaction) {
+        List<FencedLease> leases = leases();
+        // A savepoint is not a new transaction, and is covered by the enclosing one.
+        if (leases.isEmpty() || !transaction.isNewTransaction()) {
+            return;
+        }
+        OpenEntityManager open = HAS_JPA ? OpenEntityManager.find(manager) : null;
+        try {
+            forEachLease(leases, lease -> {
+                DataSource connections = open == null ? table.source : open.connectionOr(table.source);
+                table.takeOver(lease, connections);
+                int nesting = transactions.count(table, lease);
+                if (nesting > 0 && !transaction.isReadOnly()) {
+                    table.fence.prepareNested(connections, lease, nesting);
+                }
+            });
+        } catch (RuntimeException e) {
+            if (open != null) {
+                open.discardChanges();
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public void afterBegin(TransactionExecution transaction, @Nullable Throwable beginFailure) {
+        if (beginFailure != null || !transaction.isNewTransaction() || transaction.isReadOnly()) {
+            return;
+        }
+        List<FencedLease> leases = leases();
+        try {
+            forEachLease(leases, lease -> table.fence.raise(connection(), lease, transactions.count(table, lease)));
+        } catch (RuntimeException | Error e) {
+            abort((DefaultTransactionStatus) transaction, e);
+            throw e;
+        }
+        transactions.add(transaction, table, leases);
+    }
+
+    @Override
+    public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
+        transactions.remove(transaction);
+    }
+
+    @Override
+    public void afterRollback(TransactionExecution transaction, @Nullable Throwable failure) {
+        transactions.remove(transaction);
+    }
+
+    /** Returns the leases of this thread, outermost first. All threads lock the fence table's rows in this order. */
+    private static List<FencedLease> leases() {
+        List<FencedLease> leases = new ArrayList<>();
+        for (LeaseScope scope = LeaseScope.current(); scope != null; scope = scope.outer()) {
+            // Nested calls with the same lock share a lease. List it only once, at its outermost position.
+            leases.remove(scope.lease());
+            leases.add(0, scope.lease());
+        }
+        return leases;
+    }
+
+    private Connection connection() {
+        if (TransactionSynchronizationManager.getResource(table.source) instanceof ConnectionHolder holder) {
+            return holder.getConnection();
+        }
+        throw new CannotCreateTransactionException(
+                "cannot fence the transaction, because " + manager.getClass().getName()
+                        + " does not expose its JDBC connection. Configure the JpaDialect of your JPA provider");
+    }
+
+    /**
+     * Rolls back a transaction that could not be fenced, because Spring does not roll back when a listener throws.
+     * Spring does resume any suspended outer transaction, so the status passed to the rollback leaves that transaction
+     * out.
+     */
+    private void abort(DefaultTransactionStatus status, Throwable failure) {
+        try {
+            manager.rollback(new DefaultTransactionStatus(
+                    status.getTransactionName(),
+                    status.getTransaction(),
+                    /* newTransaction= */ true,
+                    status.isNewSynchronization(),
+                    /* nested= */ false,
+                    /* readOnly= */ false,
+                    status.isDebug(),
+                    /* suspendedResources= */ null));
+        } catch (RuntimeException e) {
+            failure.addSuppressed(e);
+        }
+    }
+
+    @FunctionalInterface
+    private interface Step {
+        void run(FencedLease lease) throws SQLException;
+    }
+
+    private void forEachLease(List<FencedLease> leases, Step step) {
+        for (FencedLease lease : leases) {
+            try {
+                step.run(lease);
+            } catch (SQLException e) {
+                throw new CannotCreateTransactionException(
+                        "cannot raise the fence of " + lease + " in the table " + table.fence.table() + ": "
+                                + e.getMessage() + ". If a statement timed out, look for another open transaction"
+                                + " under this lock: a paused holder's, another thread's, or an outer one on another"
+                                + " connection pool",
+                        e);
+            } catch (RequestInterruptedException e) {
+                throw new CannotCreateTransactionException("interrupted while raising the fence of " + lease, e);
+            }
+        }
+    }
+}

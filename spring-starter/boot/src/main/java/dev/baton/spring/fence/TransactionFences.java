@@ -1,0 +1,188 @@
+package dev.baton.spring.fence;
+
+import dev.baton.bindings.jdbc.JdbcFence;
+import dev.baton.recipes.FencedLease;
+import dev.baton.spring.autoconfigure.BatonConfigurationException;
+import dev.baton.spring.intercept.Fence;
+import dev.baton.spring.jdbc.ManagedDataSource;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.core.env.Environment;
+import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
+import org.springframework.transaction.ReactiveTransactionManager;
+import org.springframework.transaction.TransactionManager;
+
+/** Adds a {@link TransactionFence} to each transaction manager, and removes unused rows from the fence tables. */
+final class TransactionFences implements Fence, BeanPostProcessor, SmartInitializingSingleton, SmartLifecycle {
+    static final String ENABLED = "baton.fence.enabled";
+    private static final String MANAGERS = "baton.fence.transaction-managers";
+    private static final String OPEN_IN_VIEW = "spring.jpa.open-in-view";
+    private static final Logger LOG = LoggerFactory.getLogger(TransactionFences.class);
+    private static final long SHUTDOWN_WAIT_SECONDS = 5;
+
+    private final ListableBeanFactory beans;
+    private final BatonFenceProperties properties;
+    private final JdbcFence fence;
+    private final Set<String> fenced = ConcurrentHashMap.newKeySet();
+    private final Map<DataSource, FenceTable> tables = new ConcurrentHashMap<>();
+    private final OpenTransactions transactions = new OpenTransactions();
+    private volatile @Nullable ScheduledExecutorService cleaner;
+
+    TransactionFences(ListableBeanFactory beans, BatonFenceProperties properties) {
+        this.beans = beans;
+        this.properties = properties;
+        JdbcFence inTable = BatonConfigurationException.checked(
+                "baton.fence.table-name",
+                properties.tableName(),
+                () -> JdbcFence.DEFAULT.withTable(properties.tableName()));
+        this.fence = BatonConfigurationException.checked(
+                "baton.fence.timeout", properties.timeout(), () -> inTable.withTimeout(properties.timeout()));
+        if (properties.retention().compareTo(fence.minRetention()) < 0) {
+            throw new BatonConfigurationException(
+                    "baton.fence.retention",
+                    null,
+                    "it must exceed baton.fence.timeout by at least a minute, so that a row outlives the transactions"
+                            + " that wait for it",
+                    "Set at least " + fence.minRetention().toSeconds() + "s.");
+        }
+    }
+
+    @Override
+    public boolean isUnfenced(FencedLease lease) {
+        return transactions.isUnfenced(lease);
+    }
+
+    private boolean isSelected(String name) {
+        List<String> selected = properties.transactionManagers();
+        return selected.isEmpty() || selected.contains(name);
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        ManagedDataSource managed = ManagedDataSource.of(bean);
+        if (managed != null && isSelected(name)) {
+            FenceTable table = tables.computeIfAbsent(
+                    managed.source(),
+                    key -> new FenceTable(key, fence, properties.initializeSchema(), tables.values()));
+            managed.addListenerOnce(new TransactionFence(managed.manager(), table, transactions));
+            fenced.add(name);
+        }
+        return bean;
+    }
+
+    /** Runs after Flyway, Liquibase and SQL scripts, which may create the table or expect an empty schema. */
+    @Override
+    public void afterSingletonsInstantiated() {
+        // This also creates the managers that are initialized lazily.
+        Map<String, TransactionManager> managers = beans.getBeansOfType(TransactionManager.class);
+        for (String name : properties.transactionManagers()) {
+            if (!fenced.contains(name)) {
+                throw new BatonConfigurationException(
+                        MANAGERS,
+                        String.join(",", properties.transactionManagers()),
+                        "there is no JDBC or JPA transaction manager named " + name,
+                        "Use one of the transaction managers " + managers.keySet() + ".");
+            }
+        }
+        managers.forEach((name, manager) -> {
+            if (isSelected(name) && !fenced.contains(name)) {
+                reportUnfenced(name, manager);
+            }
+        });
+        if (fenced.isEmpty()) {
+            throw new BatonConfigurationException(
+                    ENABLED,
+                    "true",
+                    "there is no JDBC or JPA transaction manager to fence",
+                    "Configure a DataSource, or remove the property.");
+        }
+        rejectImplicitOpenInView();
+        tables.values().forEach(table -> table.schema.initializeAtStartup(beans));
+    }
+
+    /**
+     * Fails if open-in-view is enabled only by Spring Boot's default, because the fence cannot detect the stale
+     * entities that it causes.
+     */
+    private void rejectImplicitOpenInView() {
+        if (beans.containsBean("openEntityManagerInViewInterceptor")
+                && !beans.getBean(Environment.class).containsProperty(OPEN_IN_VIEW)) {
+            throw new BatonConfigurationException(
+                    OPEN_IN_VIEW,
+                    null,
+                    "it is enabled by default, so a locked method reuses the entities that its web request has loaded"
+                            + " earlier, and can overwrite another holder's update despite the fence",
+                    "Set " + OPEN_IN_VIEW + "=false. If you need it, set it to true, and call EntityManager.refresh on"
+                            + " the entities that a locked method uses.");
+        }
+    }
+
+    private void reportUnfenced(String name, TransactionManager manager) {
+        String remedy = "List the transaction managers to fence in " + MANAGERS + ".";
+        if (manager instanceof ReactiveTransactionManager) {
+            LOG.warn("the reactive transactions of {} are not fenced. {}", name, remedy);
+            return;
+        }
+        throw new BatonConfigurationException(
+                ENABLED,
+                "true",
+                "the transactions of " + name + " (" + manager.getClass().getName()
+                        + ") cannot be fenced, because it has no JDBC DataSource",
+                remedy);
+    }
+
+    @Override
+    public void start() {
+        CustomizableThreadFactory threads = new CustomizableThreadFactory("baton-fence-cleanup-");
+        threads.setDaemon(true);
+        ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor(threads);
+        cleaner = executor;
+        Runnable cleanup = () -> tables.keySet().forEach(this::removeUnused);
+        executor.execute(cleanup); // clean up now, since a batch application may exit before the first period
+        executor.scheduleWithFixedDelay(cleanup, 1, 1, TimeUnit.MINUTES);
+    }
+
+    private void removeUnused(DataSource source) {
+        try {
+            fence.removeUnused(source, properties.retention());
+        } catch (SQLException | RuntimeException e) {
+            if (isRunning()) { // a failure after shutdown only means that the pool is closed
+                LOG.warn("cannot remove unused rows from the fence table {}; will retry", fence.table(), e);
+            }
+        }
+    }
+
+    @Override
+    public void stop() {
+        ScheduledExecutorService executor = cleaner;
+        if (executor != null) {
+            executor.shutdown(); // do not interrupt: that would close the files of an H2 database
+            try {
+                // let the cleanup finish before the connection pool closes
+                executor.awaitTermination(SHUTDOWN_WAIT_SECONDS, TimeUnit.SECONDS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+            cleaner = null;
+        }
+    }
+
+    @Override
+    public boolean isRunning() {
+        return cleaner != null;
+    }
+}

@@ -1,0 +1,107 @@
+package dev.baton.spring.intercept;
+
+import dev.baton.spring.autoconfigure.BatonConfigurationException;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Method;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.MethodIntrospector;
+import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.core.annotation.MergedAnnotation;
+import org.springframework.core.annotation.MergedAnnotationPredicates;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.util.ClassUtils;
+
+/** Finds annotated methods and resolves annotation attributes. */
+public final class Annotated {
+    private Annotated() {}
+
+    /** Returns the methods of a type that have the given annotation. */
+    public static <A extends Annotation> Map<Method, A> methods(Class<?> type, Class<A> annotation) {
+        // Skip Spring's own beans: they are the majority, and scanning their methods would slow down startup. Spring's
+        // samples, such as PetClinic, count as applications.
+        String name = type.getName();
+        boolean framework = name.startsWith("org.springframework.") && !name.startsWith("org.springframework.samples.");
+        if (framework || !AnnotationUtils.isCandidateClass(type, annotation)) {
+            return Map.of();
+        }
+        return MethodIntrospector.selectMethods(
+                type,
+                (Method method) -> all(method, annotation).stream().findFirst().orElse(null));
+    }
+
+    /** Returns all occurrences of a repeatable annotation on a method, falling back to the overridden method. */
+    public static <A extends Annotation> List<A> all(Method method, Class<A> annotation) {
+        return MergedAnnotations.from(method, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY).stream(annotation)
+                .filter(MergedAnnotationPredicates.firstRunOf(MergedAnnotation::getAggregateIndex))
+                .map(MergedAnnotation::synthesize)
+                .toList();
+    }
+
+    /** Resolves the placeholders in an annotation attribute. */
+    public static String resolve(ConfigurableBeanFactory beans, String text) {
+        return Objects.requireNonNullElse(beans.resolveEmbeddedValue(text), "");
+    }
+
+    /**
+     * Resolves and validates the name of a lock, an election or a job.
+     *
+     * @param resolver resolves the placeholders of the name
+     * @throws BatonConfigurationException if the instances would not agree on the name, or it is invalid
+     */
+    public static String name(Class<? extends Annotation> annotation, Method method, Supplier<String> resolver) {
+        String name = resolver.get();
+        String wrong;
+        String action;
+        if (name.isBlank()) {
+            wrong = "the name is empty";
+            action = "Set a name that is the same on all instances.";
+        } else if (name.contains("${")) {
+            wrong = "the name " + name + " has an unresolved placeholder";
+            action = "Define the property, or give the placeholder a default.";
+        } else if (name.startsWith("#") || name.contains("#{")) {
+            wrong = "the name " + name + " looks like an expression, but is not evaluated";
+            action = "Use a constant or a ${placeholder}. To lock by an argument, use the key of @ClusterLock.";
+        } else if (!name.equals(resolver.get())) {
+            wrong = "the name is different each time it is resolved";
+            action = "Use a name that is the same on all instances, without ${random...}.";
+        } else {
+            return name;
+        }
+        throw Annotated.refusal(annotation, method, wrong, action);
+    }
+
+    /** Returns the types of all known beans by name, including lazy beans, without instantiating any. */
+    public static Map<String, Class<?>> beanTypes(ConfigurableListableBeanFactory beans) {
+        Map<String, Class<?>> types = new LinkedHashMap<>();
+        for (String name : beans.getBeanNamesForType(Object.class, true, false)) {
+            // For a scoped bean, use the type of the proxy's target. The application calls the scoped proxy, but an
+            // interface-based proxy does not have the target's annotations.
+            String target = ScopedProxyUtils.getTargetBeanName(name);
+            Class<?> type = ScopedProxyUtils.isScopedTarget(name)
+                    ? null
+                    : beans.getType(beans.containsBeanDefinition(target) ? target : name, false);
+            if (type != null) {
+                types.put(name, ClassUtils.getUserClass(type));
+            }
+        }
+        return types;
+    }
+
+    /** Returns the exception that fails startup because an annotation cannot work on a method. */
+    public static BatonConfigurationException refusal(
+            Class<? extends Annotation> annotation, Method method, String wrong, String action) {
+        return new BatonConfigurationException(
+                "@" + annotation.getSimpleName() + " on "
+                        + method.getDeclaringClass().getName() + "." + method.getName(),
+                null,
+                wrong,
+                action);
+    }
+}

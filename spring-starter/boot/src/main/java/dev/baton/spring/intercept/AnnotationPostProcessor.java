@@ -1,0 +1,218 @@
+package dev.baton.spring.intercept;
+
+import dev.baton.client.BatonClient;
+import dev.baton.spring.autoconfigure.BatonConfigurationException;
+import java.lang.annotation.Annotation;
+import java.lang.annotation.Repeatable;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.Pointcut;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.aop.support.StaticMethodMatcherPointcut;
+import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.core.DecoratingProxy;
+import org.springframework.core.env.Environment;
+import org.springframework.scheduling.annotation.AsyncAnnotationAdvisor;
+import org.springframework.util.ObjectUtils;
+
+/**
+ * Adds an interceptor ahead of a bean's other advice, including the transaction interceptor. Only {@code @Async} comes
+ * earlier, since the interceptor must run on the same thread as the method.
+ */
+public final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor
+        implements SmartInitializingSingleton, ApplicationListener<ContextRefreshedEvent> {
+    private static final Logger LOG = LoggerFactory.getLogger(AnnotationPostProcessor.class);
+
+    private final ConfigurableListableBeanFactory beans;
+    private final Class<? extends Annotation> annotation;
+    private final BiConsumer<Class<?>, Method> methods;
+
+    /** Proxies that were handed out to resolve a circular reference, by bean name. */
+    private final Map<String, Object> earlyProxies = new ConcurrentHashMap<>();
+
+    /**
+     * Creates the processor.
+     *
+     * @param methods checks and registers an annotated method of a bean's class. It may be called several times
+     * @param distance the position in the interceptor chain, starting at 1. If a method has several annotations, the
+     *     one with the smallest value runs first
+     */
+    public AnnotationPostProcessor(
+            ConfigurableListableBeanFactory beans,
+            Class<? extends Annotation> annotation,
+            MethodInterceptor interceptor,
+            BiConsumer<Class<?>, Method> methods,
+            int distance) {
+        this.beans = beans;
+        this.annotation = annotation;
+        this.methods = methods;
+        this.advisor = new DefaultPointcutAdvisor(pointcutOf(annotation), interceptor);
+        setBeforeExistingAdvisors(true);
+        setOrder(LOWEST_PRECEDENCE - distance);
+        // The same setting as for the rest of Spring Boot.
+        setProxyTargetClass(
+                beans.getBean(Environment.class).getProperty("spring.aop.proxy-target-class", Boolean.class, true));
+    }
+
+    private static Pointcut pointcutOf(Class<? extends Annotation> annotation) {
+        if (!annotation.isAnnotationPresent(Repeatable.class)) {
+            return new AnnotationMatchingPointcut(null, annotation, true);
+        }
+        // Spring's pointcut does not look into the container of a repeated annotation.
+        StaticMethodMatcherPointcut pointcut = new StaticMethodMatcherPointcut() {
+            @Override
+            public boolean matches(Method method, Class<?> type) {
+                return !Annotated.all(AopUtils.getMostSpecificMethod(method, type), annotation)
+                        .isEmpty();
+            }
+        };
+        pointcut.setClassFilter(type -> !Annotated.methods(type, annotation).isEmpty());
+        return pointcut;
+    }
+
+    /**
+     * Creates the proxy early. Otherwise a bean that is injected into itself would get a reference that bypasses the
+     * interceptor.
+     */
+    @Override
+    public Object getEarlyBeanReference(Object bean, String beanName) {
+        if (!isAnnotated(AopUtils.getTargetClass(bean))) {
+            return bean;
+        }
+        Object proxy = advise(bean, beanName);
+        earlyProxies.put(beanName, proxy);
+        return proxy;
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String beanName) {
+        Object early = earlyProxies.remove(beanName);
+        // Ignore an early proxy with a different target, which is left over from a failed attempt to create the bean.
+        if (early == null || targetOf(early) != targetOf(bean)) {
+            return advise(bean, beanName);
+        }
+        if (bean != early && AopUtils.isAopProxy(bean)) {
+            throw new BatonConfigurationException(
+                    "@" + annotation.getSimpleName() + " on the bean " + beanName,
+                    null,
+                    "the bean is part of a circular reference, so it has two proxies, each with only some of its advice",
+                    "Inject the bean with @Lazy.");
+        }
+        // Return the early proxy, since only that proxy has the transaction advice. Spring's own post-processors return
+        // the plain bean here, but @Scheduled would then call the bean without our interceptor.
+        return early;
+    }
+
+    private static Object targetOf(Object bean) {
+        return Objects.requireNonNullElse(AopProxyUtils.getSingletonTarget(bean), bean);
+    }
+
+    private Object advise(Object bean, String beanName) {
+        Class<?> type = AopUtils.getTargetClass(bean);
+        ProxyCheck.checkIntroducedInterfaces(bean, type, annotation);
+        if (isAnnotated(type)) {
+            check(type);
+            ProxyCheck.warnOfSelfInvocations(type, annotation);
+            // Register the bean's dependency on the client. The interceptor looks the client up lazily, so Spring would
+            // otherwise close the client while other beans can still call this bean during shutdown.
+            for (String client : beans.getBeanNamesForType(BatonClient.class, true, false)) {
+                beans.registerDependentBean(client, beanName);
+            }
+        }
+        Object result = super.postProcessAfterInitialization(bean, beanName);
+        if (result instanceof Advised proxy) {
+            moveBehindAsync(proxy);
+        }
+        return result;
+    }
+
+    /**
+     * Moves the interceptor behind the {@code @Async} advice. That advice is normally added later, but
+     * {@code @EnableAsync(order = ...)} can change the order.
+     */
+    private void moveBehindAsync(Advised proxy) {
+        Advisor[] chain = proxy.getAdvisors();
+        for (int i = 1; i < chain.length; i++) {
+            if (chain[0] == advisor && chain[i] instanceof AsyncAnnotationAdvisor) {
+                proxy.removeAdvisor(0);
+                proxy.addAdvisor(i, chain[0]);
+                return;
+            }
+        }
+    }
+
+    /** Checks lazy and prototype beans, which would otherwise fail only when they are first used. */
+    @Override
+    public void afterSingletonsInstantiated() {
+        Annotated.beanTypes(beans).forEach((name, type) -> {
+            boolean implementation = !Modifier.isAbstract(type.getModifiers()) && !Proxy.isProxyClass(type);
+            if (implementation && !beans.containsSingleton(name)) {
+                check(type);
+            }
+        });
+    }
+
+    private void check(Class<?> type) {
+        for (Method method : Annotated.methods(type, annotation).keySet()) {
+            ProxyCheck.check(beans, type, method, annotation);
+            ResultCheck.check(method, annotation);
+            methods.accept(type, method);
+        }
+    }
+
+    /**
+     * Warns about beans that have annotated methods but no interceptor. Startup does not fail, because such a bean may be a test mock.
+     */
+    @Override
+    public void onApplicationEvent(ContextRefreshedEvent event) {
+        if (event.getApplicationContext().getAutowireCapableBeanFactory() != beans) {
+            return; // a child context
+        }
+        for (String name : beans.getSingletonNames()) {
+            Object bean = beans.getSingleton(name);
+            if (bean != null && lacksInterceptor(bean)) {
+                LOG.warn(
+                        "the bean {} has {}, so @{} has no effect on calls of its methods. This happens to"
+                                + " post-processors and their dependencies, objects that are registered as singletons,"
+                                + " and frozen, opaque or nested proxies. Move the methods to an ordinary bean, or"
+                                + " inject this one with @Lazy.",
+                        name,
+                        AopUtils.isAopProxy(bean) ? "a proxy without Baton's interceptor" : "no proxy",
+                        annotation.getSimpleName());
+            }
+        }
+    }
+
+    private boolean lacksInterceptor(Object bean) {
+        if (bean instanceof Advised proxy) {
+            // Only a singleton target needs checking. A target that is looked up for each call is itself a bean, with
+            // its own proxy.
+            Object target = AopProxyUtils.getSingletonTarget(bean);
+            return target != null
+                    && !ObjectUtils.containsElement(proxy.getAdvisors(), advisor)
+                    && lacksInterceptor(target);
+        }
+        return isAnnotated(bean instanceof DecoratingProxy opaque ? opaque.getDecoratedClass() : bean.getClass());
+    }
+
+    private boolean isAnnotated(Class<?> type) {
+        return !Annotated.methods(type, annotation).isEmpty();
+    }
+}

@@ -1,0 +1,9 @@
+package dev.baton.spring.intercept;
+
+import dev.baton.recipes.FencedLease;
+
+/** What the other features need to know about the database fence. There is a bean only if the fence is enabled. */
+public interface Fence {
+    /** Returns whether the innermost transaction of this thread began without the fence of a lease. */
+    boolean isUnfenced(FencedLease lease);
+}

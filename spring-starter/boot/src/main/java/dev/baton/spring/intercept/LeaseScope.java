@@ -1,0 +1,57 @@
+package dev.baton.spring.intercept;
+
+import dev.baton.recipes.FencedLease;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One invocation of an annotated method, and the lease under which it runs.
+ *
+ * @param holder the lock, which nested calls share; null if the method takes no lock
+ * @param outer the annotated method that made the call, if any
+ */
+public record LeaseScope(
+        FencedLease lease,
+        @Nullable Holder holder,
+        @Nullable LeaseScope outer) {
+    /** Static, because applications read it through the static methods of {@code CurrentLease}. */
+    private static final ThreadLocal<@Nullable LeaseScope> CURRENT = new ThreadLocal<>();
+
+    /** The owner of a lease that was acquired for the call. */
+    public interface Holder {
+        /** Called when a transaction has committed while the client could prove that it held the lease. */
+        void committed();
+    }
+
+    /** An invocation of an annotated method, with its arguments bound. */
+    @FunctionalInterface
+    public interface Call {
+        @Nullable
+        Object run() throws Throwable;
+    }
+
+    /** Returns the innermost scope of this thread. */
+    public static @Nullable LeaseScope current() {
+        return CURRENT.get();
+    }
+
+    /** Runs a method on this thread with the given lease as the current one. */
+    public static @Nullable Object call(FencedLease lease, @Nullable Holder holder, Call method) throws Throwable {
+        LeaseScope previous = swap(new LeaseScope(lease, holder, CURRENT.get()));
+        try {
+            return method.run();
+        } finally {
+            swap(previous);
+        }
+    }
+
+    /** Sets the innermost scope of this thread, and returns the previous one. */
+    public static @Nullable LeaseScope swap(@Nullable LeaseScope scope) {
+        LeaseScope previous = CURRENT.get();
+        if (scope == null) {
+            CURRENT.remove();
+        } else {
+            CURRENT.set(scope);
+        }
+        return previous;
+    }
+}

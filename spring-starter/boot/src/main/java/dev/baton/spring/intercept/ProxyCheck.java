@@ -1,0 +1,129 @@
+package dev.baton.spring.intercept;
+
+import dev.baton.spring.autoconfigure.BatonConfigurationException;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.aop.framework.Advised;
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
+
+/** Detects, at bean creation, annotated methods that a proxy cannot intercept and that would run without the lock. */
+public final class ProxyCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(ProxyCheck.class);
+
+    private ProxyCheck() {}
+
+    /**
+     * Checks a method that has the given annotation.
+     *
+     * @throws BatonConfigurationException if the interceptor would not see its calls
+     */
+    static void check(ListableBeanFactory beans, Class<?> type, Method method, Class<? extends Annotation> annotation) {
+        checkOverridable(type, method, annotation);
+        MergedAnnotations neighbors = MergedAnnotations.from(method, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY);
+        if (neighbors.isPresent("jakarta.annotation.PostConstruct")
+                || neighbors.isPresent("jakarta.annotation.PreDestroy")
+                || (InitializingBean.class.isAssignableFrom(type)
+                        && method.getName().equals("afterPropertiesSet"))) {
+            throw Annotated.refusal(
+                    annotation,
+                    method,
+                    "Spring calls the method while it creates or destroys the bean, and bypasses the annotation",
+                    "Move the annotation to another method. For work at startup, use an @EventListener for"
+                            + " ApplicationReadyEvent.");
+        }
+        Class<?> result = method.getReturnType();
+        if (neighbors.isPresent(Bean.class) && result.isAnnotationPresent(FunctionalInterface.class)) {
+            throw Annotated.refusal(
+                    annotation,
+                    method,
+                    "the annotation would apply only while the " + result.getSimpleName()
+                            + " is created, not when it is called",
+                    "Implement the interface in a class and annotate its method, or call an annotated method of"
+                            + " another bean.");
+        }
+        if (neighbors.isPresent(Scheduled.class)
+                && beans.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, true, false).length == 0) {
+            LOG.warn(
+                    "{}.{} has @{} and @Scheduled, but scheduling is not enabled, so Spring never calls it. Add"
+                            + " @EnableScheduling to a configuration class.",
+                    type.getSimpleName(),
+                    method.getName(),
+                    annotation.getSimpleName());
+        }
+    }
+
+    /** Rejects a method that the proxy, a generated subclass in the package of the bean's class, cannot override. */
+    public static void checkOverridable(Class<?> type, Method method, Class<? extends Annotation> annotation) {
+        String wrong = problemOf(type, method);
+        if (wrong != null) {
+            throw Annotated.refusal(
+                    annotation,
+                    method,
+                    wrong,
+                    "Spring intercepts the method with a generated subclass. Make the method public, and neither"
+                            + " static nor final, in a class that is not final.");
+        }
+    }
+
+    /** Logs the calls of annotated methods that bypass the proxy. */
+    static void warnOfSelfInvocations(Class<?> type, Class<? extends Annotation> annotation) {
+        Set<Method> methods = Annotated.methods(type, annotation).keySet();
+        if (!methods.isEmpty()) {
+            SelfInvocations.find(type, methods)
+                    .forEach(call -> LOG.warn(
+                            "{}: a call from the same object bypasses the proxy, so @{} has no effect on it. Move"
+                                    + " the annotated method to another bean.",
+                            call,
+                            annotation.getSimpleName()));
+        }
+    }
+
+    private static @Nullable String problemOf(Class<?> type, Method method) {
+        if (Modifier.isPrivate(method.getModifiers())) {
+            return "the method is private";
+        }
+        if (Modifier.isStatic(method.getModifiers())) {
+            return "the method is static";
+        }
+        if (Modifier.isFinal(method.getModifiers())) {
+            return "the method is final";
+        }
+        if ((method.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) == 0
+                && !method.getDeclaringClass().getPackageName().equals(type.getPackageName())) {
+            return "the method is package-private, and inherited from another package";
+        }
+        return Modifier.isFinal(type.getModifiers()) ? "the class is final" : null;
+    }
+
+    /** Finds annotations on interfaces that only the proxy implements, such as Spring Data repositories. */
+    static void checkIntroducedInterfaces(Object bean, Class<?> type, Class<? extends Annotation> annotation) {
+        if (!(bean instanceof Advised proxy)) {
+            return;
+        }
+        for (Class<?> introduced : proxy.getProxiedInterfaces()) {
+            if (introduced.isAssignableFrom(type)) {
+                continue;
+            }
+            Optional<Method> method =
+                    Annotated.methods(introduced, annotation).keySet().stream().findFirst();
+            if (method.isPresent()) {
+                throw Annotated.refusal(
+                        annotation,
+                        method.get(),
+                        "the interface is implemented by a generated proxy, which ignores the annotation",
+                        "Move the annotation to a method of your own bean that calls this one.");
+            }
+        }
+    }
+}

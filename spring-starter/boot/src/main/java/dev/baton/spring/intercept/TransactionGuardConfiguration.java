@@ -1,0 +1,20 @@
+package dev.baton.spring.intercept;
+
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Role;
+import org.springframework.transaction.TransactionExecutionListener;
+
+/** Imported by each feature that runs methods under a lease, so that none of them can be used without the guard. */
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnClass(TransactionExecutionListener.class)
+@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+public class TransactionGuardConfiguration {
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static TransactionGuard batonTransactionGuard() {
+        return new TransactionGuard();
+    }
+}

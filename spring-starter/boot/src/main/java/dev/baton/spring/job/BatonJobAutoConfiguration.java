@@ -1,0 +1,84 @@
+package dev.baton.spring.job;
+
+import dev.baton.client.BatonClient;
+import dev.baton.recipes.scheduler.ScheduledJob;
+import dev.baton.spring.annotation.ClusterScheduled;
+import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
+import dev.baton.spring.intercept.AnnotationPostProcessor;
+import dev.baton.spring.intercept.TransactionGuardConfiguration;
+import dev.baton.spring.lock.LockedCalls;
+import dev.baton.spring.recipes.RecipeLifecycle;
+import dev.baton.spring.recipes.RecipeSource;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Role;
+import org.springframework.core.env.Environment;
+
+/** Enables {@code @ClusterScheduled}, creates the {@code BatonJobRegistry}, and registers meters for every job. */
+@AutoConfiguration(after = BatonAutoConfiguration.class)
+@ConditionalOnClass({BatonClient.class, ScheduledJob.class})
+@EnableConfigurationProperties(BatonJobProperties.class)
+@Import({LockedCalls.class, TransactionGuardConfiguration.class})
+@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+public final class BatonJobAutoConfiguration {
+    BatonJobAutoConfiguration() {}
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static ClusterJobs batonClusterJobs(ConfigurableListableBeanFactory beans, Environment environment) {
+        return new ClusterJobs(beans, environment, instance());
+    }
+
+    private static String instance() {
+        long process = ProcessHandle.current().pid();
+        try {
+            return InetAddress.getLocalHost().getHostName() + "-" + process;
+        } catch (UnknownHostException e) {
+            return "process-" + process;
+        }
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static AnnotationPostProcessor batonJobCalls(
+            ConfigurableListableBeanFactory beans, ClusterJobs jobs, LockedCalls locks) {
+        // Runs before a @ClusterLock on the same method, so that direct calls and scheduled runs lock in the same
+        // order.
+        AnnotationPostProcessor processor = new AnnotationPostProcessor(
+                beans, ClusterScheduled.class, new JobCallInterceptor(jobs, locks), JobCheck::check, 1);
+        // An interface-based proxy would hide a job method that no interface declares.
+        processor.setProxyTargetClass(true);
+        return processor;
+    }
+
+    @Bean
+    RecipeLifecycle<ClusterJobs> batonJobs(ClusterJobs jobs) {
+        return RecipeLifecycle.graceful(jobs::start, ClusterJobs::closeAsync);
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    BatonJobRegistry batonJobRegistry(ObjectProvider<RecipeSource> sources) {
+        return new BatonJobRegistry(sources);
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(MeterBinder.class)
+    static class MetricsConfiguration {
+        @Bean
+        BatonJobMetrics batonJobMetrics() {
+            return new BatonJobMetrics();
+        }
+    }
+}

@@ -1,0 +1,12 @@
+package dev.baton.spring.job;
+
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+
+/**
+ * Configuration properties for jobs.
+ *
+ * @param enabled Whether this instance schedules its @ClusterScheduled methods. Locks and direct calls work either way.
+ */
+@ConfigurationProperties("baton.jobs")
+public record BatonJobProperties(@DefaultValue("true") boolean enabled) {}

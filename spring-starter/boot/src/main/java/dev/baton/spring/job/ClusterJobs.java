@@ -1,0 +1,343 @@
+package dev.baton.spring.job;
+
+import dev.baton.client.BatonClient;
+import dev.baton.recipes.FencedLease;
+import dev.baton.recipes.scheduler.DistributedScheduler;
+import dev.baton.recipes.scheduler.JobContext;
+import dev.baton.recipes.scheduler.JobControl;
+import dev.baton.recipes.scheduler.JobInspector;
+import dev.baton.recipes.scheduler.JobSpec;
+import dev.baton.recipes.scheduler.ScheduledJob;
+import dev.baton.spring.annotation.ClusterScheduled;
+import dev.baton.spring.intercept.Annotated;
+import dev.baton.spring.intercept.GuardedCall;
+import dev.baton.spring.intercept.LeaseScope;
+import dev.baton.spring.intercept.ReactiveCalls;
+import dev.baton.spring.intercept.ResultCheck;
+import dev.baton.spring.intercept.Stages;
+import dev.baton.spring.internal.ScopedPath;
+import dev.baton.spring.recipes.RecipeListener;
+import dev.baton.spring.recipes.RecipeSource;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.UndeclaredThrowableException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.EmbeddedValueResolver;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.Ordered;
+import org.springframework.core.ReactiveAdapter;
+import org.springframework.core.env.Environment;
+import org.springframework.util.ReflectionUtils;
+import org.springframework.util.function.SingletonSupplier;
+
+/** Finds {@link ClusterScheduled} methods and schedules them when the application is ready. */
+final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource, SmartInitializingSingleton {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterJobs.class);
+
+    private final ConfigurableListableBeanFactory beans;
+    private final Supplier<String> root;
+    private final String instance;
+    private final boolean enabled;
+    private final Supplier<ObservationRegistry> observations;
+    private final Map<String, Job> found = new ConcurrentHashMap<>();
+
+    /** Each value is a {@link ScheduledJob}, unless jobs are switched off on this instance. */
+    private final Map<String, JobControl> scheduled = new ConcurrentHashMap<>();
+
+    private final Set<String> beansWithJobs = ConcurrentHashMap.newKeySet();
+
+    /**
+     * Job names by method, in a fixed order. Resolved once, so that a refresh cannot move a direct call to another
+     * lock.
+     */
+    private final Map<Method, List<String>> names = new ConcurrentHashMap<>();
+
+    /** The runs in progress on this instance, with the names of their jobs. */
+    private final Map<FencedLease, String> runs = new ConcurrentHashMap<>();
+
+    /** The runs that have started but have not entered the job's method yet. */
+    private final Set<FencedLease> starting = ConcurrentHashMap.newKeySet();
+
+    private boolean running; // guarded by this
+
+    private record Job(String name, JobSpec spec, String beanName, Object bean, Method method) {}
+
+    /**
+     * Creates the processor.
+     *
+     * @param instance the name of this instance, for the history of the jobs
+     */
+    ClusterJobs(ConfigurableListableBeanFactory beans, Environment environment, String instance) {
+        this.beans = beans;
+        this.root = SingletonSupplier.of(() -> ScopedPath.of(environment, "jobs", "@ClusterScheduled"))::obtain;
+        this.instance = instance;
+        this.enabled = Binder.get(environment)
+                .bindOrCreate("baton.jobs", BatonJobProperties.class)
+                .enabled();
+        ObjectProvider<ObservationRegistry> registry = beans.getBeanProvider(ObservationRegistry.class);
+        this.observations = () -> registry.getIfUnique(() -> ObservationRegistry.NOOP);
+    }
+
+    /** Runs after all processors that create proxies, so that transactions and locks apply to the jobs. */
+    @Override
+    public int getOrder() {
+        return LOWEST_PRECEDENCE;
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String beanName) {
+        Class<?> type = AopUtils.getTargetClass(bean);
+        if (!ScopedProxyUtils.isScopedTarget(beanName)) {
+            addJobs(beanName, bean, type);
+        } else if (!Annotated.methods(type, ClusterScheduled.class).isEmpty()) {
+            // For a scoped bean, make its jobs call the scoped proxy, which finds the current instance, for example
+            // after a refresh. If the bean's declared type is an interface, its jobs are unknown until the first
+            // instance exists.
+            String name = ScopedProxyUtils.getOriginalBeanName(beanName);
+            Object proxy = beans.getBean(name);
+            if (beansWithJobs.add(name)) {
+                addJobs(name, proxy, type);
+            }
+        }
+        return bean;
+    }
+
+    private void addJobs(String beanName, Object bean, Class<?> type) {
+        Map<Method, ClusterScheduled> methods = Annotated.methods(type, ClusterScheduled.class);
+        for (Method method : methods.keySet()) {
+            Annotated.all(method, ClusterScheduled.class)
+                    .forEach(annotation -> add(beanName, bean, method, annotation));
+            var unused = namesOf(method);
+        }
+        if (!methods.isEmpty()) {
+            beansWithJobs.add(beanName);
+            scheduleIfRunning();
+        }
+    }
+
+    /**
+     * Instantiates lazy beans that have jobs, since nothing else may ever do so, and reports a missing scope before the
+     * application accepts requests.
+     */
+    @Override
+    public void afterSingletonsInstantiated() {
+        Annotated.beanTypes(beans).forEach((name, type) -> {
+            if (!Annotated.methods(type, ClusterScheduled.class).isEmpty()) {
+                Object bean = beans.getBean(name);
+                // Process the bean explicitly, because post-processors see neither the proxy of a @RefreshScope bean
+                // nor beans that were created before them.
+                if (!beansWithJobs.contains(name)) {
+                    postProcessAfterInitialization(bean, name);
+                }
+            }
+        });
+        if (found.isEmpty()) {
+            return;
+        }
+        if (!enabled) {
+            LOG.info("baton.jobs.enabled is false, so this instance will not schedule jobs={}", found.keySet());
+        }
+        if (client() != null) {
+            var unused = root.get();
+        } else if (enabled) {
+            LOG.warn("there is no BatonClient, so methods with @ClusterScheduled will not run");
+        }
+    }
+
+    private @Nullable BatonClient client() {
+        return beans.getBeanProvider(BatonClient.class).getIfAvailable();
+    }
+
+    private void add(String beanName, Object bean, Method method, ClusterScheduled annotation) {
+        JobSpecReader reader = new JobSpecReader(annotation, new EmbeddedValueResolver(beans));
+        Optional<JobSpec> spec = specOf(reader, method);
+        if (spec.isEmpty()) {
+            return;
+        }
+        String name = Annotated.name(ClusterScheduled.class, method, reader::name);
+        Method invocable = AopUtils.selectInvocableMethod(method, bean.getClass());
+        ReflectionUtils.makeAccessible(invocable);
+        Job job = new Job(name, spec.get(), beanName, bean, invocable);
+        Job other = found.putIfAbsent(name, job);
+        // a prototype has many instances, and the first one runs the job
+        if (other != null && !(other.beanName().equals(beanName) && other.bean() != bean)) {
+            throw JobCheck.refusal(
+                    method,
+                    "the name " + name + " is already used by "
+                            + other.method().getDeclaringClass().getName() + "."
+                            + other.method().getName(),
+                    "Give each job its own name.");
+        }
+    }
+
+    private static Optional<JobSpec> specOf(JobSpecReader reader, Method method) {
+        try {
+            return reader.spec();
+        } catch (IllegalArgumentException e) {
+            throw JobCheck.refusal(method, String.valueOf(e.getMessage()), "Correct the annotation.");
+        }
+    }
+
+    /**
+     * Returns the sorted names of a method's jobs. Jobs that are disabled on this instance are included, since other
+     * instances may run them.
+     */
+    private List<String> namesOf(Method method) {
+        return names.computeIfAbsent(
+                method,
+                absent -> Annotated.all(method, ClusterScheduled.class).stream()
+                        .map(annotation -> new JobSpecReader(annotation, new EmbeddedValueResolver(beans)).name())
+                        .sorted()
+                        .toList());
+    }
+
+    /** Returns whether the given lease scope belongs to a run of one of the method's jobs. */
+    boolean isInRunOf(Method method, @Nullable LeaseScope innermost) {
+        for (LeaseScope scope = innermost; scope != null; scope = scope.outer()) {
+            String job = runs.get(scope.lease());
+            if (job != null && namesOf(method).contains(job)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Returns true for the first call to a job's method in a run, which comes from the scheduler, and false for later
+     * calls that the job itself makes.
+     */
+    boolean claimFirstCall(@Nullable LeaseScope scope) {
+        return scope != null && (starting.remove(scope.lease()) || claimFirstCall(scope.outer()));
+    }
+
+    /** Returns the paths of the locks that a direct call must acquire. */
+    List<String> lockPathsOf(GuardedCall call) {
+        if (client() == null) {
+            throw new IllegalStateException("there is no BatonClient, so " + call.describe() + " cannot take the lock"
+                    + " of its job. Set baton.enabled=true, or move the work to a method without @ClusterScheduled.");
+        }
+        return namesOf(call.method()).stream()
+                .map(name -> root.get() + "/" + name + "/lock")
+                .toList();
+    }
+
+    ClusterJobs start() {
+        synchronized (this) {
+            running = true;
+        }
+        scheduleIfRunning();
+        return this;
+    }
+
+    /** Schedules the jobs that are not scheduled yet. Beans created after the application is ready can add more. */
+    private void scheduleIfRunning() {
+        synchronized (this) {
+            if (!running || found.isEmpty()) {
+                return;
+            }
+        }
+        BatonClient client = client(); // outside the monitor, because looking up the client may create beans
+        if (client == null) {
+            return;
+        }
+        DistributedScheduler scheduler = DistributedScheduler.on(client, root.get(), instance);
+        synchronized (this) {
+            if (running) {
+                found.forEach((name, job) -> scheduled.computeIfAbsent(
+                        name,
+                        absent -> enabled
+                                ? scheduler.schedule(job.spec(), run -> run(job, run))
+                                : JobInspector.on(client).job(root.get() + "/" + name)));
+            }
+        }
+        beans.getBeanProvider(RecipeListener.class)
+                .forEach(listener -> recipes().forEach(listener::onStarted));
+    }
+
+    private void run(Job job, JobContext run) throws Exception {
+        Observation observation = Observation.createNotStarted("baton.job.run", observations.get())
+                .contextualName("run job " + job.name())
+                .lowCardinalityKeyValue("job", job.name());
+        runs.put(run, job.name());
+        starting.add(run);
+        try {
+            LeaseScope.call(run, null, () -> {
+                observation.observeChecked(() -> invoke(job, run, observation));
+                return null;
+            });
+        } catch (Exception | Error e) {
+            throw e;
+        } catch (Throwable e) {
+            throw new UndeclaredThrowableException(e, e.toString());
+        } finally {
+            runs.remove(run);
+            starting.remove(run);
+        }
+    }
+
+    /** Blocks until the job's work is complete, even if it is asynchronous, so that an interrupt can cancel it. */
+    private static void invoke(Job job, JobContext run, Observation observation) throws Throwable {
+        Object[] arguments = new Object[job.method().getParameterCount()]; // Spring fills in a Kotlin continuation
+        if (arguments.length > 0 && job.method().getParameterTypes()[0] == JobContext.class) {
+            arguments[0] = run;
+        }
+        if (KotlinDetector.isSuspendingFunction(job.method())) {
+            ReactiveCalls.awaitSuspending(job.method(), job.bean(), arguments, observation);
+            return;
+        }
+        Object result;
+        try {
+            result = job.method().invoke(job.bean(), arguments);
+        } catch (InvocationTargetException e) {
+            throw e.getTargetException();
+        }
+        // Like @Scheduled, ignore any other result.
+        ReactiveAdapter adapter = result == null ? null : ResultCheck.adapterOf(result.getClass());
+        if (result instanceof CompletionStage<?> stage) {
+            Stages.await(stage);
+        } else if (result != null && adapter != null) {
+            ReactiveCalls.await(adapter, result, observation);
+        }
+    }
+
+    @Override
+    public Stream<JobControl> recipes() {
+        return scheduled.values().stream();
+    }
+
+    /** Stops scheduling new runs, and interrupts any that are still in progress after the timeout. */
+    CompletableFuture<Void> closeAsync(Duration timeout) {
+        List<ScheduledJob> open;
+        synchronized (this) {
+            running = false;
+            open = recipes()
+                    .filter(ScheduledJob.class::isInstance)
+                    .map(ScheduledJob.class::cast)
+                    .toList();
+            scheduled.clear();
+        }
+        return CompletableFuture.allOf(
+                open.stream().map(job -> job.closeAsync(timeout)).toArray(CompletableFuture[]::new));
+    }
+}

@@ -1,0 +1,56 @@
+package dev.baton.spring.job;
+
+import dev.baton.recipes.lock.LockOptions;
+import dev.baton.spring.annotation.ClusterLock;
+import dev.baton.spring.annotation.ClusterScheduled;
+import dev.baton.spring.intercept.GuardedCall;
+import dev.baton.spring.intercept.LeaseScope;
+import dev.baton.spring.intercept.ReactiveCalls;
+import dev.baton.spring.intercept.ResultCheck;
+import dev.baton.spring.lock.LockedCalls;
+import java.time.Duration;
+import java.util.function.Predicate;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.ReactiveAdapter;
+
+/**
+ * Makes a direct call of a method with {@link ClusterScheduled} take the lock of its job, as {@link ClusterLock} would.
+ * The scheduler calls the method through the same proxy, and already holds that lock.
+ */
+final class JobCallInterceptor implements MethodInterceptor {
+    /**
+     * How long a direct call waits for the job's lock, the same as the default of {@link ClusterLock}. With zero, the
+     * call would fail whenever an instance briefly holds the lock to check whether a run is due.
+     */
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private final ClusterJobs jobs;
+    private final LockedCalls locks;
+
+    JobCallInterceptor(ClusterJobs jobs, LockedCalls locks) {
+        this.jobs = jobs;
+        this.locks = locks;
+    }
+
+    @Override
+    public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
+        GuardedCall call = GuardedCall.of(invocation);
+        Predicate<@Nullable LeaseScope> isInRun = scope -> jobs.isInRunOf(call.method(), scope);
+        LeaseScope caller = LeaseScope.current();
+        ReactiveAdapter adapter = ResultCheck.adapterOf(call.method().getReturnType());
+        if (adapter == null || !adapter.getDescriptor().isDeferred()) {
+            return isInRun.test(caller) ? invocation.proceed() : lock(call);
+        }
+        // Decide at subscription time whether this call belongs to a scheduled run. A publisher can be subscribed to on
+        // any thread, even after the run that created it has finished.
+        return isInRun.test(caller) && jobs.claimFirstCall(caller)
+                ? invocation.proceed()
+                : ReactiveCalls.unlessNested(call, isInRun, adapter, lock(call));
+    }
+
+    private @Nullable Object lock(GuardedCall call) throws Throwable {
+        return locks.invoke(call, jobs.lockPathsOf(call), TIMEOUT, LockOptions.Layout.CURATOR);
+    }
+}

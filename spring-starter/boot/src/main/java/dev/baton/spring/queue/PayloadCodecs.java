@@ -1,0 +1,85 @@
+package dev.baton.spring.queue;
+
+import dev.baton.client.DataCodec;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Type;
+import java.util.List;
+import java.util.Objects;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Serializes payloads with the application's JSON mapper. Jackson 2 and 3 have the same methods in different packages, so
+ * reflection serves both, and neither has to be on the class path.
+ */
+final class PayloadCodecs {
+    /** The mapper bean types, in order of preference. The first one excludes Spring Boot 4's XML mapper. */
+    private static final List<String> MAPPERS = List.of(
+            "tools.jackson.databind.json.JsonMapper",
+            "tools.jackson.databind.ObjectMapper",
+            "com.fasterxml.jackson.databind.ObjectMapper");
+
+    private final ListableBeanFactory beans;
+
+    private final ClassValue<DataCodec<Object>> byClass = new ClassValue<>() {
+        @Override
+        protected DataCodec<Object> computeValue(Class<?> type) {
+            return of(type);
+        }
+    };
+
+    PayloadCodecs(ListableBeanFactory beans) {
+        this.beans = beans;
+    }
+
+    byte[] encode(Object payload) {
+        return byClass.get(payload.getClass()).encode(payload);
+    }
+
+    /**
+     * Returns the codec for a type, which may be generic.
+     *
+     * @throws IllegalStateException if the type needs a JSON mapper and the application has none
+     */
+    @SuppressWarnings("unchecked") // callers pass only values of this type
+    DataCodec<Object> of(Type type) {
+        if (type == byte[].class) {
+            return DataCodec.of(value -> ((byte[]) value).clone(), bytes -> bytes);
+        }
+        if (type == String.class) {
+            return (DataCodec<Object>) (DataCodec<?>) DataCodec.utf8();
+        }
+        for (String name : MAPPERS) {
+            if (ClassUtils.isPresent(name, getClass().getClassLoader())) {
+                Class<?> mapperType =
+                        ClassUtils.resolveClassName(name, getClass().getClassLoader());
+                Object mapper = beans.getBeanProvider(mapperType).getIfUnique();
+                if (mapper != null) {
+                    return json(mapperType, mapper, type);
+                }
+            }
+        }
+        throw new IllegalStateException("a payload of type " + type.getTypeName() + " needs a JSON mapper, but the"
+                + " application has no unique Jackson ObjectMapper bean. Add Spring Boot's starter for JSON, mark one"
+                + " mapper as @Primary, or use String or byte[].");
+    }
+
+    private static DataCodec<Object> json(Class<?> mapperType, Object mapper, Type type) {
+        Method construct = ClassUtils.getMethod(mapperType, "constructType", Type.class);
+        Method write = ClassUtils.getMethod(mapperType, "writeValueAsBytes", Object.class);
+        Method read = ClassUtils.getMethod(mapperType, "readValue", byte[].class, construct.getReturnType());
+        Object javaType = call(construct, mapper, type);
+        return DataCodec.of(value -> (byte[]) call(write, mapper, value), bytes -> call(read, mapper, bytes, javaType));
+    }
+
+    private static Object call(Method method, Object mapper, Object... arguments) {
+        try {
+            return Objects.requireNonNull(method.invoke(mapper, arguments), "the payload is null");
+        } catch (InvocationTargetException e) {
+            throw new IllegalArgumentException("the JSON mapper rejected the payload", e.getCause());
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}

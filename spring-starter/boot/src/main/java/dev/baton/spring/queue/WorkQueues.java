@@ -1,0 +1,197 @@
+package dev.baton.spring.queue;
+
+import dev.baton.client.BatonClient;
+import dev.baton.client.DataCodec;
+import dev.baton.recipes.queue.WorkItem;
+import dev.baton.recipes.queue.WorkQueue;
+import dev.baton.recipes.queue.WorkQueueOptions;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
+import io.micrometer.observation.transport.Kind;
+import io.micrometer.observation.transport.ReceiverContext;
+import io.micrometer.observation.transport.SenderContext;
+import java.lang.reflect.Type;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.util.function.SingletonSupplier;
+
+/** The work queues that an application uses by name, with their codecs and observations. Thread-safe. */
+final class WorkQueues {
+    private static final String ROOT = "/queues/";
+    private static final List<String> RESERVED_SUFFIXES = List.of("-claims", "-state", "-dead");
+
+    /**
+     * The maximum number of queues to track, because names may come from application data. Further queues work but get
+     * no meters.
+     */
+    private static final int KNOWN_QUEUES_MAX = 100;
+
+    /** The maximum size of an item's trace context; see {@link WorkQueueOptions#withTraceContext}. */
+    private static final int TRACE_BYTES_MAX = 512;
+
+    /** Passes the trace context of a put to the queue, which asks for it on the same thread. */
+    @SuppressWarnings("ThreadLocalUsage") // one for each application, and set only during a put
+    private final ThreadLocal<String> traceOfPut = new ThreadLocal<>();
+
+    private final ListableBeanFactory beans;
+    private final PayloadCodecs codecs;
+    private final Supplier<ObservationRegistry> observations;
+    private final Map<String, WorkQueue<byte[]>> known = new ConcurrentHashMap<>();
+    private final List<BiConsumer<String, WorkQueue<?>>> observers = new CopyOnWriteArrayList<>();
+
+    /** Creates the registry. It looks up other beans only when it needs them. */
+    WorkQueues(ListableBeanFactory beans) {
+        this.beans = beans;
+        this.codecs = new PayloadCodecs(beans);
+        this.observations = SingletonSupplier.of(
+                () -> beans.getBeanProvider(ObservationRegistry.class).getIfUnique(() -> ObservationRegistry.NOOP));
+    }
+
+    /**
+     * Returns the path for the name of a queue.
+     *
+     * @throws IllegalArgumentException if the name ends in a suffix that is reserved for the internal znodes of another
+     *     queue. This applies even if that queue does not exist yet, since any application may create it.
+     */
+    static String pathOf(String queue) {
+        if (queue.startsWith("/")) {
+            return queue;
+        }
+        for (String suffix : RESERVED_SUFFIXES) {
+            if (queue.endsWith(suffix)) {
+                throw new IllegalArgumentException("the name " + queue
+                        + " is reserved, because each queue keeps its own" + " data under its name with " + suffix
+                        + "; choose another name, or give an absolute path");
+            }
+        }
+        return ROOT + queue;
+    }
+
+    /**
+     * Reports each known queue to an observer, and later each new queue on first use. A queue may be reported twice.
+     */
+    void observe(BiConsumer<String, WorkQueue<?>> observer) {
+        observers.add(observer);
+        known.forEach(observer);
+    }
+
+    /** Returns the shared queue object for producers and operators. */
+    WorkQueue<byte[]> raw(String queue) {
+        String path = pathOf(queue);
+        WorkQueue<byte[]> found = known.get(path);
+        if (found != null) {
+            return found;
+        }
+        WorkQueue<byte[]> created = WorkQueue.on(
+                client(),
+                path,
+                DataCodec.bytes(),
+                WorkQueueOptions.DEFAULT.withTraceContext(() -> Objects.requireNonNullElse(traceOfPut.get(), "")));
+        if (known.size() < KNOWN_QUEUES_MAX && known.putIfAbsent(path, created) == null) {
+            observers.forEach(observer -> observer.accept(path, created));
+        }
+        return created;
+    }
+
+    /** Returns a new queue object for a consumer, which must close it. */
+    WorkQueue<Object> open(String queue, DataCodec<Object> codec, WorkQueueOptions<Object> options) {
+        var unused = raw(queue); // registers the queue's meters
+        return WorkQueue.on(client(), pathOf(queue), codec, options);
+    }
+
+    /** Returns the codec for a payload type, or throws an {@link IllegalStateException} that explains the fix. */
+    DataCodec<Object> codec(Type type) {
+        return codecs.of(type);
+    }
+
+    /** Returns the client, or throws an {@link IllegalStateException} that explains the fix. */
+    BatonClient client() {
+        BatonClient client = beans.getBeanProvider(BatonClient.class).getIfAvailable();
+        if (client == null) {
+            throw new IllegalStateException(
+                    "there is no BatonClient, so queues are not available. Set baton.enabled=true, or define a"
+                            + " BatonClient bean.");
+        }
+        return client;
+    }
+
+    /** Serializes a payload. */
+    byte[] encode(Object payload) {
+        return codecs.encode(Objects.requireNonNull(payload, "payload"));
+    }
+
+    /** Adds a serialized item, and returns its id. */
+    String put(String queue, byte[] item, Duration delay) {
+        WorkQueue<byte[]> target = raw(queue);
+        return observePut(queue, trace -> {
+            traceOfPut.set(trace);
+            try {
+                return target.put(item, delay);
+            } finally {
+                traceOfPut.remove();
+            }
+        });
+    }
+
+    /** Runs a put in its observation, and passes it the trace context to store with the item. */
+    <T> T observePut(String queue, Function<String, T> put) {
+        Map<String, String> headers = new LinkedHashMap<>();
+        SenderContext<Map<String, String>> context =
+                new SenderContext<>((carrier, key, value) -> headers.put(key, value), Kind.PRODUCER);
+        context.setCarrier(headers);
+        return observation("put", queue, context).observe(() -> put.apply(format(headers)));
+    }
+
+    /** Returns the observation for one call of a listener, which continues the trace of the item's put. */
+    Observation observeHandler(String queue, WorkItem<?> item) {
+        Map<String, String> headers = new HashMap<>();
+        item.traceContext().orElse("").lines().forEach(line -> {
+            int separator = line.indexOf('=');
+            if (separator > 0) {
+                headers.put(line.substring(0, separator), line.substring(separator + 1));
+            }
+        });
+        ReceiverContext<Map<String, String>> context = new ReceiverContext<>(Map::get, Kind.CONSUMER);
+        context.setCarrier(headers);
+        return observation("process", queue, context)
+                .highCardinalityKeyValue("item", item.id())
+                .highCardinalityKeyValue("attempt", Integer.toString(item.attempt()));
+    }
+
+    private Observation observation(String operation, String queue, Observation.Context context) {
+        String path = known.containsKey(pathOf(queue)) ? pathOf(queue) : "other";
+        return Observation.createNotStarted("baton.queue." + operation, () -> context, observations.get())
+                .contextualName(operation + " " + path)
+                .lowCardinalityKeyValue("queue", path);
+    }
+
+    /**
+     * Formats trace headers, omitting the longest ones if they do not all fit, so that large baggage does not break the
+     * link to the trace.
+     */
+    private static String format(Map<String, String> headers) {
+        List<String> lines = headers.entrySet().stream()
+                .map(header -> header.getKey() + "=" + header.getValue() + "\n")
+                .sorted(Comparator.comparingInt(String::length))
+                .toList();
+        StringBuilder text = new StringBuilder();
+        for (String line : lines) {
+            if ((text + line).getBytes(StandardCharsets.UTF_8).length <= TRACE_BYTES_MAX) {
+                text.append(line);
+            }
+        }
+        return text.toString();
+    }
+}
