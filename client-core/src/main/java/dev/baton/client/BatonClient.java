@@ -1,5 +1,6 @@
 package dev.baton.client;
 
+import java.util.concurrent.atomic.AtomicReference;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.event.ConnectionState;
@@ -85,6 +86,9 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
     /** See {@code RecipeContext.shared}. All views of a client share this map, and only the event loop uses it. */
     final Map<Class<?>, Object> sharedByRecipes;
 
+    /** See {@code RecipeContext.setLockCheck}. A view shares it with the client that it was derived from. */
+    final AtomicReference<Consumer<String>> lockCheck;
+
     /**
      * The views of this client, one for each kind of {@code Caller}. They differ in the thread that completes their
      * futures.
@@ -92,17 +96,18 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
     private final Map<Caller, BatonClient> views;
 
     private BatonClient(ClientOptions options, SessionDriver driver) {
-        this(options, driver, null, new RequestSender(driver, options, "", options.operationTimeout()));
+        this(options, driver, null, new RequestSender(driver, options, "", options.operationTimeout()), noLockCheck());
     }
 
     private BatonClient(
-            ClientOptions options, SessionDriver driver, @Nullable BatonClient owner, RequestSender requests) {
+            ClientOptions options, SessionDriver driver, @Nullable BatonClient owner, RequestSender requests, AtomicReference<Consumer<String>> lockCheck) {
         super(driver);
         this.options = options;
         this.owner = owner == null ? this : owner;
         authListeners = owner == null ? new ConcurrentLinkedQueue<>() : owner.authListeners;
         sharedByRecipes = owner == null ? new HashMap<>() : owner.sharedByRecipes;
         this.requests = requests;
+        this.lockCheck = lockCheck;
         closing = owner == null ? new CloseSequence(driver, options.closeTimeout()) : owner.closing;
         views = new EnumMap<>(Caller.class);
         views.put(Caller.USER, this);
@@ -116,6 +121,7 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
         owner = other.owner;
         authListeners = other.authListeners;
         sharedByRecipes = other.sharedByRecipes;
+        lockCheck = other.lockCheck;
         requests = new RequestSender(other.requests, caller, other.requests.timeout());
         views = other.views;
         closing = other.closing;
@@ -184,8 +190,16 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
         return viewWith(requests.until(abandoned, receipts));
     }
 
+    BatonClient withoutLockCheck() {
+        return new BatonClient(options, driver, owner, requests, noLockCheck()).view(requests.caller());
+    }
+
+    private static AtomicReference<Consumer<String>> noLockCheck() {
+        return new AtomicReference<>(path -> {});
+    }
+
     private BatonClient viewWith(RequestSender sender) {
-        return new BatonClient(options, driver, owner, sender).view(requests.caller());
+        return new BatonClient(options, driver, owner, sender, lockCheck).view(requests.caller());
     }
 
     /** Returns an empty transaction, to which you add operations that the ensemble executes atomically. */

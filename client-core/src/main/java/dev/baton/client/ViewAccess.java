@@ -1,5 +1,7 @@
 package dev.baton.client;
 
+import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicReference;
 import dev.baton.client.internal.access.ClientAccess;
 import dev.baton.client.internal.access.CloseSequence;
 import dev.baton.client.transport.SessionDriver;
@@ -48,6 +50,16 @@ record ViewAccess(BatonClient view) implements ClientAccess<BatonClient, ClientO
     @Override
     public Map<Class<?>, Object> sharedByRecipes() {
         return view.sharedByRecipes;
+    }
+
+    @Override
+    public AtomicReference<Consumer<String>> lockCheck() {
+        return view.lockCheck;
+    }
+
+    @Override
+    public BatonClient withoutLockCheck() {
+        return view.withoutLockCheck();
     }
 
     @Override

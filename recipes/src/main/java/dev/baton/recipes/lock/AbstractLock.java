@@ -2,7 +2,6 @@ package dev.baton.recipes.lock;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.internal.recipe.RecipeContext;
-import dev.baton.recipes.internal.hook.BlockingLockHook;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -47,21 +46,21 @@ abstract class AbstractLock implements FencedLock {
     @Override
     @CheckReturnValue
     public LockHandle acquire(Duration timeout) throws InterruptedException {
-        BlockingLockHook.run(path());
+        context().checkMayLock(path());
         return context().await(() -> acquireAsync(timeout));
     }
 
     @Override
     @CheckReturnValue
     public Optional<LockHandle> tryAcquire() {
-        BlockingLockHook.run(path());
+        context().checkMayLock(path());
         return context().awaitRead("lock", path(), this::tryAcquireAsync);
     }
 
     @Override
     @CheckReturnValue
     public Optional<LockHandle> tryAcquire(Duration timeout) throws InterruptedException {
-        BlockingLockHook.run(path());
+        context().checkMayLock(path());
         return context().await(() -> tryAcquireAsync(timeout));
     }
 

@@ -10,7 +10,6 @@ import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.LostReason;
-import dev.baton.recipes.internal.hook.BlockingLockHook;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -161,8 +160,10 @@ public final class MultiLock {
     }
 
     private void checkBlockingCall() {
-        BlockingLockHook.run(allPaths());
-        locks.forEach(lock -> lock.context().checkMayBlock());
+        for (AbstractLock lock : locks) {
+            lock.context().checkMayLock(lock.path());
+            lock.context().checkMayBlock();
+        }
     }
 
     private SequentialAcquisition<MultiLockHandle> waiting(Duration timeout) {

@@ -1,5 +1,7 @@
 package dev.baton.client.internal.access;
 
+import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicReference;
 import dev.baton.client.transport.SessionDriver;
 import java.util.Map;
 import java.util.Queue;
@@ -45,6 +47,10 @@ public interface ClientAccess<C, O> {
     Queue<Runnable> authListeners();
 
     Map<Class<?>, Object> sharedByRecipes();
+
+    AtomicReference<Consumer<String>> lockCheck();
+
+    C withoutLockCheck();
 
     String serverPath(String path);
 

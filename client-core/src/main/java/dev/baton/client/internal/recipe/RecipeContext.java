@@ -412,6 +412,27 @@ public final class RecipeContext {
         }
     }
 
+    /**
+     * Sets a check that runs on the calling thread before each blocking lock acquisition with this client or one of its
+     * views. It receives the lock's path, and throws an exception to reject the acquisition. The Spring Boot starter
+     * rejects locks that would be released before the surrounding database transaction commits.
+     */
+    public void setLockCheck(Consumer<String> check) {
+        access().lockCheck().set(check);
+    }
+
+    /** Returns a view of a client whose locks are exempt from the {@linkplain #setLockCheck check}. */
+    public static BatonClient withoutLockCheck(BatonClient client) {
+        return ClientAccess.to(client).withoutLockCheck();
+    }
+
+    /** Runs the client's {@linkplain #setLockCheck check} for the lock at a path. */
+    public void checkMayLock(String path) {
+        if (client != null) {
+            access().lockCheck().get().accept(path);
+        }
+    }
+
     /** Returns whether the caller is the event loop or the callback thread of the client, which must not block. */
     public boolean isCallbackThread() {
         return client != null && access().driver().isCallbackThread();

@@ -1,5 +1,6 @@
 package dev.baton.spring.actuator;
 
+import java.util.stream.Stream;
 import dev.baton.client.BatonClient;
 import dev.baton.client.ConnectionDiagnostics;
 import dev.baton.recipes.FencedLease;
@@ -66,7 +67,7 @@ public final class BatonEndpoint {
         state.put("clients", connections);
         state.put(
                 "locks",
-                ActiveLock.all().stream()
+                running(ActiveLock.class)
                         .sorted(Comparator.comparing(ActiveLock::since))
                         .map(BatonEndpoint::lock)
                         .toList());
@@ -113,13 +114,15 @@ public final class BatonEndpoint {
     }
 
     private <T> List<Map<String, Object>> all(Class<T> type, Function<T, Map<String, Object>> description) {
+        return running(type).map(description).toList();
+    }
+
+    private <T> Stream<T> running(Class<T> type) {
         return recipes.stream()
                 .flatMap(RecipeSource::recipes)
                 .distinct() // sources can be nested, so a recipe may appear twice
                 .filter(type::isInstance)
-                .map(type::cast)
-                .map(description)
-                .toList();
+                .map(type::cast);
     }
 
     private static Map<String, Object> connection(BatonClient client) {

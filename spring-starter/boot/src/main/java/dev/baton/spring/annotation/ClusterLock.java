@@ -20,8 +20,11 @@ import org.springframework.aot.hint.annotation.Reflective;
  * <ul>
  *   <li><b>Transactions:</b> the lock is acquired before the method's transaction begins and released after the commit
  *       or rollback, so the next holder sees all changes. A call from within an existing transaction fails with an
- *       {@link IllegalStateException}, unless the method starts a new one with {@code Propagation.REQUIRES_NEW}, or is
- *       not reactive and its caller holds the same lock.
+ *       {@link IllegalStateException}, unless it is not reactive and its caller holds the same lock. A transaction that
+ *       needs several locks lists them in {@link #keys}. A method with {@code Propagation.REQUIRES_NEW} is accepted too,
+ *       but commits independently of its caller.
+ *   <li><b>Method security</b> runs before the lock is acquired, unless the application orders it after the bean's
+ *       transaction advice.
  *   <li><b>Lock not acquired:</b> the method does not run, and the caller gets a {@link LockNotAcquiredException}.
  *   <li><b>Lock lost:</b> the transaction rolls back if the client cannot prove before the commit that it holds the
  *       lock, and the caller gets a {@link dev.baton.recipes.LockLostException}. A method without a transaction runs to
@@ -62,17 +65,31 @@ public @interface ClusterLock {
      * {@code #p0}, {@code #root.methodName}. Calls with different keys run concurrently. By default, all calls share
      * one lock.
      *
-     * <p>The string form of the value identifies the lock, so it must be the same for the same data on all instances.
-     * Arrays, unordered sets and maps, {@code java.util.Date}, JPA entities, objects that do not override
-     * {@code toString()}, and {@code null} are rejected: at startup if the declared type reveals the problem, and
-     * otherwise with an {@link IllegalArgumentException} from the call.
+     * <p>The value must be text, a whole number, a {@code UUID}, an enum, a {@code java.time} value without a zone
+     * (including {@code Instant}), or a list of these, which identifies a single lock. The same goes for the operands of
+     * {@code +}. For any other value, including {@code null}, the call throws an {@link IllegalArgumentException}.
+     * Unwrap an identifier class, as in {@code #id.value}.
      */
     String key() default "";
 
     /**
-     * The maximum time to wait for the lock, such as {@code 500ms}, {@code 10s} or a placeholder. With {@code 0s}, the
-     * call fails instead of waiting for another holder, but still waits up to {@code baton.operation-timeout} for the
-     * server's reply.
+     * Expressions like {@link #key} for a method that needs several locks, such as {@code {"#from", "#to"}}. An
+     * expression that yields a collection or an array, such as {@code #ids}, selects a lock for each element. If there
+     * are no elements at all, the method runs without a lock. Cannot be combined with {@code key}.
+     *
+     * <p>Each lock is the one that {@code key} selects for the same value. Duplicates are ignored, and all callers
+     * acquire the locks in the same order, so they cannot deadlock unless they already hold other locks. The method runs
+     * only with all of its locks, and its transactions are fenced with each of them.
+     *
+     * <p>{@link CurrentLease} provides the lock that comes last in that order, whose fencing token is not valid for the
+     * other keys. To get the token of a particular key, call a method that locks only this key: it shares the lock.
+     */
+    String[] keys() default {};
+
+    /**
+     * The maximum time to wait for the lock, or for all {@link #keys} together, such as {@code 500ms}, {@code 10s} or a
+     * placeholder. With {@code 0s}, the call fails instead of waiting for another holder, but still waits up to
+     * {@code baton.operation-timeout} for the server's reply.
      */
     String timeout() default "10s";
 }

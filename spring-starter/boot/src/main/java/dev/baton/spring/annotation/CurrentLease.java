@@ -19,6 +19,8 @@ import dev.baton.spring.intercept.LeaseScope;
  * Mono.deferContextual(context -> invoices.save(invoice, context.get(FencedLease.class).fencingToken()))
  * }</pre>
  *
+ * <p>A method with several {@linkplain ClusterLock#keys keys} gets the lease of only one of them.
+ *
  * <p>A unit test that runs without Spring provides a lease with {@link TestLease}.
  */
 public final class CurrentLease {

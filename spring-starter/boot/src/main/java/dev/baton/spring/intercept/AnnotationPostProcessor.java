@@ -1,5 +1,7 @@
 package dev.baton.spring.intercept;
 
+import org.springframework.aop.interceptor.ExposeInvocationInterceptor;
+import java.util.List;
 import dev.baton.client.BatonClient;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import java.lang.annotation.Annotation;
@@ -33,8 +35,8 @@ import org.springframework.scheduling.annotation.AsyncAnnotationAdvisor;
 import org.springframework.util.ObjectUtils;
 
 /**
- * Adds an interceptor ahead of a bean's other advice, including the transaction interceptor. Only {@code @Async} comes
- * earlier, since the interceptor must run on the same thread as the method.
+ * Adds an interceptor ahead of a bean's other advice, and always ahead of the transaction interceptor. Only
+ * {@code @Async}, method security and the advice that precedes them come earlier.
  */
 public final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor
         implements SmartInitializingSingleton, ApplicationListener<ContextRefreshedEvent> {
@@ -138,24 +140,45 @@ public final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvis
         }
         Object result = super.postProcessAfterInitialization(bean, beanName);
         if (result instanceof Advised proxy) {
-            moveBehindAsync(proxy);
+            moveIntoPlace(proxy);
         }
         return result;
     }
 
     /**
-     * Moves the interceptor behind the {@code @Async} advice. That advice is normally added later, but
-     * {@code @EnableAsync(order = ...)} can change the order.
+     * Moves the interceptor from the head of the chain to its place. Baton's other interceptors have moved there
+     * before, so they keep their relative order.
      */
-    private void moveBehindAsync(Advised proxy) {
-        Advisor[] chain = proxy.getAdvisors();
-        for (int i = 1; i < chain.length; i++) {
-            if (chain[0] == advisor && chain[i] instanceof AsyncAnnotationAdvisor) {
-                proxy.removeAdvisor(0);
-                proxy.addAdvisor(i, chain[0]);
-                return;
+    private void moveIntoPlace(Advised proxy) {
+        List<Advisor> chain = List.of(proxy.getAdvisors());
+        if (chain.isEmpty() || chain.get(0) != advisor) {
+            return;
+        }
+        int place = 0;
+        boolean inTransaction = false;
+        for (int i = 1; i < chain.size(); i++) {
+            Advisor other = chain.get(i);
+            inTransaction |= Transactions.isInterceptor(other.getAdvice());
+            // The interceptor must run on the method's thread, so it follows @Async. That advice is normally added
+            // later, but @EnableAsync(order = ...) can change the order. It follows security, so that a caller without
+            // permission neither waits for a lock nor learns who holds it, unless that would put it in the transaction.
+            if (other instanceof AsyncAnnotationAdvisor || (isSecurity(other) && !inTransaction)) {
+                place = i;
             }
         }
+        if (place == 0) {
+            return;
+        }
+        proxy.removeAdvisor(0);
+        if (chain.subList(0, place).contains(ExposeInvocationInterceptor.ADVISOR)) {
+            // AspectJ advice finds the invocation in a thread-local, but a reactive method continues on another thread.
+            proxy.addAdvisor(place, ExposeInvocationInterceptor.ADVISOR);
+        }
+        proxy.addAdvisor(place, chain.get(0));
+    }
+
+    private static boolean isSecurity(Advisor advisor) {
+        return advisor.getAdvice().getClass().getName().startsWith("org.springframework.security.");
     }
 
     /** Checks lazy and prototype beans, which would otherwise fail only when they are first used. */

@@ -65,8 +65,9 @@ public final class ReactiveCalls {
                 // Signal the loss as a value: takeUntilOther would propagate an error without cancelling the work.
                 .takeUntilOther(Mono.fromFuture(loss).publishOn(scheduler).doOnNext(reason -> lost.set(true)))
                 .concatWith(Mono.fromRunnable(() -> {
-                    if (lost.get()) {
-                        scope.lease().requireHeld();
+                    // A call with several locks has a level for each of them.
+                    for (LeaseScope level = scope; lost.get() && level != null; level = level.outer()) {
+                        level.lease().requireHeld();
                     }
                 }))
                 // Switch threads, so that the caller's downstream operators never run inside subscribe(), where they

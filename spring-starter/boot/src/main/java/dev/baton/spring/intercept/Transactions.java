@@ -1,5 +1,6 @@
 package dev.baton.spring.intercept;
 
+import org.springframework.transaction.interceptor.TransactionInterceptor;
 import org.springframework.test.context.transaction.TestTransaction;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
@@ -22,6 +23,11 @@ public final class Transactions {
     /** Returns whether spring-tx is on the class path. */
     public static boolean areAvailable() {
         return HAS_TRANSACTIONS;
+    }
+
+    /** Returns whether an advice is the one that begins the transactions of {@code @Transactional}. */
+    static boolean isInterceptor(Object advice) {
+        return HAS_TRANSACTIONS && advice instanceof TransactionInterceptor;
     }
 
     /** Returns whether this thread has a transaction that can still commit; false in after-completion callbacks. */

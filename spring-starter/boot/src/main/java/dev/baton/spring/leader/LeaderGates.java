@@ -245,7 +245,7 @@ final class LeaderGates implements MethodInterceptor, RecipeSource, SmartInitial
                 && !Transactions.isBegunBy(call)) {
             throw new IllegalStateException(call.describe() + " is called in a"
                     + " transaction that began without the fence of its leadership. Put @LeaderOnly on the method that"
-                    + " begins the transaction, or let this method begin its own with Propagation.REQUIRES_NEW.");
+                    + " begins the transaction, or call this method outside the transaction.");
         }
     }
 }

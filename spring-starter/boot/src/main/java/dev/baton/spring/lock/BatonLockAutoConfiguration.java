@@ -40,11 +40,16 @@ public final class BatonLockAutoConfiguration {
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static AnnotationPostProcessor batonClusterLocks(
             ConfigurableListableBeanFactory beans, Environment environment, LockedCalls locks) {
-        TransactionCheck.install();
         // Post-processors are created before @ConfigurationProperties beans are available.
         BatonLockProperties properties = Binder.get(environment).bindOrCreate("baton.lock", BatonLockProperties.class);
         ClusterLockInterceptor interceptor = new ClusterLockInterceptor(beans, properties, locks);
         return new AnnotationPostProcessor(beans, ClusterLock.class, interceptor, interceptor::check, 2);
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static TransactionCheck batonTransactionCheck() {
+        return new TransactionCheck();
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -1,5 +1,8 @@
 package dev.baton.spring.lock;
 
+import java.util.stream.Stream;
+import dev.baton.spring.recipes.RecipeSource;
+import dev.baton.client.internal.recipe.RecipeContext;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.baton.client.BatonClient;
@@ -17,12 +20,13 @@ import org.springframework.integration.support.locks.ExpirableLockRegistry;
  *
  * <p>The registry returns the same object for a key as long as the application holds a reference to it.
  */
-public final class BatonLockRegistry implements ExpirableLockRegistry<FencedRegistryLock> {
+public final class BatonLockRegistry implements ExpirableLockRegistry<FencedRegistryLock>, RecipeSource {
     private final BatonClient client;
     private final String root;
     private final LockOptions options;
     private final KeyMapping keyMapping;
     private final LockObservations observations;
+    private final ActiveLocks active = new ActiveLocks();
 
     /** Locks by path, garbage-collected once the application no longer references them. */
     private final Cache<String, RegistryLock> locks =
@@ -61,7 +65,8 @@ public final class BatonLockRegistry implements ExpirableLockRegistry<FencedRegi
             LockOptions options,
             KeyMapping keyMapping,
             LockObservations observations) {
-        this.client = client;
+        // These locks may be acquired in a transaction, because they are released only after it.
+        this.client = RecipeContext.withoutLockCheck(client);
         this.options = options;
         this.observations = observations;
         this.root = root;
@@ -77,7 +82,7 @@ public final class BatonLockRegistry implements ExpirableLockRegistry<FencedRegi
      */
     @Override
     public FencedRegistryLock obtain(Object lockKey) {
-        return locks.get(pathOfKey(lockKey), path -> new RegistryLock(Mutex.on(client, path, options), observations));
+        return locks.get(pathOfKey(lockKey), path -> new RegistryLock(Mutex.on(client, path, options), observations, active));
     }
 
     /** Returns the path of the znode whose children are the participants of a key's lock. */
@@ -92,5 +97,11 @@ public final class BatonLockRegistry implements ExpirableLockRegistry<FencedRegi
     @Override
     public void expireUnusedOlderThan(long age) {
         locks.cleanUp();
+    }
+
+    /** Returns the locks that threads hold or wait for, which the actuator endpoint shows if this registry is a bean. */
+    @Override
+    public Stream<ActiveLock> recipes() {
+        return active.all();
     }
 }

@@ -1,5 +1,12 @@
 package dev.baton.spring.lock;
 
+import org.springframework.util.ObjectUtils;
+import org.springframework.expression.spel.ast.VariableReference;
+import org.springframework.expression.spel.SpelNode;
+import org.springframework.expression.EvaluationException;
+import java.util.stream.IntStream;
+import java.util.Arrays;
+import java.util.ArrayList;
 import dev.baton.spring.annotation.ClusterLock;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.intercept.Annotated;
@@ -23,9 +30,8 @@ import org.springframework.context.expression.MethodBasedEvaluationContext;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.expression.Expression;
 import org.springframework.expression.ParseException;
-import org.springframework.expression.spel.standard.SpelExpression;
 
-/** Derives the lock of a call from its {@link ClusterLock} and its arguments. Thread-safe. */
+/** Derives the locks of a call from its {@link ClusterLock} and its arguments. Thread-safe. */
 final class ClusterLockInterceptor extends CachedExpressionEvaluator implements MethodInterceptor {
     private final ConfigurableBeanFactory beans;
     private final BatonLockProperties properties;
@@ -61,22 +67,45 @@ final class ClusterLockInterceptor extends CachedExpressionEvaluator implements 
                     "the timeout " + lock.timeout() + " is invalid: " + e.getMessage(),
                     "Use a duration such as 10s or 500ms, or 0s for a call that does not wait.");
         }
-        try {
-            SpelExpression key = getParser().parseRaw(lock.key().isEmpty() ? "''" : lock.key());
-            KeyCheck.checkExpression(
-                    key.getAST(), method, type, getParameterNameDiscoverer().getParameterNames(method));
-        } catch (ParseException e) {
+        if (!lock.key().isEmpty() && lock.keys().length > 0) {
             throw Annotated.refusal(
-                    ClusterLock.class,
-                    method,
-                    "the key " + lock.key() + " is not a valid expression: " + e.getMessage(),
-                    "Refer to a parameter with #, for example #id.");
-        } catch (IllegalArgumentException e) {
-            throw Annotated.refusal(
-                    ClusterLock.class,
-                    method,
-                    "the key " + lock.key() + " is invalid: " + e.getMessage(),
-                    KeyCheck.ADVICE);
+                    ClusterLock.class, method, "it has both key and keys", "Move the key into the list of keys.");
+        }
+        for (String key : expressionsOf(lock)) {
+            try {
+                checkVariables(getParser().parseRaw(key).getAST(), method);
+            } catch (ParseException | IllegalArgumentException e) {
+                throw Annotated.refusal(
+                        ClusterLock.class,
+                        method,
+                        "the key " + key + " is not a valid expression: " + e.getMessage(),
+                        "Refer to a parameter with #, for example #id.");
+            }
+        }
+    }
+
+    private static List<String> expressionsOf(ClusterLock lock) {
+        return lock.key().isEmpty() ? List.of(lock.keys()) : List.of(lock.key());
+    }
+
+    /** Rejects unknown variables. SpEL evaluates them to null, which an operator such as {@code ?:} would hide. */
+    private void checkVariables(SpelNode node, Method method) {
+        if (node instanceof VariableReference) {
+            String variable = node.toStringAST().substring(1);
+            var parameters = getParameterNameDiscoverer().getParameterNames(method);
+            boolean known = variable.matches("root|this")
+                    || ObjectUtils.containsElement(parameters, variable)
+                    || IntStream.range(0, method.getParameterCount()).anyMatch(i -> variable.matches("[ap]" + i));
+            if (!known) {
+                throw new IllegalArgumentException(
+                        parameters == null
+                                ? "the parameter names are not available; compile with -parameters, or use #p0 for the"
+                                        + " first parameter"
+                                : "the method has no parameter " + variable + ", only " + Arrays.toString(parameters));
+            }
+        }
+        for (int i = 0; i < node.getChildCount(); i++) {
+            checkVariables(node.getChild(i), method);
         }
     }
 
@@ -99,30 +128,32 @@ final class ClusterLockInterceptor extends CachedExpressionEvaluator implements 
         ClusterLock lock = annotationOf(call.method());
         Object target = Objects.requireNonNull(invocation.getThis());
         String name = name(lock, call.method());
-        String key = lock.key().isEmpty()
-                ? name
-                : name + ":" + key(lock, call.method(), call.type(), target, call.arguments());
-        String path = properties.keyMapping().pathOf(properties.root(), key);
-        return locks.invoke(call, List.of(path), timeout(lock), properties.layout());
+        List<String> keys = expressionsOf(lock).isEmpty()
+                ? List.of(name)
+                : keysOf(lock, call, target).stream().map(key -> name + ":" + key).toList();
+        List<String> paths = keys.stream().map(key -> properties.keyMapping().pathOf(properties.root(), key)).toList();
+        return locks.invoke(call, paths, timeout(lock), properties.layout());
     }
 
-    private String key(ClusterLock lock, Method method, Class<?> type, Object target, @Nullable Object[] arguments) {
+    private List<String> keysOf(ClusterLock lock, GuardedCall call, Object target) {
+        Method method = call.method();
         MethodBasedEvaluationContext context = new MethodBasedEvaluationContext(
-                new Root(method, type, target, arguments), method, arguments, getParameterNameDiscoverer());
+                new Root(method, call.type(), target, call.arguments()), method, call.arguments(), getParameterNameDiscoverer());
         context.setBeanResolver(new BeanFactoryResolver((BeanFactory) beans));
-        Object key = getExpression(expressions, new AnnotatedElementKey(method, type), lock.key())
-                .getValue(context);
-        if (key == null) {
-            throw new IllegalArgumentException("the key of @ClusterLock is null: " + lock.key() + " of " + method);
+        context.setTypeConverter(new LockKeys.OperandConverter());
+        List<String> keys = new ArrayList<>();
+        for (String expression : expressionsOf(lock)) {
+            try {
+                Object value = getExpression(expressions, new AnnotatedElementKey(method, call.type()), expression)
+                        .getValue(context);
+                keys.addAll(lock.key().isEmpty() ? LockKeys.textsOf(value) : List.of(LockKeys.textOf(value)));
+            } catch (IllegalArgumentException | EvaluationException e) {
+                throw new IllegalArgumentException(
+                        "the key " + expression + " of @ClusterLock on " + call.describe() + " is invalid: " + e.getMessage(),
+                        e);
+            }
         }
-        try {
-            return KeyCheck.textOf(key, lock.key());
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(
-                    "the key " + lock.key() + " of @ClusterLock on " + method + " is invalid: " + e.getMessage() + ". "
-                            + KeyCheck.ADVICE,
-                    e);
-        }
+        return keys;
     }
 
     /** The value of {@code #root} in expressions, with the same property names as in Spring's cache annotations. */

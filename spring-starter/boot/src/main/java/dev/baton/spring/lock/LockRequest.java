@@ -2,42 +2,58 @@ package dev.baton.spring.lock;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.event.ConnectionState;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.lock.LockOptions;
 import dev.baton.recipes.lock.LockTimeoutException;
+import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.annotation.LockNotAcquiredException;
 import dev.baton.spring.intercept.GuardedCall;
 import dev.baton.spring.intercept.Transactions;
 import java.time.Duration;
+import java.util.List;
 
 /**
- * The lock that one call of a method needs.
+ * The locks that one call of a method needs.
  *
- * @param method the method, for messages
- * @param path the path of the lock
- * @param timeout how long the call waits for it; zero if it does not wait
+ * @param paths the paths of the locks, in the order of their acquisition; not empty
+ * @param timeout how long the call waits for all of them together; zero if it does not wait
  */
-record LockRequest(String method, String path, Duration timeout, LockOptions.Layout layout) {
-    /** Returns the exception for a call that does not wait and finds the lock taken. */
-    LockNotAcquiredException busy() {
-        return new LockNotAcquiredException(method, path, true, null);
+record LockRequest(GuardedCall call, BatonClient client, List<String> paths, Duration timeout, LockOptions options) {
+    /** Returns a lock that skips the {@link TransactionCheck}, which {@link #requireOwnTransaction} replaces. */
+    Mutex mutex(String path) {
+        return Mutex.on(RecipeContext.withoutLockCheck(client), path, options);
+    }
+
+    /** Returns how long to wait for one of the locks. The result is positive, so that a free lock is still acquired. */
+    Duration timeLeft(String path, long startNanos) {
+        if (path.equals(paths.get(0))) {
+            return timeout;
+        }
+        Duration left = timeout.minusMillis((System.nanoTime() - startNanos) / 1_000_000);
+        return left.isNegative() || left.isZero() ? Duration.ofMillis(1) : left;
+    }
+
+    /** Returns the exception for a call that does not wait and finds a lock taken. */
+    LockNotAcquiredException busy(String path) {
+        return new LockNotAcquiredException(call.describe(), path, true, null);
     }
 
     /** Returns the exception for a failed acquisition. */
-    LockNotAcquiredException failed(BatonClient client, Throwable cause) {
+    LockNotAcquiredException failed(String path, Throwable cause) {
         // a call that does not wait can only time out because no server answers
         boolean busy = cause instanceof LockTimeoutException
                 && !timeout.isZero()
                 && client.state() == ConnectionState.CONNECTED;
-        return new LockNotAcquiredException(method, path, busy, cause);
+        return new LockNotAcquiredException(call.describe(), path, busy, cause);
     }
 
     /** Rejects a call from inside a transaction, unless the method begins a new one. */
-    void requireOwnTransaction(GuardedCall call) {
+    void requireOwnTransaction(String path) {
         if (!Transactions.isBegunBy(call)) {
-            throw new IllegalStateException(
-                    method + " is called in a transaction, which would commit after the lock " + path
-                            + " is released. Put @ClusterLock on the method that begins the transaction, or let"
-                            + " this method begin its own with Propagation.REQUIRES_NEW.");
+            throw new IllegalStateException(call.describe()
+                    + " is called in a transaction, which would commit after the lock " + path
+                    + " is released. Call it outside the transaction, or put @ClusterLock on the method that begins"
+                    + " the transaction. If that method needs several locks, list them: keys = {\"#from\", \"#to\"}.");
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.baton.spring.lock;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.error.BatonException;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.LockListener;
 import dev.baton.recipes.lock.LockOptions;
@@ -10,13 +11,18 @@ import dev.baton.spring.intercept.GuardedCall;
 import dev.baton.spring.intercept.LeaseScope;
 import dev.baton.spring.intercept.ResultCheck;
 import dev.baton.spring.intercept.Transactions;
+import dev.baton.spring.recipes.RecipeSource;
+import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
-import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -24,114 +30,168 @@ import org.springframework.context.annotation.Role;
 
 /** Acquires locks, calls a method, and releases the locks when the result is complete. Jobs use it for direct calls. */
 @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-public final class LockedCalls {
-    private final ObjectProvider<BatonClient> client;
+public final class LockedCalls implements RecipeSource {
+    private static final Duration DELETION_WAIT = Duration.ofSeconds(5);
+
+    private final ObjectProvider<BatonClient> clients;
     private final ObjectProvider<LockListener> listener;
     private final LockObservations observations;
+    private final ActiveLocks active = new ActiveLocks();
+
+    /** Released locks whose znodes are still being deleted, by path. */
+    private final Map<String, CompletableFuture<Void>> deletions = new ConcurrentHashMap<>();
 
     /** Looks up the beans only when a method is called, because post-processors depend on this one. */
     LockedCalls(
-            ObjectProvider<BatonClient> client,
+            ObjectProvider<BatonClient> clients,
             ObjectProvider<LockListener> listener,
             ObjectProvider<ObservationRegistry> observations) {
-        this.client = client;
+        this.clients = clients;
         this.listener = listener;
         this.observations = LockObservations.of(observations);
     }
 
-    /** Invokes a method while holding the locks at the given paths, which are acquired in the order of the list. */
+    /**
+     * Invokes a method while holding the locks at the given paths.
+     *
+     * @param timeout how long to wait for all locks together
+     */
     public @Nullable Object invoke(GuardedCall call, List<String> paths, Duration timeout, LockOptions.Layout layout)
             throws Throwable {
         if (paths.isEmpty()) {
             return call.proceed();
         }
-        List<String> inner = paths.subList(1, paths.size());
-        return invoke(
-                new LockRequest(call.describe(), paths.get(0), timeout, layout),
-                call.with(
-                        call.arguments(),
-                        arguments -> invoke(call.with(arguments, call.body()), inner, timeout, layout)));
-    }
-
-    private @Nullable Object invoke(LockRequest request, GuardedCall call) throws Throwable {
-        Method method = call.method();
-        BatonClient holder = client.getIfAvailable();
-        if (holder == null) {
+        BatonClient client = clients.getIfAvailable();
+        if (client == null) {
             throw new IllegalStateException(
                     "there is no BatonClient, so methods with @ClusterLock cannot run. Set baton.enabled=true, or"
                             + " define a BatonClient bean.");
         }
-        if (call.isReactive()) {
-            requireOwnTransaction(call, request);
-            return new ReactiveLock(holder, mutex(holder, request), request, observations, call).call();
-        }
-        Hold outer = Hold.join(LeaseScope.current(), holder, request.path());
-        if (outer != null) {
-            // An enclosing method already holds this lock, so no transaction check is needed: the caller's transaction
-            // began under the lock, is fenced, and completes before the release.
-            return call(outer, request, method.getReturnType(), call::proceed);
-        }
-        requireOwnTransaction(call, request);
-        Hold hold = acquire(holder, request);
-        return call(hold, request, method.getReturnType(), () -> hold.observe(call::proceed));
-    }
-
-    private static void requireOwnTransaction(GuardedCall call, LockRequest request) {
-        if (Transactions.isBeforeCommit()) {
-            request.requireOwnTransaction(call);
-        }
-    }
-
-    private Mutex mutex(BatonClient holder, LockRequest request) {
-        LockOptions options = LockOptions.DEFAULT.withLayout(request.layout());
+        LockOptions options = LockOptions.DEFAULT.withLayout(layout);
         LockListener unique = listener.getIfUnique();
-        return Mutex.on(holder, request.path(), unique == null ? options : options.withListener(unique));
-    }
-
-    @SuppressWarnings("try") // the resources are never referenced, only closed
-    private Hold acquire(BatonClient holder, LockRequest request) {
-        String path = request.path();
-        Mutex mutex = mutex(holder, request);
-        Duration timeout = request.timeout();
-        // Suspend the general check for locks inside a transaction, since requireOwnTransaction has covered this call.
-        try (TransactionCheck.Suspension suspension = TransactionCheck.suspend();
-                ActiveLock.Wait wait = ActiveLock.await(path)) {
-            if (timeout.isZero()) {
-                Hold.previousDeletion(holder, path).join();
-            }
-            Optional<LockHandle> acquired = observations.acquire(
-                    path,
-                    () -> timeout.isZero() ? mutex.tryAcquire() : Optional.of(mutex.acquire(timeout)),
-                    Optional::isPresent);
-            LockHandle handle = acquired.orElseThrow(request::busy);
-            return new Hold(holder, path, handle, observations.startHold(path, handle, null));
-        } catch (BatonException e) {
-            throw request.failed(holder, e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw request.failed(holder, e);
+        // All callers acquire in the same order, so they cannot deadlock.
+        List<String> ordered = paths.stream().distinct().sorted().toList();
+        LockRequest request =
+                new LockRequest(call, client, ordered, timeout, unique == null ? options : options.withListener(unique));
+        if (!call.isReactive()) {
+            return invokeOnThisThread(request);
         }
+        if (Transactions.isBeforeCommit()) {
+            request.requireOwnTransaction(ordered.get(0));
+        }
+        return new ReactiveLock(this, request, observations).call();
     }
 
-    private static @Nullable Object call(Hold hold, LockRequest request, Class<?> resultType, LeaseScope.Call method)
-            throws Throwable {
+    private @Nullable Object invokeOnThisThread(LockRequest request) throws Throwable {
+        long startNanos = System.nanoTime();
+        Holds holds = new Holds(new ArrayList<>());
+        Observation parent = Observation.NOOP;
         boolean pending = false;
         try {
-            Object result = LeaseScope.call(hold.handle(), hold, method);
+            for (String path : request.paths()) {
+                // A lock that an enclosing method holds needs no transaction check: the caller's transaction began
+                // under the lock, is fenced, and completes before the release.
+                Hold hold = Hold.join(LeaseScope.current(), request.client(), path);
+                if (hold == null) {
+                    hold = acquire(request, path, startNanos);
+                    parent = hold.observation();
+                }
+                holds.all().add(hold);
+            }
+            holds.requireNotLost(); // a lock can be lost during the wait for the next one
+            Object result = proceed(request.call(), holds, parent);
+            Class<?> resultType = request.call().method().getReturnType();
             if (result instanceof CompletionStage<?> stage) {
                 pending = true;
-                CompletableFuture<@Nullable Object> released = hold.releaseAfter(stage);
+                CompletableFuture<@Nullable Object> released = holds.releaseAfter(stage);
                 return resultType.isAssignableFrom(CompletableFuture.class) ? released : result;
             }
             if (resultType == Object.class) {
-                ResultCheck.checkValue(request.method(), result);
+                ResultCheck.checkValue(request.call().describe(), result);
             }
-            hold.requireNotLost();
+            holds.requireNotLost();
             return result;
         } finally {
             if (!pending) {
-                hold.release();
+                holds.release();
             }
         }
+    }
+
+    /** Calls the method under its locks, with the given parent for any observations that it creates. */
+    @SuppressWarnings("try") // the scope is never referenced, only closed
+    private static @Nullable Object proceed(GuardedCall call, Holds holds, Observation parent) throws Throwable {
+        LeaseScope previous = LeaseScope.swap(holds.scopeInside(LeaseScope.current()));
+        try (Observation.Scope scope = parent == Observation.NOOP ? Observation.Scope.NOOP : parent.openScope()) {
+            return call.proceed();
+        } catch (Throwable e) {
+            parent.error(e);
+            throw e;
+        } finally {
+            LeaseScope.swap(previous);
+        }
+    }
+
+    private Hold acquire(LockRequest request, String path, long startNanos) {
+        if (Transactions.isBeforeCommit()) {
+            request.requireOwnTransaction(path);
+        }
+        Mutex mutex = request.mutex(path);
+        Observation.CheckedCallable<Optional<LockHandle>, InterruptedException> acquisition = () -> {
+            if (request.timeout().isZero()) {
+                previousDeletion(request.client(), path).join();
+                return mutex.tryAcquire();
+            }
+            return Optional.of(mutex.acquire(request.timeLeft(path, startNanos)));
+        };
+        try {
+            LockHandle handle = active.waitFor(path, () -> observations.acquire(path, acquisition, Optional::isPresent))
+                    .orElseThrow(() -> request.busy(path));
+            return hold(request.client(), path, handle, null);
+        } catch (BatonException e) {
+            throw request.failed(path, e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw request.failed(path, e);
+        }
+    }
+
+    /**
+     * Takes charge of a lock that has just been acquired.
+     *
+     * @param parent null for the current observation of this thread
+     */
+    Hold hold(BatonClient client, String path, LockHandle handle, @Nullable Observation parent) {
+        Observation observation = observations.startHold(path, handle, parent);
+        active.held(path, handle, observation);
+        return new Hold(client, path, handle, observation, () -> {
+            active.released(handle);
+            CompletableFuture<Void> deletion = handle.releaseAsync();
+            deletions.put(path, deletion);
+            deletion.thenRun(() -> deletions.remove(path, deletion));
+        });
+    }
+
+    /**
+     * Returns a future that completes when the znode from this application's previous release of the lock is deleted,
+     * or after a few seconds. A call with a zero timeout must wait for it, or it would mistake that znode for another
+     * holder.
+     */
+    @SuppressWarnings("NullAway") // a CompletableFuture<Void> completes with null
+    CompletableFuture<Void> previousDeletion(BatonClient client, String path) {
+        CompletableFuture<Void> deletion = deletions.get(path);
+        if (deletion == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletableFuture<Void> result = deletion.copy();
+        RecipeContext.Timer timer =
+                RecipeContext.of(client).scheduleOffLoop(DELETION_WAIT.toNanos(), () -> result.complete(null));
+        result.thenRun(timer::cancel);
+        return result;
+    }
+
+    @Override
+    public Stream<ActiveLock> recipes() {
+        return active.all();
     }
 }

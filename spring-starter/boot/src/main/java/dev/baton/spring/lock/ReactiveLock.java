@@ -1,10 +1,11 @@
 package dev.baton.spring.lock;
 
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.Queue;
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.intercept.ApplicationScheduler;
-import dev.baton.spring.intercept.GuardedCall;
 import dev.baton.spring.intercept.LeaseScope;
 import dev.baton.spring.intercept.ReactiveCalls;
 import dev.baton.spring.intercept.Transactions;
@@ -22,49 +23,63 @@ import reactor.util.context.Context;
 import reactor.util.context.ContextView;
 
 /**
- * Holds a lock from the time a publisher is subscribed to until it terminates. Spring turns a call of a Kotlin suspend
- * function into such a publisher. No thread blocks on the lock. If the lock is lost, the publisher is cancelled, and a
- * reactive transaction rolls back. Requires Reactor.
+ * Holds the locks of a call from the time a publisher is subscribed to until it terminates. Spring turns a call of a
+ * Kotlin suspend function into such a publisher. No thread blocks on a lock. If a lock is lost, the publisher is
+ * cancelled, and a reactive transaction rolls back. Requires Reactor.
  */
 final class ReactiveLock {
-    private final BatonClient client;
-    private final Mutex mutex;
+    private final LockedCalls locks;
     private final LockRequest request;
+    private final BatonClient client;
     private final LockObservations observations;
-    private final GuardedCall call;
     private final @Nullable LeaseScope caller = LeaseScope.current();
 
     /** Creates the lock for one call, on the caller's thread. */
-    ReactiveLock(
-            BatonClient client, Mutex mutex, LockRequest request, LockObservations observations, GuardedCall call) {
-        this.client = client;
-        this.mutex = mutex;
+    ReactiveLock(LockedCalls locks, LockRequest request, LockObservations observations) {
+        this.locks = locks;
         this.request = request;
+        this.client = request.client();
         this.observations = observations;
-        this.call = call;
     }
 
-    /** Returns a publisher that calls the method under the lock, adapted to the method's return type. */
+    /** Returns a publisher that calls the method under the locks, adapted to the method's return type. */
     Object call() {
         Flux<Object> locked = Flux.deferContextual(context -> {
             if (Transactions.areAvailable() && ReactiveTransaction.canCommitChanges(context)) {
-                request.requireOwnTransaction(call);
+                request.requireOwnTransaction(request.paths().get(0));
             }
-            // Let usingWhen manage the acquisition attempt rather than the lock itself. If the lock were acquired
-            // during a cancellation, usingWhen would drop it without releasing it.
+            // Let usingWhen manage the attempt rather than the locks themselves. If a lock were acquired during a
+            // cancellation, usingWhen would drop it without releasing it.
             return Flux.usingWhen(Mono.just(new Attempt(context)), Attempt::run, Attempt::end);
         });
-        return ReactiveCalls.resultOf(call.method(), locked);
+        return ReactiveCalls.resultOf(request.call().method(), locked);
     }
 
-    /** One subscription, which acquires the lock and calls the method. */
+    /**
+     * The acquisition of one lock.
+     *
+     * @param waiting the future to cancel in order to stop waiting
+     * @param hold the acquired lock; completes with null if the wait is cancelled
+     */
+    private record Acquisition(CompletableFuture<?> waiting, CompletableFuture<@Nullable Hold> hold) {
+        /** Releases the lock, now or as soon as it is acquired. The result never fails. */
+        CompletableFuture<?> release() {
+            waiting.cancel(false);
+            return hold.handle((held, error) -> {
+                if (held != null) {
+                    held.release();
+                }
+                return true;
+            });
+        }
+    }
+
+    /** One subscription, which acquires the locks and calls the method. */
     private final class Attempt {
+        private final long startNanos = System.nanoTime();
         private final @Nullable LeaseScope outer;
-        private final CompletableFuture<?> acquisition;
-
-        /** The acquired lock. Completes with null if the acquisition is cancelled. */
-        private final CompletableFuture<@Nullable Hold> hold;
-
+        private final @Nullable Observation parent;
+        private final Queue<Acquisition> acquisitions = new ConcurrentLinkedQueue<>();
         private final CompletableFuture<@Nullable Void> released = new CompletableFuture<>();
 
         /**
@@ -75,39 +90,66 @@ final class ReactiveLock {
 
         Attempt(ContextView context) {
             outer = context.getOrDefault(LeaseScope.class, null);
-            Hold joined = Hold.join(outer, client, request.path());
+            parent = context.getOrDefault(ReactiveCalls.OBSERVATION, observations.current());
+        }
+
+        Flux<Object> run() {
+            return Flux.fromIterable(request.paths())
+                    .concatMap(this::acquire)
+                    .collectList()
+                    .map(Holds::new)
+                    .flatMapMany(this::runWith);
+        }
+
+        private Mono<Hold> acquire(String path) {
+            // Count as a user, so that a concurrent cancellation cannot miss the new acquisition.
+            if (!users.retain()) {
+                return Mono.never();
+            }
+            try {
+                Acquisition acquisition = joinOrStart(path);
+                acquisitions.add(acquisition);
+                return Mono.fromFuture(acquisition.hold(), true);
+            } finally {
+                users.release();
+            }
+        }
+
+        private Acquisition joinOrStart(String path) {
+            Hold joined = Hold.join(outer, client, path);
             if (joined == null) {
-                joined = Hold.join(caller, client, request.path());
+                joined = Hold.join(caller, client, path);
             }
             if (joined != null) {
-                hold = CompletableFuture.completedFuture(joined);
-                acquisition = hold;
-                return;
+                CompletableFuture<@Nullable Hold> hold = CompletableFuture.completedFuture(joined);
+                return new Acquisition(hold, hold);
             }
-            Observation parent = context.getOrDefault(ReactiveCalls.OBSERVATION, observations.current());
-            Observation wait = observations.startWait(request.path(), parent);
+            Mutex mutex = request.mutex(path);
+            Observation wait = observations.startWait(path, parent);
+            CompletableFuture<?> waiting;
             CompletableFuture<Optional<LockHandle>> outcome;
             if (request.timeout().isZero()) {
-                outcome = Hold.previousDeletion(client, request.path()).thenCompose(gone -> mutex.tryAcquireAsync());
+                outcome = locks.previousDeletion(client, path).thenCompose(gone -> mutex.tryAcquireAsync());
                 // Keep only a copy of the future for cancellation. Cancelling the composed future itself could leave
                 // the lock acquired with nobody to release it, and tryAcquireAsync completes soon anyway.
-                acquisition = outcome.copy();
+                waiting = outcome.copy();
             } else {
-                CompletableFuture<LockHandle> waiting = mutex.acquireAsync(request.timeout());
-                outcome = waiting.thenApply(Optional::of);
-                acquisition = waiting;
+                CompletableFuture<LockHandle> handle = mutex.acquireAsync(request.timeLeft(path, startNanos));
+                outcome = handle.thenApply(Optional::of);
+                waiting = handle;
             }
-            hold = outcome.handle(
-                    (handle, error) -> error == null ? acquired(handle, wait, parent) : notAcquired(error, wait));
+            return new Acquisition(
+                    waiting,
+                    outcome.handle((handle, error) ->
+                            error == null ? acquired(path, handle, wait) : notAcquired(path, error, wait)));
         }
 
-        private Hold acquired(Optional<LockHandle> outcome, Observation wait, @Nullable Observation parent) {
+        private Hold acquired(String path, Optional<LockHandle> outcome, Observation wait) {
             LockObservations.endWait(wait, outcome.isPresent());
-            LockHandle handle = outcome.orElseThrow(request::busy);
-            return new Hold(client, request.path(), handle, observations.startHold(request.path(), handle, parent));
+            return locks.hold(client, path, outcome.orElseThrow(() -> request.busy(path)), parent);
         }
 
-        private @Nullable Hold notAcquired(Throwable error, Observation wait) {
+        private @Nullable Hold notAcquired(String path, Throwable error, Observation wait) {
             Throwable cause =
                     error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
             if (cause instanceof CancellationException) {
@@ -115,18 +157,14 @@ final class ReactiveLock {
                 return null;
             }
             LockObservations.endWait(wait.error(cause), false);
-            throw request.failed(client, cause);
+            throw request.failed(path, cause);
         }
 
-        Flux<Object> run() {
-            return Mono.fromFuture(hold, true).flatMapMany(this::runWith);
-        }
-
-        private Flux<Object> runWith(Hold held) {
-            LockHandle handle = held.handle();
-            LeaseScope scope = new LeaseScope(handle, held, outer);
-            return ReactiveCalls.untilLost(call, scope, users, handle.lost(), ApplicationScheduler.of(client))
-                    .contextWrite(Context.of(ReactiveCalls.OBSERVATION, held.observation()));
+        private Flux<Object> runWith(Holds holds) {
+            holds.requireNotLost(); // a lock can be lost during the wait for the next one
+            return ReactiveCalls.untilLost(
+                            request.call(), holds.scopeInside(outer), users, holds.lost(), ApplicationScheduler.of(client))
+                    .contextWrite(Context.of(ReactiveCalls.OBSERVATION, holds.last().observation()));
         }
 
         /**
@@ -138,13 +176,9 @@ final class ReactiveLock {
         }
 
         private void release() {
-            acquisition.cancel(false);
-            var unused = hold.whenComplete((held, error) -> {
-                if (held != null) {
-                    held.release();
-                }
-                released.complete(null);
-            });
+            var unused = CompletableFuture.allOf(
+                            acquisitions.stream().map(Acquisition::release).toArray(CompletableFuture[]::new))
+                    .thenRun(() -> released.complete(null));
         }
     }
 

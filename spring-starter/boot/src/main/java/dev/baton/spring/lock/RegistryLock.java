@@ -20,8 +20,10 @@ final class RegistryLock implements FencedRegistryLock {
     private final Mutex mutex;
     private final JavaLock lock;
     private final LockObservations observations;
+    private final ActiveLocks active;
 
-    RegistryLock(Mutex mutex, LockObservations observations) {
+    RegistryLock(Mutex mutex, LockObservations observations, ActiveLocks active) {
+        this.active = active;
         this.mutex = mutex;
         this.observations = observations;
         this.lock = mutex.asJavaLock();
@@ -31,24 +33,19 @@ final class RegistryLock implements FencedRegistryLock {
         boolean run() throws E;
     }
 
-    /** Acquires the lock with the transaction check suspended, and records it as an active lock. */
-    @SuppressWarnings("try") // the resources are never referenced, only closed
+    /** Acquires the lock and records it as an active lock. */
     private <E extends Exception> boolean acquire(Acquisition<E> acquisition) throws E {
         // Observe the wait only inside another observation. This excludes Spring Integration's leader initiators, which
         // reacquire their lock constantly.
         LockObservations inner = observations.current() == null ? LockObservations.NONE : observations;
-        try (var suspension = TransactionCheck.suspend();
-                var wait = ActiveLock.await(mutex.path())) {
-            boolean taken = inner.acquire(mutex.path(), acquisition::run, result -> result);
-            if (taken) {
-                LockHandle handle = lock.handle();
-                if (!ActiveLock.isHeld(handle)) {
-                    ActiveLock.held(mutex.path(), handle, inner.startHold(mutex.path(), handle, null));
-                    handle.lost().thenRun(() -> ActiveLock.released(handle));
-                }
-            }
-            return taken;
+        String path = mutex.path();
+        boolean taken = active.waitFor(path, () -> inner.acquire(path, acquisition::run, result -> result));
+        if (taken && !active.isHeld(lock.handle())) {
+            LockHandle handle = lock.handle();
+            active.held(path, handle, inner.startHold(path, handle, null));
+            handle.lost().thenRun(() -> active.released(handle));
         }
+        return taken;
     }
 
     /** Releases one hold on the lock. The final release also removes it from the active locks. */
@@ -58,7 +55,7 @@ final class RegistryLock implements FencedRegistryLock {
             lock.unlock();
         } finally {
             if (handle.state() == LockState.RELEASED) {
-                ActiveLock.released(handle);
+                active.released(handle);
             }
         }
     }

@@ -1,0 +1,88 @@
+package dev.baton.spring.lock;
+
+import dev.baton.spring.annotation.ClusterLock;
+import java.math.BigInteger;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.MonthDay;
+import java.time.Period;
+import java.time.Year;
+import java.time.YearMonth;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.convert.TypeDescriptor;
+import org.springframework.expression.spel.support.StandardTypeConverter;
+import org.springframework.util.ObjectUtils;
+
+/**
+ * Converts {@link ClusterLock} keys to text, which becomes part of the lock path. Only types whose text is the same for
+ * the same data in every call and on every instance are allowed. Otherwise each caller would get its own lock.
+ */
+final class LockKeys {
+    private static final Set<Class<?>> VALUE_TYPES = Set.of(
+            Character.class, Byte.class, Short.class, Integer.class, Long.class, BigInteger.class, UUID.class,
+            Instant.class, LocalDate.class, LocalTime.class, LocalDateTime.class, Year.class, YearMonth.class,
+            MonthDay.class, Duration.class, Period.class);
+
+    private LockKeys() {}
+
+    /**
+     * Returns the text of a key.
+     *
+     * @throws IllegalArgumentException if the key is null or its type is not allowed
+     */
+    static String textOf(@Nullable Object key) {
+        if (key == null) {
+            throw new IllegalArgumentException("it is or contains null");
+        }
+        if (key instanceof Enum<?> constant) {
+            return constant.name(); // toString() may be overridden, for example to translate the name
+        }
+        if (key instanceof List<?> parts) {
+            return parts.stream().map(LockKeys::textOf).toList().toString();
+        }
+        if (key instanceof CharSequence || VALUE_TYPES.contains(key.getClass())) {
+            return key.toString();
+        }
+        throw new IllegalArgumentException(key.getClass().getTypeName()
+                + " is not allowed in a key. Use text, a whole number, a UUID, an enum, a java.time value without a"
+                + " zone, or a list of these. To use the value inside an object, write for example #id.value.");
+    }
+
+    /** Returns the texts for one expression of {@code keys}: one for each element of a collection or an array. */
+    static List<String> textsOf(@Nullable Object keys) {
+        if (keys instanceof Collection<?> elements) {
+            return elements.stream().map(LockKeys::textOf).toList();
+        }
+        // A byte[] is a binary id rather than a list of ids.
+        return ObjectUtils.isArray(keys) && !(keys instanceof byte[])
+                ? textsOf(Arrays.asList(ObjectUtils.toObjectArray(keys)))
+                : List.of(textOf(keys));
+    }
+
+    /** Applies the same rules to the operands of {@code +}, which SpEL converts to text with its type converter. */
+    static final class OperandConverter extends StandardTypeConverter {
+        @Override
+        public boolean canConvert(@Nullable TypeDescriptor source, TypeDescriptor target) {
+            return isOperand(target) || super.canConvert(source, target);
+        }
+
+        @Override
+        public @Nullable Object convertValue(
+                @Nullable Object value, @Nullable TypeDescriptor source, TypeDescriptor target) {
+            return isOperand(target) ? textOf(value) : super.convertValue(value, source, target);
+        }
+
+        /** Returns false for the argument of a method, whose descriptor has the parameter as its source. */
+        private static boolean isOperand(TypeDescriptor target) {
+            return target.getSource() == String.class;
+        }
+    }
+}
