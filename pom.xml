@@ -759,6 +759,9 @@
                   <include>dev.baton.spring.autoconfigure</include>
                   <include>dev.baton.spring.discovery</include>
                   <include>dev.baton.spring.embedded</include>
+                  <include>dev.baton.spring.fence</include>
+                  <include>dev.baton.spring.job</include>
+                  <include>dev.baton.spring.leader</include>
                   <include>dev.baton.spring.lock</include>
                   <include>dev.baton.spring.queue</include>
                   <include>dev.baton.spring.recipes</include>
@@ -979,6 +982,8 @@
                   </sourceFileIncludes>
                   <sourceFileExcludes>
                     <exclude>**/internal/**</exclude>
+                    <exclude>dev/baton/spring/intercept/**</exclude>
+                    <exclude>dev/baton/spring/jdbc/**</exclude>
                   </sourceFileExcludes>
                   <!-- Javadoc finds the other classes of the module in its jar. -->
                   <additionalDependencies>

@@ -40,10 +40,11 @@ import org.springframework.aot.hint.annotation.Reflective;
  * placeholders and expressions.
  *
  * <p>The method has no parameters, or a {@link dev.baton.recipes.scheduler.JobContext}, which provides the due time and
- * the attempt. It returns {@code void}, a {@code CompletableFuture}, a {@code CompletionStage} or a publisher such as a
- * {@code Mono}, or is a Kotlin {@code suspend} function; the run lasts until that completes. It needs neither
- * {@code @Scheduled} nor {@code @EnableScheduling}. Startup fails if it also has {@code @Scheduled}, {@code @Async},
- * {@code @Cacheable} or {@link LeaderOnly}. The proxy restrictions of {@link ClusterLock} apply.
+ * the attempt. If it returns a {@code CompletableFuture}, a {@code CompletionStage} or a publisher such as a
+ * {@code Mono}, or is a Kotlin {@code suspend} function, the run lasts until that completes. A run ignores any other
+ * value. The method needs neither {@code @Scheduled} nor {@code @EnableScheduling}. Startup fails if it also has
+ * {@code @Scheduled}, {@code @Async}, {@code @Cacheable} or {@link LeaderOnly}. The proxy restrictions of
+ * {@link ClusterLock} apply.
  *
  * <p><b>A direct call</b> through the bean works like {@link ClusterLock} with the job's lock. It runs on the calling
  * instance, even if the job is paused, and the caller gets its result or exception. If a run is still in progress after

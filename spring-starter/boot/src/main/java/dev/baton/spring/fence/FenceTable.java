@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
 import java.util.WeakHashMap;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 
 /** The fence table of one data source. Thread-safe. */
@@ -32,8 +33,14 @@ final class FenceTable {
      * Creates an instance without connecting to the database.
      *
      * @param all a live view of the tables of all data sources, including this one
+     * @param location see {@link RequiredTable}
      */
-    FenceTable(DataSource source, JdbcFence fence, SchemaInitialization initialization, Collection<FenceTable> all) {
+    FenceTable(
+            DataSource source,
+            JdbcFence fence,
+            SchemaInitialization initialization,
+            Collection<FenceTable> all,
+            Supplier<String> location) {
         this.all = all;
         this.source = source;
         this.fence = fence;
@@ -42,6 +49,7 @@ final class FenceTable {
                 source,
                 fence.table(),
                 "SELECT token FROM " + fence.table() + " WHERE 1 = 0",
+                location,
                 initialization,
                 () -> fence.createTable(source));
     }

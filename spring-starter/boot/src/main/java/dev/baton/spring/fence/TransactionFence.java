@@ -141,7 +141,7 @@ final class TransactionFence implements TransactionExecutionListener {
                 step.run(lease);
             } catch (SQLException e) {
                 throw new CannotCreateTransactionException(
-                        "cannot raise the fence of " + lease + " in the table " + table.fence.table() + ": "
+                        "cannot raise the fence of " + lease + " in the table " + table.schema + ": "
                                 + e.getMessage() + ". If a statement timed out, look for another open transaction"
                                 + " under this lock: a paused holder's, another thread's, or an outer one on another"
                                 + " connection pool",

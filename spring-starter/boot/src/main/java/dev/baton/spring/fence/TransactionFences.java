@@ -6,9 +6,10 @@ import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.intercept.Fence;
 import dev.baton.spring.jdbc.ManagedDataSource;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -37,7 +38,10 @@ final class TransactionFences implements Fence, BeanPostProcessor, SmartInitiali
     private final ListableBeanFactory beans;
     private final BatonFenceProperties properties;
     private final JdbcFence fence;
-    private final Set<String> fenced = ConcurrentHashMap.newKeySet();
+
+    /** The data sources of the fenced transaction managers, by the bean name of the manager. */
+    private final Map<String, DataSource> fenced = new ConcurrentHashMap<>();
+
     private final Map<DataSource, FenceTable> tables = new ConcurrentHashMap<>();
     private final OpenTransactions transactions = new OpenTransactions();
     private volatile @Nullable ScheduledExecutorService cleaner;
@@ -77,11 +81,29 @@ final class TransactionFences implements Fence, BeanPostProcessor, SmartInitiali
         if (managed != null && isSelected(name)) {
             FenceTable table = tables.computeIfAbsent(
                     managed.source(),
-                    key -> new FenceTable(key, fence, properties.initializeSchema(), tables.values()));
+                    key -> new FenceTable(
+                            key, fence, properties.initializeSchema(), tables.values(), () -> locationOf(key)));
             managed.addListenerOnce(new TransactionFence(managed.manager(), table, transactions));
-            fenced.add(name);
+            fenced.put(name, managed.source());
         }
         return bean;
+    }
+
+    /** Names a data source if there are several, and says how to leave it out. Often only one of them needs a fence. */
+    private String locationOf(DataSource source) {
+        List<String> others = new ArrayList<>();
+        List<String> managers = new ArrayList<>();
+        new TreeMap<>(fenced).forEach((name, used) -> (used.equals(source) ? managers : others).add(name));
+        if (others.isEmpty()) {
+            return "";
+        }
+        String name = beans.getBeansOfType(DataSource.class, false, false).entrySet().stream()
+                .filter(bean -> bean.getValue().equals(source))
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElse("of " + managers.get(0));
+        return " in the data source " + name + " (to leave it unfenced, set " + MANAGERS + "="
+                + String.join(",", others) + ")";
     }
 
     /** Runs after Flyway, Liquibase and SQL scripts, which may create the table or expect an empty schema. */
@@ -90,7 +112,7 @@ final class TransactionFences implements Fence, BeanPostProcessor, SmartInitiali
         // This also creates the managers that are initialized lazily.
         Map<String, TransactionManager> managers = beans.getBeansOfType(TransactionManager.class);
         for (String name : properties.transactionManagers()) {
-            if (!fenced.contains(name)) {
+            if (!fenced.containsKey(name)) {
                 throw new BatonConfigurationException(
                         MANAGERS,
                         String.join(",", properties.transactionManagers()),
@@ -99,7 +121,7 @@ final class TransactionFences implements Fence, BeanPostProcessor, SmartInitiali
             }
         }
         managers.forEach((name, manager) -> {
-            if (isSelected(name) && !fenced.contains(name)) {
+            if (isSelected(name) && !fenced.containsKey(name)) {
                 reportUnfenced(name, manager);
             }
         });
@@ -151,17 +173,17 @@ final class TransactionFences implements Fence, BeanPostProcessor, SmartInitiali
         threads.setDaemon(true);
         ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor(threads);
         cleaner = executor;
-        Runnable cleanup = () -> tables.keySet().forEach(this::removeUnused);
+        Runnable cleanup = () -> tables.values().forEach(this::removeUnused);
         executor.execute(cleanup); // clean up now, since a batch application may exit before the first period
         executor.scheduleWithFixedDelay(cleanup, 1, 1, TimeUnit.MINUTES);
     }
 
-    private void removeUnused(DataSource source) {
+    private void removeUnused(FenceTable table) {
         try {
-            fence.removeUnused(source, properties.retention());
+            fence.removeUnused(table.source, properties.retention());
         } catch (SQLException | RuntimeException e) {
             if (isRunning()) { // a failure after shutdown only means that the pool is closed
-                LOG.warn("cannot remove unused rows from the fence table {}; will retry", fence.table(), e);
+                LOG.warn("cannot remove unused rows from the fence table {}; will retry", table.schema, e);
             }
         }
     }

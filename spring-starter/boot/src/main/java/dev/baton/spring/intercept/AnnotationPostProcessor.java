@@ -26,6 +26,7 @@ import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.DecoratingProxy;
 import org.springframework.core.env.Environment;
@@ -67,8 +68,9 @@ public final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvis
         setBeforeExistingAdvisors(true);
         setOrder(LOWEST_PRECEDENCE - distance);
         // The same setting as for the rest of Spring Boot.
-        setProxyTargetClass(
-                beans.getBean(Environment.class).getProperty("spring.aop.proxy-target-class", Boolean.class, true));
+        Environment environment =
+                beans.getBean(ConfigurableApplicationContext.ENVIRONMENT_BEAN_NAME, Environment.class);
+        setProxyTargetClass(environment.getProperty("spring.aop.proxy-target-class", Boolean.class, true));
     }
 
     private static Pointcut pointcutOf(Class<? extends Annotation> annotation) {

@@ -5,6 +5,7 @@ import dev.baton.spring.autoconfigure.SchemaInitialization;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,6 +20,7 @@ public final class RequiredTable {
     private final DataSource source;
     private final String name;
     private final String probe;
+    private final Supplier<String> location;
     private final SchemaInitialization initialization;
     private final Creation creation;
     private volatile boolean initialized;
@@ -35,18 +37,21 @@ public final class RequiredTable {
      *
      * @param kind {@code fence} or {@code outbox}, as in the names of the properties and the scripts
      * @param probe a statement that changes nothing, and fails if the table cannot be used
+     * @param location describes the data source for messages, beginning with a space; empty if there is only one
      */
     public RequiredTable(
             String kind,
             DataSource source,
             String name,
             String probe,
+            Supplier<String> location,
             SchemaInitialization initialization,
             Creation creation) {
         this.kind = kind;
         this.source = source;
         this.name = name;
         this.probe = probe;
+        this.location = location;
         this.initialization = initialization;
         this.creation = creation;
     }
@@ -61,7 +66,7 @@ public final class RequiredTable {
         } catch (BatonConfigurationException missing) {
             throw missing;
         } catch (SQLException | RuntimeException e) {
-            LOG.warn("cannot check the {} table {}; will retry when it is first used", kind, name, e);
+            LOG.warn("cannot check the {} table {}; will retry when it is first used", kind, this, e);
         }
     }
 
@@ -89,7 +94,7 @@ public final class RequiredTable {
             throw new BatonConfigurationException(
                     "baton." + kind + ".enabled",
                     "true",
-                    "cannot use the table " + name + ": " + e.getMessage(),
+                    "cannot use the table " + this + ": " + e.getMessage(),
                     "Set baton." + kind + ".initialize-schema=always, or add the script for your database to your"
                             + " migrations: dev/baton/bindings/jdbc/" + kind + "-*.sql in baton-client-bindings.",
                     e);
@@ -114,5 +119,10 @@ public final class RequiredTable {
                 Statement statement = connection.createStatement()) {
             statement.execute(probe);
         }
+    }
+
+    @Override
+    public String toString() {
+        return name + location.get();
     }
 }

@@ -69,7 +69,7 @@ final class TransactionalOutbox
         // Probe with a DELETE: a relay without that permission would put the same items again and again.
         String probe = "DELETE FROM " + table() + " WHERE 1 = 0";
         RequiredTable schema = new RequiredTable(
-                "outbox", source, table(), probe, properties.initializeSchema(), inTable::createTable);
+                "outbox", source, table(), probe, () -> "", properties.initializeSchema(), inTable::createTable);
         // If the application starts without its database, the relay creates or checks the table. A put cannot, because
         // it would need a second connection.
         DataSource initialized = new DelegatingDataSource(source) {

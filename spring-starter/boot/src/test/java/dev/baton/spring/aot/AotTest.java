@@ -91,7 +91,7 @@ class AotTest {
 
     @Test
     void theKeyOfALockCanReadItsRoot() throws ClassNotFoundException {
-        Class<?> root = Class.forName("dev.baton.spring.lock.LockRequest$Root");
+        Class<?> root = Class.forName("dev.baton.spring.lock.ClusterLockInterceptor$Root");
         assertThat(hints).matches(reflection().onMethodInvocation(root, "getMethodName"));
     }
 

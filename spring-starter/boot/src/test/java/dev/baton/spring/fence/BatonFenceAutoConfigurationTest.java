@@ -88,6 +88,18 @@ class BatonFenceAutoConfigurationTest {
     }
 
     @Test
+    void namesASecondDataSourceThatHasNoTableAndHowToLeaveItOut(@TempDir Path dir) {
+        DataSource reports = new DriverManagerDataSource("jdbc:h2:file:" + dir.resolve("reports"));
+        ApplicationContextRunner both = with(inMemory)
+                .withBean("reports", DataSource.class, () -> reports)
+                .withBean(
+                        "reportTransactions", JdbcTransactionManager.class, () -> new JdbcTransactionManager(reports));
+        String remedy = "baton.fence.transaction-managers=jdbc";
+        failsWith(both, "baton_fence in the data source reports (to leave it unfenced, set " + remedy + ")");
+        both.withPropertyValues(remedy).run(context -> assertThat(context).hasNotFailed());
+    }
+
+    @Test
     void startsWhileTheDatabaseIsUnavailable() {
         with(new DriverManagerDataSource("jdbc:h2:mem:absent;IFEXISTS=TRUE"))
                 .run(context -> assertThat(context).hasNotFailed());

@@ -195,6 +195,22 @@ class JobRunsTest {
         });
     }
 
+    static class CleanUp {
+        @ClusterScheduled(name = "count", fixedDelayString = TEN_YEARS)
+        public int deleteOldOrders() {
+            return 7;
+        }
+    }
+
+    @Test
+    void aRunIgnoresAValueThatADirectCallReturns() {
+        runner.withBean(CleanUp.class).run(context -> {
+            job(context, "count").runNow();
+            assertThat(ended("count", 1).get(0).outcome()).isEqualTo(JobOutcome.DONE);
+            assertThat(context.getBean(CleanUp.class).deleteOldOrders()).isEqualTo(7);
+        });
+    }
+
     @Test
     void aDirectCallWaitsForARunAndCanBeNested() {
         runner.withBean(Jobs.class)

@@ -611,11 +611,6 @@ class QueueListenerTest {
         void receive(List<T> payload) {}
     }
 
-    interface Listening {
-        @QueueListener("a")
-        void receive(String text);
-    }
-
     static class IgnoredResult {
         @QueueListener("a")
         boolean receive(String text) {

@@ -7,11 +7,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.LayoutMismatchException;
-import dev.baton.spring.leader.BatonLeaderAutoConfiguration;
-import dev.baton.spring.lock.BatonLockAutoConfiguration;
 import dev.baton.spring.annotation.ClusterLock;
 import dev.baton.spring.annotation.LeaderOnly;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
+import dev.baton.spring.leader.BatonLeaderAutoConfiguration;
+import dev.baton.spring.lock.BatonLockAutoConfiguration;
 import dev.baton.spring.lock.BatonLockRegistry;
 import dev.baton.spring.lock.BatonLockRegistryAutoConfiguration;
 import dev.baton.spring.shedlock.BatonLockProviderAutoConfiguration;
@@ -66,7 +66,8 @@ class LockMigrationTest {
 
     @ImportAutoConfiguration({
         BatonAutoConfiguration.class,
-        BatonLeaderAutoConfiguration.class, BatonLockAutoConfiguration.class,
+        BatonLeaderAutoConfiguration.class,
+        BatonLockAutoConfiguration.class,
         BatonLockRegistryAutoConfiguration.class,
         BatonLockProviderAutoConfiguration.class
     })
@@ -104,8 +105,7 @@ class LockMigrationTest {
     void theRegistriesExcludeEachOtherForEveryKey(String root) throws Exception {
         var before = new ZookeeperLockRegistry(curator, root);
         open.push(before::destroy);
-        var application =
-                start(Map.of("baton.lock.root", root, "baton.lock.key-mapping", "verbatim"));
+        var application = start(Map.of("baton.lock.root", root, "baton.lock.key-mapping", "verbatim"));
         BatonLockRegistry after = application.getBean(BatonLockRegistry.class);
         Billing billing = application.getBean(Billing.class);
 

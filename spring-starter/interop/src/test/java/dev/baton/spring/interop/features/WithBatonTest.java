@@ -1,13 +1,13 @@
 package dev.baton.spring.interop.features;
-import dev.baton.spring.job.BatonJobAutoConfiguration;
-import dev.baton.spring.leader.BatonLeaderAutoConfiguration;
-import dev.baton.spring.lock.BatonLockAutoConfiguration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
+import dev.baton.spring.job.BatonJobAutoConfiguration;
+import dev.baton.spring.leader.BatonLeaderAutoConfiguration;
+import dev.baton.spring.lock.BatonLockAutoConfiguration;
 import dev.baton.testing.BatonTest;
 import dev.baton.testing.ConnectString;
 import java.time.Duration;
@@ -81,7 +81,12 @@ class WithBatonTest {
     }
 
     @Configuration(proxyBeanMethods = false)
-    @ImportAutoConfiguration({BatonAutoConfiguration.class, BatonJobAutoConfiguration.class, BatonLeaderAutoConfiguration.class, BatonLockAutoConfiguration.class})
+    @ImportAutoConfiguration({
+        BatonAutoConfiguration.class,
+        BatonJobAutoConfiguration.class,
+        BatonLeaderAutoConfiguration.class,
+        BatonLockAutoConfiguration.class
+    })
     static class Application {}
 
     @Test
