@@ -1,6 +1,5 @@
 package dev.baton.client;
 
-import java.util.concurrent.atomic.AtomicReference;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.event.ConnectionState;
@@ -45,6 +44,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -100,7 +100,11 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
     }
 
     private BatonClient(
-            ClientOptions options, SessionDriver driver, @Nullable BatonClient owner, RequestSender requests, AtomicReference<Consumer<String>> lockCheck) {
+            ClientOptions options,
+            SessionDriver driver,
+            @Nullable BatonClient owner,
+            RequestSender requests,
+            AtomicReference<Consumer<String>> lockCheck) {
         super(driver);
         this.options = options;
         this.owner = owner == null ? this : owner;

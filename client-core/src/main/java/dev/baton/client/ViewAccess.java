@@ -1,14 +1,14 @@
 package dev.baton.client;
 
-import java.util.function.Consumer;
-import java.util.concurrent.atomic.AtomicReference;
 import dev.baton.client.internal.access.ClientAccess;
 import dev.baton.client.internal.access.CloseSequence;
 import dev.baton.client.transport.SessionDriver;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /** Opens the package-private parts of a client view to {@code RecipeContext}. */
 record ViewAccess(BatonClient view) implements ClientAccess<BatonClient, ClientOptions> {

@@ -139,6 +139,7 @@ class SpringPageTest {
             strings = {
                 "lock/DocumentedAnnotations",
                 "lock/DocumentedBusyLock",
+                "lock/DocumentedTransfers",
                 "queue/DocumentedQueue",
                 "job/DocumentedJobs",
                 "leader/LeaderEventsTest",

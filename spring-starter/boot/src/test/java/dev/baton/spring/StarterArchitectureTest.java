@@ -79,7 +79,6 @@ class StarterArchitectureTest {
             "dev.baton.recipes.config",
             "dev.baton.recipes.discovery",
             "dev.baton.recipes.group",
-            "dev.baton.recipes.internal.hook", // exported only to the starter
             "dev.baton.recipes.leader",
             "dev.baton.recipes.lock",
             "dev.baton.recipes.queue",

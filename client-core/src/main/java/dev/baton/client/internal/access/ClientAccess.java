@@ -1,12 +1,12 @@
 package dev.baton.client.internal.access;
 
-import java.util.function.Consumer;
-import java.util.concurrent.atomic.AtomicReference;
 import dev.baton.client.transport.SessionDriver;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * What one view of a client offers to {@code RecipeContext} beyond its public methods. The client's package depends on

@@ -38,6 +38,9 @@ open class Payments {
     @ClusterLock(name = "payments", key = "#account", timeout = "60s")
     open suspend fun <T> pay(account: String, work: suspend () -> T): T = work()
 
+    @ClusterLock(name = "payments", keys = ["#from", "#to"], timeout = "60s")
+    open suspend fun <T> transfer(from: String, to: String, work: suspend () -> T): T = work()
+
     @ClusterLock(name = "payments", key = "#account", timeout = "0s")
     open suspend fun tryPay(account: String) = delay(1)
 
@@ -114,11 +117,11 @@ class SuspendLockTest(private val client: BatonClient) {
     }
 
     @Test
-    fun `a cancelled coroutine keeps the lock during its clean-up`() = runBlocking {
+    fun `a cancelled coroutine keeps all its locks during its clean-up`() = runBlocking {
         val inside = CompletableDeferred<FencedLease>()
         val cleanedUp = CompletableDeferred<Unit>()
         val payment = launch {
-            payments.pay("cancelled") {
+            payments.transfer("cancelled", "other") {
                 try {
                     inside.complete(CurrentLease.get())
                     awaitCancellation()
@@ -130,7 +133,7 @@ class SuspendLockTest(private val client: BatonClient) {
         val lease = inside.await()
 
         payment.cancelAndJoin()
-        val held = lease.isHeld
+        val held = lease.isHeld && isLocked("cancelled") && isLocked("other")
         cleanedUp.complete(Unit)
 
         assertTrue(held)

@@ -1,6 +1,5 @@
 package dev.baton.spring.actuator;
 
-import java.util.stream.Stream;
 import dev.baton.client.BatonClient;
 import dev.baton.client.ConnectionDiagnostics;
 import dev.baton.recipes.FencedLease;
@@ -23,6 +22,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
 import org.springframework.beans.factory.ObjectProvider;

@@ -13,4 +13,5 @@ import org.jspecify.annotations.Nullable;
  * @param since when the thread acquired the lock or started waiting for it
  * @param handle the handle, or null while the thread waits
  */
-public record ActiveLock(String path, String thread, Instant since, @Nullable LockHandle handle) {}
+public record ActiveLock(
+        String path, String thread, Instant since, @Nullable LockHandle handle) {}

@@ -1,13 +1,13 @@
 package dev.baton.spring.lock;
 
-import java.util.stream.Stream;
-import dev.baton.spring.recipes.RecipeSource;
-import dev.baton.client.internal.recipe.RecipeContext;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.baton.client.BatonClient;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.lock.LockOptions;
 import dev.baton.recipes.lock.Mutex;
+import dev.baton.spring.recipes.RecipeSource;
+import java.util.stream.Stream;
 import org.springframework.integration.support.locks.ExpirableLockRegistry;
 
 /**
@@ -82,7 +82,8 @@ public final class BatonLockRegistry implements ExpirableLockRegistry<FencedRegi
      */
     @Override
     public FencedRegistryLock obtain(Object lockKey) {
-        return locks.get(pathOfKey(lockKey), path -> new RegistryLock(Mutex.on(client, path, options), observations, active));
+        return locks.get(
+                pathOfKey(lockKey), path -> new RegistryLock(Mutex.on(client, path, options), observations, active));
     }
 
     /** Returns the path of the znode whose children are the participants of a key's lock. */

@@ -1,22 +1,18 @@
 package dev.baton.spring.lock;
 
-import org.springframework.util.ObjectUtils;
-import org.springframework.expression.spel.ast.VariableReference;
-import org.springframework.expression.spel.SpelNode;
-import org.springframework.expression.EvaluationException;
-import java.util.stream.IntStream;
-import java.util.Arrays;
-import java.util.ArrayList;
 import dev.baton.spring.annotation.ClusterLock;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.intercept.Annotated;
 import dev.baton.spring.intercept.GuardedCall;
 import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +24,12 @@ import org.springframework.context.expression.BeanFactoryResolver;
 import org.springframework.context.expression.CachedExpressionEvaluator;
 import org.springframework.context.expression.MethodBasedEvaluationContext;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.expression.EvaluationException;
 import org.springframework.expression.Expression;
 import org.springframework.expression.ParseException;
+import org.springframework.expression.spel.SpelNode;
+import org.springframework.expression.spel.ast.VariableReference;
+import org.springframework.util.ObjectUtils;
 
 /** Derives the locks of a call from its {@link ClusterLock} and its arguments. Thread-safe. */
 final class ClusterLockInterceptor extends CachedExpressionEvaluator implements MethodInterceptor {
@@ -130,17 +130,24 @@ final class ClusterLockInterceptor extends CachedExpressionEvaluator implements 
         String name = name(lock, call.method());
         List<String> keys = expressionsOf(lock).isEmpty()
                 ? List.of(name)
-                : keysOf(lock, call, target).stream().map(key -> name + ":" + key).toList();
-        List<String> paths = keys.stream().map(key -> properties.keyMapping().pathOf(properties.root(), key)).toList();
+                : keysOf(lock, call, target).stream()
+                        .map(key -> name + ":" + key)
+                        .toList();
+        List<String> paths = keys.stream()
+                .map(key -> properties.keyMapping().pathOf(properties.root(), key))
+                .toList();
         return locks.invoke(call, paths, timeout(lock), properties.layout());
     }
 
     private List<String> keysOf(ClusterLock lock, GuardedCall call, Object target) {
         Method method = call.method();
         MethodBasedEvaluationContext context = new MethodBasedEvaluationContext(
-                new Root(method, call.type(), target, call.arguments()), method, call.arguments(), getParameterNameDiscoverer());
+                new Root(method, call.type(), target, call.arguments()),
+                method,
+                call.arguments(),
+                getParameterNameDiscoverer());
         context.setBeanResolver(new BeanFactoryResolver((BeanFactory) beans));
-        context.setTypeConverter(new LockKeys.OperandConverter());
+        OperandCheck.addTo(context);
         List<String> keys = new ArrayList<>();
         for (String expression : expressionsOf(lock)) {
             try {
@@ -149,11 +156,17 @@ final class ClusterLockInterceptor extends CachedExpressionEvaluator implements 
                 keys.addAll(lock.key().isEmpty() ? LockKeys.textsOf(value) : List.of(LockKeys.textOf(value)));
             } catch (IllegalArgumentException | EvaluationException e) {
                 throw new IllegalArgumentException(
-                        "the key " + expression + " of @ClusterLock on " + call.describe() + " is invalid: " + e.getMessage(),
+                        "the key " + expression + " of @ClusterLock on " + call.describe() + " is invalid: "
+                                + e.getMessage(),
                         e);
             }
         }
         return keys;
+    }
+
+    @Override
+    protected Expression parseExpression(String expression) {
+        return super.parseExpression(OperandCheck.insertInto(getParser().parseRaw(expression)));
     }
 
     /** The value of {@code #root} in expressions, with the same property names as in Spring's cache annotations. */

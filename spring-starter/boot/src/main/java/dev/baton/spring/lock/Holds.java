@@ -29,7 +29,8 @@ record Holds(List<Hold> all) {
 
     /** Returns a future that completes when any of the locks is lost. */
     CompletableFuture<?> lost() {
-        return CompletableFuture.anyOf(all.stream().map(hold -> hold.handle().lost()).toArray(CompletableFuture[]::new));
+        return CompletableFuture.anyOf(
+                all.stream().map(hold -> hold.handle().lost()).toArray(CompletableFuture[]::new));
     }
 
     void requireNotLost() {

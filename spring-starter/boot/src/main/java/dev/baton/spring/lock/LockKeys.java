@@ -17,8 +17,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.convert.TypeDescriptor;
-import org.springframework.expression.spel.support.StandardTypeConverter;
 import org.springframework.util.ObjectUtils;
 
 /**
@@ -27,9 +25,22 @@ import org.springframework.util.ObjectUtils;
  */
 final class LockKeys {
     private static final Set<Class<?>> VALUE_TYPES = Set.of(
-            Character.class, Byte.class, Short.class, Integer.class, Long.class, BigInteger.class, UUID.class,
-            Instant.class, LocalDate.class, LocalTime.class, LocalDateTime.class, Year.class, YearMonth.class,
-            MonthDay.class, Duration.class, Period.class);
+            Character.class,
+            Byte.class,
+            Short.class,
+            Integer.class,
+            Long.class,
+            BigInteger.class,
+            UUID.class,
+            Instant.class,
+            LocalDate.class,
+            LocalTime.class,
+            LocalDateTime.class,
+            Year.class,
+            YearMonth.class,
+            MonthDay.class,
+            Duration.class,
+            Period.class);
 
     private LockKeys() {}
 
@@ -65,24 +76,5 @@ final class LockKeys {
         return ObjectUtils.isArray(keys) && !(keys instanceof byte[])
                 ? textsOf(Arrays.asList(ObjectUtils.toObjectArray(keys)))
                 : List.of(textOf(keys));
-    }
-
-    /** Applies the same rules to the operands of {@code +}, which SpEL converts to text with its type converter. */
-    static final class OperandConverter extends StandardTypeConverter {
-        @Override
-        public boolean canConvert(@Nullable TypeDescriptor source, TypeDescriptor target) {
-            return isOperand(target) || super.canConvert(source, target);
-        }
-
-        @Override
-        public @Nullable Object convertValue(
-                @Nullable Object value, @Nullable TypeDescriptor source, TypeDescriptor target) {
-            return isOperand(target) ? textOf(value) : super.convertValue(value, source, target);
-        }
-
-        /** Returns false for the argument of a method, whose descriptor has the parameter as its source. */
-        private static boolean isOperand(TypeDescriptor target) {
-            return target.getSource() == String.class;
-        }
     }
 }

@@ -71,8 +71,8 @@ public final class LockedCalls implements RecipeSource {
         LockListener unique = listener.getIfUnique();
         // All callers acquire in the same order, so they cannot deadlock.
         List<String> ordered = paths.stream().distinct().sorted().toList();
-        LockRequest request =
-                new LockRequest(call, client, ordered, timeout, unique == null ? options : options.withListener(unique));
+        LockRequest request = new LockRequest(
+                call, client, ordered, timeout, unique == null ? options : options.withListener(unique));
         if (!call.isReactive()) {
             return invokeOnThisThread(request);
         }

@@ -1,7 +1,5 @@
 package dev.baton.spring.lock;
 
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.Queue;
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
@@ -12,9 +10,11 @@ import dev.baton.spring.intercept.Transactions;
 import dev.baton.spring.intercept.UseCount;
 import io.micrometer.observation.Observation;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.reactive.TransactionContext;
 import reactor.core.publisher.Flux;
@@ -109,7 +109,8 @@ final class ReactiveLock {
             try {
                 Acquisition acquisition = joinOrStart(path);
                 acquisitions.add(acquisition);
-                return Mono.fromFuture(acquisition.hold(), true);
+                // After a cancelled wait, do not go on without this lock.
+                return Mono.fromFuture(acquisition.hold(), true).switchIfEmpty(Mono.never());
             } finally {
                 users.release();
             }
@@ -163,8 +164,13 @@ final class ReactiveLock {
         private Flux<Object> runWith(Holds holds) {
             holds.requireNotLost(); // a lock can be lost during the wait for the next one
             return ReactiveCalls.untilLost(
-                            request.call(), holds.scopeInside(outer), users, holds.lost(), ApplicationScheduler.of(client))
-                    .contextWrite(Context.of(ReactiveCalls.OBSERVATION, holds.last().observation()));
+                            request.call(),
+                            holds.scopeInside(outer),
+                            users,
+                            holds.lost(),
+                            ApplicationScheduler.of(client))
+                    .contextWrite(
+                            Context.of(ReactiveCalls.OBSERVATION, holds.last().observation()));
         }
 
         /**

@@ -16,6 +16,8 @@ import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.job.BatonJobAutoConfiguration;
 import dev.baton.spring.leader.BatonLeaderAutoConfiguration;
 import dev.baton.spring.lock.BatonLockAutoConfiguration;
+import dev.baton.spring.lock.BatonLockRegistry;
+import dev.baton.spring.lock.BatonLockRegistryAutoConfiguration;
 import dev.baton.spring.metrics.BatonMetricsAutoConfiguration;
 import dev.baton.spring.recipes.RecipeSource;
 import io.micrometer.core.instrument.Gauge;
@@ -26,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -114,6 +117,28 @@ class BatonEndpointAutoConfigurationTest {
                         assertThat(seen.get("jobs")).asString().contains("path=/scopes/shop/jobs/clean-up");
                         assertThat(endpoint.state().get("locks")).isEqualTo(List.of());
                     });
+        }
+    }
+
+    @Test
+    void showsTheLocksOfItsOwnRegistryAndNotThoseOfAnotherApplication(@TempDir Path dir) {
+        try (TestServer server = TestServer.start(dir)) {
+            ApplicationContextRunner application = runner.withPropertyValues(
+                            "baton.connect-string=" + server.connectString())
+                    .withConfiguration(AutoConfigurations.of(BatonLockRegistryAutoConfiguration.class));
+            application.run(first -> application.run(second -> {
+                Lock lock = first.getBean(BatonLockRegistry.class).obtain("stock");
+                lock.lock();
+                try {
+                    assertThat(first.getBean(BatonEndpoint.class).state().get("locks"))
+                            .asString()
+                            .contains("path=/locks/stock");
+                    assertThat(second.getBean(BatonEndpoint.class).state().get("locks"))
+                            .isEqualTo(List.of());
+                } finally {
+                    lock.unlock();
+                }
+            }));
         }
     }
 

@@ -216,7 +216,7 @@ class BatonFenceAutoConfigurationTest {
             TransactionTemplate caller = new TransactionTemplate(context.getBean(JdbcTransactionManager.class));
             assertThatIllegalStateException()
                     .isThrownBy(() -> caller.executeWithoutResult(status -> work.lead(led)))
-                    .withMessageContainingAll("Work.lead", "REQUIRES_NEW");
+                    .withMessageContainingAll("Work.lead", "Put @LeaderOnly on the method that begins");
         }
     }
 

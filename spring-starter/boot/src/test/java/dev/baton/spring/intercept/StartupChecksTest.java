@@ -12,13 +12,9 @@ import dev.baton.spring.job.BatonJobAutoConfiguration;
 import dev.baton.spring.leader.BatonLeaderAutoConfiguration;
 import dev.baton.spring.lock.BatonLockAutoConfiguration;
 import dev.baton.spring.shedlock.BatonLockProviderAutoConfiguration;
-import jakarta.persistence.Entity;
 import java.time.LocalDate;
-import java.util.Date;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -75,58 +71,6 @@ class StartupChecksTest {
         }
     }
 
-    record Shipment(Order order) {}
-
-    static class KeyWithoutToString {
-        @ClusterLock(name = "x", key = "#order")
-        void work(Order order) {}
-    }
-
-    static class PropertyWithoutToString {
-        @ClusterLock(name = "x", key = "#p0.order")
-        void work(Shipment shipment) {}
-    }
-
-    static class ConcatenatedObject {
-        @ClusterLock(name = "x", key = "'a' + #order")
-        void work(Order order) {}
-    }
-
-    static class IdentityHashCode {
-        @ClusterLock(name = "x", key = "#order.hashCode()")
-        void work(Order order) {}
-    }
-
-    @Entity
-    static class Customer {
-        long visits;
-
-        @Override
-        public String toString() {
-            return "Customer(visits=" + visits + ")";
-        }
-    }
-
-    static class EntityKey {
-        @ClusterLock(name = "x", key = "#customer")
-        void work(Customer customer) {}
-    }
-
-    static class ArrayKey {
-        @ClusterLock(name = "x", key = "#id")
-        void work(byte[] id) {}
-    }
-
-    static class SetKey {
-        @ClusterLock(name = "x", key = "#ids")
-        void work(Set<Long> ids) {}
-    }
-
-    static class DateKey {
-        @ClusterLock(name = "x", key = "#day")
-        void work(Date day) {}
-    }
-
     static class MisspelledParameter {
         @ClusterLock(name = "x", key = "'a' + #idd")
         void work(long id) {}
@@ -137,9 +81,16 @@ class StartupChecksTest {
         void work(long id) {}
     }
 
-    static class KeyWithoutHash {
-        @ClusterLock(name = "x", key = "id")
-        void work(long id) {}
+    static class MisspelledParameterInKeys {
+        @ClusterLock(
+                name = "x",
+                keys = {"#from", "#too"})
+        void work(long from, long to) {}
+    }
+
+    static class KeyAndKeys {
+        @ClusterLock(name = "x", key = "#from", keys = "#to")
+        void work(long from, long to) {}
     }
 
     static class EmptyName {
@@ -291,25 +242,6 @@ class StartupChecksTest {
         void work() {}
     }
 
-    record Visit(long shop, Customer customer) {}
-
-    static class EntityInRecord {
-        @ClusterLock(name = "x", key = "#visit")
-        void work(Visit visit) {}
-    }
-
-    static class EntitiesInList {
-        @ClusterLock(name = "x", key = "'a' + #customers")
-        void work(List<Customer> customers) {}
-    }
-
-    static class Store<T> {
-        @ClusterLock(name = "x", key = "'a' + #item")
-        void work(T item) {}
-    }
-
-    static class EntityAsTypeArgument extends Store<Customer> {}
-
     static class ArrayOfFutures {
         @ClusterLock(name = "x")
         CompletableFuture<?>[] work() {
@@ -334,17 +266,10 @@ class StartupChecksTest {
 
     @ParameterizedTest
     @CsvSource({
-        "KeyWithoutToString, Order does not override toString()",
-        "PropertyWithoutToString, Order does not override toString()",
-        "ConcatenatedObject, Order does not override toString()",
-        "IdentityHashCode, Order does not override hashCode()",
-        "EntityKey, is an entity",
-        "ArrayKey, is an array",
-        "SetKey, has no defined order",
-        "DateKey, time zone",
         "MisspelledParameter, has no parameter idd",
         "ParameterOutOfRange, has no parameter p1",
-        "KeyWithoutHash, write #id",
+        "MisspelledParameterInKeys, has no parameter too",
+        "KeyAndKeys, both key and keys",
         "EmptyName, the name is empty",
         "ExpressionAsName, looks like an expression",
         "RandomName, different each time",
@@ -370,9 +295,6 @@ class StartupChecksTest {
         "LeaderOnlyAtClose, no longer the leader",
         "InheritedPackagePrivate, package-private",
         "ImpossibleDate, never matches",
-        "EntityInRecord, is an entity",
-        "EntitiesInList, is an entity",
-        "EntityAsTypeArgument, is an entity",
         "ArrayOfFutures, returns a CompletableFuture",
         "ChannelResult, returns a ReceiveChannel",
         "LockedRunnerFactory, only while the CommandLineRunner is created",
@@ -419,7 +341,7 @@ class StartupChecksTest {
             return Optional.empty();
         }
 
-        @ClusterLock(name = "x", key = "{#id, #uuid, #day, #unit, #unknown}")
+        @ClusterLock(name = "x", key = "{#id.number, #uuid, #day, #unit, #unknown}")
         public Mono<ResponseEntity<String>> values(
                 OrderId id, UUID uuid, LocalDate day, TimeUnit unit, Object unknown) {
             return Mono.empty();
@@ -442,19 +364,7 @@ class StartupChecksTest {
         assertThat(output).doesNotContain("Usable.");
     }
 
-    record Category(String name, List<Category> parents, EnumSet<TimeUnit> units) {}
-
-    record CustomerKey(Customer customer, long id) {
-        @Override
-        public String toString() {
-            return Long.toString(id);
-        }
-    }
-
     static class Unusual {
-        @ClusterLock(name = "x", key = "{#category, #key}")
-        void records(Category category, CustomerKey key) {}
-
         @ClusterScheduled(name = "leap-day", cron = "0 0 29 2 *")
         void leapDay() {}
 
@@ -479,8 +389,8 @@ class StartupChecksTest {
     @Test
     void lazyBeansAreCheckedAtStartup(CapturedOutput output) {
         lazy().withBean(Billing.class).run(context -> assertThat(output).contains("Add @EnableScheduling"));
-        lazy().withBean(EntityKey.class)
-                .run(context -> assertThat(context).getFailure().hasMessageContaining("is an entity"));
+        lazy().withBean(MisspelledParameter.class)
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("has no parameter idd"));
     }
 
     static class Billing {

@@ -233,7 +233,7 @@ class ClusterLockTest {
         });
         assertThatExceptionOfType(IllegalArgumentException.class)
                 .isThrownBy(() -> orders.withNullKey(null))
-                .withMessageContaining("the key of @ClusterLock is null: #id");
+                .withMessageContaining("the key #id of @ClusterLock on OrderService.withNullKey is invalid");
     }
 
     @Test
@@ -296,7 +296,7 @@ class ClusterLockTest {
             assertThatExceptionOfType(IllegalStateException.class)
                     .isThrownBy(orders::addOne)
                     .withMessageContaining("OrderService.addOne is called in a transaction")
-                    .withMessageContaining("REQUIRES_NEW");
+                    .withMessageContaining("keys = {");
             orders.addOneInANewTransaction();
         });
         assertThat(orders.amount()).isEqualTo(1);

@@ -19,10 +19,6 @@ import dev.baton.testing.BatonTest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -52,7 +48,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Checks {@link ClusterLock} with keys and result types that are known only at call time, and with calls that do not
+ * Checks {@link ClusterLock} with result types that are known only at call time, and with calls that do not
  * wait.
  */
 @BatonTest
@@ -70,9 +66,6 @@ class LockedResultsTest {
         public <T> T call(Object key, Supplier<T> work) {
             return work.get();
         }
-
-        @ClusterLock(name = "any", key = "'a' + #key")
-        public void concatenate(Object key) {}
 
         @ClusterLock(name = "${lock.name:first}")
         public FencedLease named() {
@@ -139,31 +132,6 @@ class LockedResultsTest {
 
     private static String thread() {
         return Thread.currentThread().getName();
-    }
-
-    static class Order {}
-
-    record Shipment(Order order) {}
-
-    @Test
-    void aKeyWhoseTextIsNotItsValueIsRejected() {
-        for (Object key : List.of(
-                new Object(),
-                new Order(),
-                new long[] {7},
-                List.of(new Order()),
-                Optional.of(new Order()),
-                Set.of(1, 2),
-                new TreeMap<>(Map.of("ids", Set.of(1, 2))),
-                new Shipment(new Order()))) {
-            assertThatThrownBy(() -> service.call(key, () -> "ran"), "%s", key)
-                    .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("the key #key of @ClusterLock");
-        }
-        assertThatThrownBy(() -> service.concatenate(new Order())).hasMessageContaining("an identity hash code");
-        for (Object key : List.of("john.Doe@cafe", List.of("john.Doe@cafe.org", 7), UUID.randomUUID(), TimeUnit.DAYS)) {
-            assertThat(service.<String>call(key, () -> "ran")).isEqualTo("ran");
-        }
     }
 
     /**

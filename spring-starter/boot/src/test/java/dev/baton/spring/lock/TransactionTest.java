@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
-import dev.baton.recipes.internal.hook.BlockingLockHook;
 import dev.baton.recipes.lock.LockHandle;
+import dev.baton.recipes.lock.MultiLock;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.TestServer;
 import java.nio.file.Path;
@@ -60,13 +60,13 @@ class TransactionTest {
     @BeforeAll
     static void start() {
         server = TestServer.start(dir);
-        // the auto-configuration installs the check for the whole process
-        BlockingLockHook.set(path -> {});
-        new ApplicationContextRunner()
-                .withConfiguration(AutoConfigurations.of(BatonLockAutoConfiguration.class))
-                .run(context -> assertThat(context).hasNotFailed());
         here = BatonClient.connect(ClientOptions.of(server.connectString()));
         there = BatonClient.connect(ClientOptions.of(server.connectString()));
+        // Only the first client is a bean.
+        new ApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(BatonLockAutoConfiguration.class))
+                .withBean(BatonClient.class, () -> here, definition -> definition.setDestroyMethodName(""))
+                .run(context -> assertThat(context).hasNotFailed());
     }
 
     @AfterAll
@@ -164,12 +164,21 @@ class TransactionTest {
             assertThatExceptionOfType(IllegalStateException.class).isThrownBy(mutex::tryAcquire);
             assertThatExceptionOfType(IllegalStateException.class)
                     .isThrownBy(() -> mutex.asJavaLock().lock());
+            assertThatExceptionOfType(IllegalStateException.class)
+                    .isThrownBy(Mutex.on(here.namespace("/view"), "/refused")::tryAcquire);
+            assertThatExceptionOfType(IllegalStateException.class).isThrownBy(MultiLock.of(List.of(mutex))::tryAcquire);
         });
         transactions.setReadOnly(true);
         transactions.executeWithoutResult(
                 status -> mutex.acquireAsync(PATIENCE).join().release());
         transactions.executeWithoutResult(status -> mutex.asJavaLock().lock());
         mutex.asJavaLock().unlock();
+    }
+
+    @Test
+    void aClientThatIsNotABeanIsNotChecked() {
+        transactions.executeWithoutResult(status ->
+                Mutex.on(there, "/locks/other").tryAcquire().orElseThrow().release());
     }
 
     /**
