@@ -24,6 +24,7 @@ import dev.baton.client.transport.CallAdmission;
 import dev.baton.client.transport.SessionDriver;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -429,7 +430,7 @@ public final class RecipeContext {
     /** Runs the client's {@linkplain #setLockCheck check} for the lock at a path. */
     public void checkMayLock(String path) {
         if (client != null) {
-            access().lockCheck().get().accept(path);
+            Objects.requireNonNull(access().lockCheck().get()).accept(path);
         }
     }
 
