@@ -13,8 +13,10 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
 import dev.baton.client.DataCodec;
 import dev.baton.recipes.queue.WorkQueue;
+import dev.baton.spring.config.BatonConfigAutoConfiguration;
 import dev.baton.spring.metrics.BatonClientMetrics;
 import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,6 +35,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** Checks that the reference page lists all properties, meters and auto-configurations. */
 class SpringPageTest {
@@ -73,6 +77,11 @@ class SpringPageTest {
             new QueueMetrics(WorkQueue.on(client, "/x", DataCodec.bytes()), "x").bindTo(registry);
             new JobMetrics("/x", Optional::empty).bindTo(registry);
             new OutboxMetrics("x", Optional::empty).bindTo(registry);
+            new ApplicationContextRunner()
+                    .withConfiguration(AutoConfigurations.of(BatonConfigAutoConfiguration.class))
+                    .withBean(BatonClient.class, () -> client, bean -> bean.setDestroyMethodName(""))
+                    .run(context -> context.getBean("batonConfigMetrics", MeterBinder.class)
+                            .bindTo(registry));
             registry.forEachMeter(meter -> sorted.put(meter.getId().getName(), meter));
         }
         StringBuilder table = new StringBuilder("\n| Meter | Tags | Description |\n|---|---|---|\n");

@@ -36,7 +36,7 @@ class StarterArchitectureTest {
     /** Optional libraries, and the only packages that may depend on them. */
     private static final Map<String, List<String>> OPTIONAL = Map.ofEntries(
             Map.entry("dev.baton.server..", List.of("embedded")),
-            Map.entry("io.micrometer.core..", List.of("metrics")),
+            Map.entry("io.micrometer.core..", List.of("metrics", "config")),
             Map.entry("org.springframework.integration..", List.of("lock", "annotation")),
             Map.entry("org.springframework.transaction..", List.of("lock", "annotation", "queue", "jdbc")),
             Map.entry("org.springframework.jdbc..", List.of("annotation", "queue", "jdbc")),

@@ -10,6 +10,7 @@ import dev.baton.recipes.queue.WorkQueueConsumer;
 import dev.baton.recipes.scheduler.JobControl;
 import dev.baton.recipes.scheduler.JobRun;
 import dev.baton.recipes.scheduler.JobStatus;
+import dev.baton.spring.config.ConfigRefusals;
 import dev.baton.spring.lock.ActiveLock;
 import dev.baton.spring.recipes.BatonJobRegistry;
 import dev.baton.spring.recipes.RecipeSource;
@@ -18,6 +19,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -34,7 +36,7 @@ import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 
 /**
  * Actuator endpoint that shows the locks, elections and jobs of this instance. Job state is read from the servers, with
- * a timeout of one second per request. Everything else is local state.
+ * a timeout of one second for all jobs together. Everything else is local state.
  *
  * <p>The endpoint is read-only by default. {@code management.endpoint.baton.access=unrestricted} enables the operations
  * on jobs.
@@ -45,15 +47,19 @@ public final class BatonEndpoint {
 
     private final Map<String, BatonClient> clients;
     private final ObjectProvider<RecipeSource> recipes;
+    private final @Nullable ConfigRefusals refusals;
 
     /**
      * Creates the endpoint.
      *
      * @param clients the clients by bean name
+     * @param refusals the refused configuration changes; null if the import is disabled
      */
-    public BatonEndpoint(Map<String, BatonClient> clients, ObjectProvider<RecipeSource> recipes) {
+    public BatonEndpoint(
+            Map<String, BatonClient> clients, ObjectProvider<RecipeSource> recipes, @Nullable ConfigRefusals refusals) {
         this.clients = Map.copyOf(clients);
         this.recipes = recipes;
+        this.refusals = refusals;
     }
 
     /** Returns the state as nested maps, for JSON. */
@@ -71,9 +77,14 @@ public final class BatonEndpoint {
                         .map(BatonEndpoint::lock)
                         .toList());
         state.put("leaderships", all(LeaderLatch.class, BatonEndpoint::leadership));
-        state.put("jobs", all(JobControl.class, BatonEndpoint::job));
+        state.put("jobs", jobs());
         state.put("consumers", all(WorkQueueConsumer.class, BatonEndpoint::consumer));
         state.put("registrations", all(ServiceRegistration.class, BatonEndpoint::registration));
+        state.put(
+                "configRefusals",
+                refusals == null
+                        ? List.of()
+                        : refusals.latest().stream().map(BatonEndpoint::refusal).toList());
         return state;
     }
 
@@ -112,7 +123,7 @@ public final class BatonEndpoint {
         return new InvalidEndpointRequestException(message, message);
     }
 
-    private <T> List<Map<String, Object>> all(Class<T> type, Function<T, Map<String, Object>> description) {
+    private <T, R> List<R> all(Class<T> type, Function<T, R> description) {
         return recipes.stream()
                 .flatMap(RecipeSource::recipes)
                 .distinct() // sources can be nested, so a recipe may appear twice
@@ -184,11 +195,28 @@ public final class BatonEndpoint {
         return description;
     }
 
-    private static Map<String, Object> job(JobControl job) {
+    private static Map<String, Object> refusal(ConfigRefusals.Refusal refusal) {
         Map<String, Object> description = new LinkedHashMap<>();
-        description.put("path", job.path());
+        description.put("path", refusal.path());
+        description.put("reason", refusal.reason());
+        description.put("time", refusal.time().toString());
+        description.put("resolved", refusal.resolved());
+        return description;
+    }
+
+    /** Sends all requests before it waits for any, so that an outage delays the response only once. */
+    private List<Map<String, Object>> jobs() {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(REPLY_SECONDS_MAX);
+        return all(JobControl.class, job -> Map.entry(job.path(), job.statusAsync())).stream()
+                .map(request -> job(request.getKey(), request.getValue(), deadline))
+                .toList();
+    }
+
+    private static Map<String, Object> job(String path, CompletableFuture<JobStatus> status, long deadline) {
+        Map<String, Object> description = new LinkedHashMap<>();
+        description.put("path", path);
         try {
-            description.putAll(describe(job.statusAsync().get(REPLY_SECONDS_MAX, TimeUnit.SECONDS)));
+            description.putAll(describe(status.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)));
         } catch (ExecutionException | TimeoutException e) {
             description.put("lastRun", "unknown: " + e);
         } catch (InterruptedException e) {

@@ -3,6 +3,7 @@ package dev.baton.spring.actuator;
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
+import dev.baton.spring.config.ConfigRefusals;
 import dev.baton.spring.recipes.RecipeSource;
 import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
@@ -26,7 +27,10 @@ public final class BatonEndpointAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    BatonEndpoint batonEndpoint(Map<String, BatonClient> clients, ObjectProvider<RecipeSource> recipes) {
-        return new BatonEndpoint(clients, recipes);
+    BatonEndpoint batonEndpoint(
+            Map<String, BatonClient> clients,
+            ObjectProvider<RecipeSource> recipes,
+            ObjectProvider<ConfigRefusals> refusals) {
+        return new BatonEndpoint(clients, recipes, refusals.getIfAvailable());
     }
 }

@@ -3,6 +3,8 @@ package dev.baton.spring.config;
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.config.ConfigStore;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -31,20 +33,36 @@ public final class BatonConfigAutoConfiguration {
     BatonConfigAutoConfiguration() {}
 
     @Bean
+    ConfigRefusals batonConfigRefusals() {
+        return new ConfigRefusals();
+    }
+
+    @Bean
     ConfigFollower batonConfigFollower(
             BatonClient client,
-            ConfigurableEnvironment environment,
+            ConfigurableApplicationContext context,
             BatonConfigProperties properties,
-            ObjectProvider<RefreshListener> listeners) {
-        EnvironmentUpdate update =
-                new EnvironmentUpdate(environment, listeners.orderedStream().toList());
-        return new ConfigFollower(client, update, properties);
+            ConfigRefusals refusals,
+            ObjectProvider<RefreshListener> listener) {
+        return new ConfigFollower(
+                client, new EnvironmentUpdate(context, listener.getIfAvailable()), properties, refusals);
     }
 
     @Bean
     static ImportedServersCheck batonImportedServersCheck(
             ListableBeanFactory beans, ConfigurableEnvironment environment) {
         return new ImportedServersCheck(beans, environment);
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(MeterBinder.class)
+    static class MetricsConfiguration {
+        @Bean
+        MeterBinder batonConfigMetrics(ConfigRefusals refusals) {
+            return registry -> FunctionCounter.builder("baton.config.refusals", refusals, ConfigRefusals::count)
+                    .description("Changes to the imported configuration that this instance has refused")
+                    .register(registry);
+        }
     }
 
     /** Refreshes beans after a change. Applies only if Spring Cloud Context is on the class path. */

@@ -6,13 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.commons.logging.Log;
 import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.config.ConfigDataLocationResolver;
 import org.springframework.boot.context.config.ConfigDataLocationResolverContext;
 import org.springframework.boot.context.config.Profiles;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.logging.DeferredLogFactory;
 import org.springframework.util.StringUtils;
 
 /**
@@ -34,13 +32,6 @@ final class BatonConfigLocationResolver implements ConfigDataLocationResolver<Ba
     /** Matches a path with an optional format hint, in Spring Boot's notation for files without an extension. */
     private static final Pattern PATH = Pattern.compile("(?<path>(/[^/\\[\\]]+)+)(\\[(?<format>\\.\\w+)])?");
 
-    private final Log log;
-
-    /** Creates the resolver. Its log messages are deferred until logging is configured. */
-    BatonConfigLocationResolver(DeferredLogFactory logs) {
-        log = logs.getLog(BatonConfigLocationResolver.class);
-    }
-
     @Override
     public boolean isResolvable(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
         return location.hasPrefix(PREFIX);
@@ -59,7 +50,6 @@ final class BatonConfigLocationResolver implements ConfigDataLocationResolver<Ba
             ConfigDataLocationResolverContext context, ConfigDataLocation location, Profiles profiles) {
         Binder binder = context.getBinder();
         String paths = location.getNonPrefixedValue(PREFIX);
-        String servers = StartupReader.connectString(binder);
         Map<ConfigSource, Boolean> isProfileSpecific = new LinkedHashMap<>();
         if (paths.isEmpty()) {
             BatonConfigProperties properties = StartupReader.properties(binder);
@@ -69,27 +59,26 @@ final class BatonConfigLocationResolver implements ConfigDataLocationResolver<Ba
                     : binder.bind("spring.application.name", String.class).orElse("application");
             for (String owner : List.of(properties.defaultContext(), name)) {
                 String path = (root.equals("/") ? "" : root) + (owner.startsWith("/") ? "" : "/") + owner;
-                isProfileSpecific.put(context(path, servers), false);
+                isProfileSpecific.put(context(path), false);
                 for (String profile : profiles.getAccepted()) {
-                    isProfileSpecific.put(context(path + properties.profileSeparator() + profile, servers), true);
+                    isProfileSpecific.put(context(path + properties.profileSeparator() + profile), true);
                 }
             }
         } else {
             for (String path : paths.split(";", -1)) {
-                isProfileSpecific.put(named(location, path, profiles, servers), false);
+                isProfileSpecific.put(named(location, path, profiles), false);
             }
         }
-        StartupReader reader = new StartupReader(binder, location, List.copyOf(isProfileSpecific.keySet()), log);
         return isProfileSpecific.entrySet().stream()
-                .map(entry -> new BatonConfigResource(entry.getKey(), location.isOptional(), entry.getValue(), reader))
+                .map(entry -> new BatonConfigResource(entry.getKey(), location, entry.getValue()))
                 .toList();
     }
 
-    private static ConfigSource context(String path, String servers) {
-        return new ConfigSource(ConfigSource.Kind.CONTEXT, path, List.of(), servers);
+    private static ConfigSource context(String path) {
+        return new ConfigSource(ConfigSource.Kind.CONTEXT, path, List.of());
     }
 
-    private static ConfigSource named(ConfigDataLocation location, String text, Profiles profiles, String servers) {
+    private static ConfigSource named(ConfigDataLocation location, String text, Profiles profiles) {
         Matcher parts = PATH.matcher(text);
         if (!parts.matches()) {
             throw invalid(location, "the path must begin with a slash and must not end with one");
@@ -107,7 +96,7 @@ final class BatonConfigLocationResolver implements ConfigDataLocationResolver<Ba
         } else {
             throw invalid(location, "the format must be .yaml, .yml or .properties");
         }
-        return new ConfigSource(kind, path, profiles.getAccepted(), servers);
+        return new ConfigSource(kind, path, profiles.getAccepted());
     }
 
     private static BatonConfigurationException invalid(ConfigDataLocation location, String why) {

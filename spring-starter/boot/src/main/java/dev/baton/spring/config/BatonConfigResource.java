@@ -2,31 +2,28 @@ package dev.baton.spring.config;
 
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.config.ConfigDataResource;
 
-/** One source of a config import, together with the reader that loads it. */
+/** One source of a config import. */
 final class BatonConfigResource extends ConfigDataResource {
     private final ConfigSource source;
     private final boolean profileSpecific;
-    private final StartupReader reader;
+    private final ConfigDataLocation location;
 
-    BatonConfigResource(ConfigSource source, boolean optional, boolean profileSpecific, StartupReader reader) {
-        super(optional);
+    BatonConfigResource(ConfigSource source, ConfigDataLocation location, boolean profileSpecific) {
+        super(location.isOptional());
         this.source = source;
         this.profileSpecific = profileSpecific;
-        this.reader = reader;
+        this.location = location;
     }
 
     boolean isProfileSpecific() {
         return profileSpecific;
     }
 
-    BatonPropertySource read() {
-        return reader.read(source);
-    }
-
-    boolean wasFound() {
-        return reader.wasFound(source);
+    BatonPropertySource newPropertySource() {
+        return new BatonPropertySource(source, location);
     }
 
     @Override

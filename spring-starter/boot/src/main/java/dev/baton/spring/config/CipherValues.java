@@ -1,7 +1,6 @@
 package dev.baton.spring.config;
 
 import org.springframework.boot.SpringApplication;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.cloud.bootstrap.encrypt.AbstractEnvironmentDecrypt;
 import org.springframework.cloud.bootstrap.encrypt.DecryptEnvironmentPostProcessor;
 import org.springframework.cloud.bootstrap.encrypt.EnvironmentDecryptApplicationInitializer;
@@ -10,7 +9,6 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
-import org.springframework.core.env.StandardEnvironment;
 
 /**
  * Decrypts <code>{cipher}</code> values again after a change. Spring Cloud keeps their plain text in a separate
@@ -26,17 +24,14 @@ final class CipherValues {
      *
      * @throws IllegalStateException if a value cannot be decrypted, in which case nothing is changed
      */
-    static void decrypt(ConfigurableApplicationContext context) {
-        MutablePropertySources sources = context.getEnvironment().getPropertySources();
-        if (!sources.contains(DECRYPTED) && !areImported(context.getEnvironment())) {
+    static void decrypt(ConfigurableEnvironment environment, ConfigurableApplicationContext context) {
+        MutablePropertySources sources = environment.getPropertySources();
+        if (!sources.contains(DECRYPTED) && !areImported(environment)) {
             return;
         }
         // Work on a copy, so that other threads keep reading plain text in the meantime.
-        StandardEnvironment copy = new StandardEnvironment();
-        sources.stream()
-                .filter(source -> !ConfigurationPropertySources.isAttachedConfigurationPropertySource(source))
-                .filter(source -> !source.getName().equals(DECRYPTED))
-                .forEach(copy.getPropertySources()::addLast);
+        ConfigurableEnvironment copy = EnvironmentUpdate.copyOf(environment);
+        copy.getPropertySources().remove(DECRYPTED);
         // Run both of Spring Cloud's decryptors. Only one of them takes effect, depending on whether the application
         // uses a bootstrap context.
         new DecryptEnvironmentPostProcessor().postProcessEnvironment(copy, new SpringApplication());

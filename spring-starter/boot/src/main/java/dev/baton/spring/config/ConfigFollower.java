@@ -2,24 +2,22 @@ package dev.baton.spring.config;
 
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.config.ConfigInstance;
+import dev.baton.spring.config.BatonPropertySource.Imported;
 import dev.baton.spring.internal.CoalescedTask;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import org.apache.commons.logging.LogFactory;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
  * Watches the imported configuration while the application runs. Changes that arrive during a refresh, or in the
@@ -34,57 +32,88 @@ final class ConfigFollower implements SmartLifecycle {
     private final BatonConfigProperties properties;
     private final LastKnownProperties copies;
     private final Map<ConfigSource, FollowedSource> followed = new ConcurrentHashMap<>();
-
-    /** The last problem that was logged for each source, so that further refreshes do not repeat it. */
-    private final Map<ConfigSource, String> problems = new ConcurrentHashMap<>();
-
+    private final ConfigRefusals refusals;
     private volatile @Nullable CoalescedTask refresh;
 
-    ConfigFollower(BatonClient client, EnvironmentUpdate environment, BatonConfigProperties properties) {
+    ConfigFollower(
+            BatonClient client,
+            EnvironmentUpdate environment,
+            BatonConfigProperties properties,
+            ConfigRefusals refusals) {
         this.client = client;
         this.environment = environment;
         this.properties = properties;
-        this.copies = new LastKnownProperties(properties.lastKnownDir(), LogFactory.getLog(ConfigFollower.class));
+        this.refusals = refusals;
+        this.copies = new LastKnownProperties(properties.lastKnownDir());
+    }
+
+    ConfigurableEnvironment environment() {
+        return environment.environment();
     }
 
     @Override
     public void start() {
-        boolean incomplete = environment.current().stream().anyMatch(source -> !source.isComplete());
-        if (!properties.watch() && !incomplete) {
+        List<BatonPropertySource> sources = environment.current();
+        if (sources.isEmpty()) {
             return;
         }
+        ManualRefresh.link(this);
+        for (BatonPropertySource source : sources) {
+            // Copy the imported values only now, when the beans have shown that the application can start with them.
+            Imported imported = source.imported();
+            if (imported != null && imported.shouldCopy() && imported.values().equals(source.values())) {
+                copies.save(source.from(), imported.values());
+            }
+        }
+        if (sources.stream().anyMatch(source -> source.imported() == null)) {
+            LOG.warn("there was no server to import from yet, so the configuration is applied only after the beans"
+                    + " have been created");
+            reload();
+        }
+        if (properties.watch()) {
+            watch(sources.stream().map(BatonPropertySource::from).distinct().toList());
+        }
+    }
+
+    private void watch(List<ConfigSource> sources) {
         CoalescedTask task =
                 new CoalescedTask("baton-config-refresh", GATHER, properties.refreshPause(), this::refresh);
         refresh = task;
         ConfigInstance instance = instance();
-        for (BatonPropertySource source : environment.current()) {
-            followed.put(source.from(), FollowedSource.start(client, source.from(), instance, task::request));
-        }
-        if (!followed.isEmpty()) {
-            // Refresh once more, because a source may have requested a refresh before it was added to the map.
-            var unused = task.request();
-        }
-        if (incomplete) {
-            awaitFirst(task);
-        }
-        if (!properties.watch()) {
-            stop();
+        // A refresh must not run before all sources are in the map, or it would seem to have accepted their properties.
+        synchronized (environment.monitor()) {
+            for (ConfigSource source : sources) {
+                followed.put(
+                        source,
+                        FollowedSource.start(
+                                client, source, instance, () -> task.request().thenRun(() -> requireAccepted(source))));
+            }
         }
     }
 
-    /** Waits for the configuration if it could not be read at startup. */
-    private void awaitFirst(CoalescedTask task) {
-        CompletableFuture<?>[] ready =
-                followed.values().stream().map(FollowedSource::ready).toArray(CompletableFuture[]::new);
-        try {
-            CompletableFuture.allOf(ready)
-                    .thenCompose(done -> task.request())
-                    .get(properties.readTimeout().toNanos(), TimeUnit.NANOSECONDS);
-        } catch (TimeoutException | ExecutionException e) {
-            LOG.warn("starting without the configuration; it will be applied when it is available: {}", e.toString());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+    private void requireAccepted(ConfigSource source) {
+        String reason = refusals.unresolved(source);
+        if (reason != null) {
+            throw new RefusedChangeException(reason);
         }
+    }
+
+    /** Reads and applies the configuration, unless it is being watched anyway. */
+    void reload() {
+        if (isRunning()) {
+            return;
+        }
+        List<ConfigSource> sources = environment.current().stream()
+                .map(BatonPropertySource::from)
+                .distinct()
+                .toList();
+        Map<ConfigSource, Reading> readings = SourceReader.read(client, sources, properties.readTimeout());
+        readings.forEach((source, reading) -> {
+            if (reading instanceof Reading.Unavailable unavailable) {
+                LOG.warn("keeping the current properties from {}: {}", source.path(), unavailable.problem());
+            }
+        });
+        apply(source -> readings.getOrDefault(source, FollowedSource.UNKNOWN));
     }
 
     private ConfigInstance instance() {
@@ -102,53 +131,45 @@ final class ConfigFollower implements SmartLifecycle {
     }
 
     private void refresh() {
-        // Hold the refresh monitor, or a concurrent manual refresh could overwrite these properties with older ones.
-        synchronized (environment.monitor()) {
-            applyLatest();
-        }
+        apply(source -> {
+            FollowedSource one = followed.get(source);
+            return one == null ? FollowedSource.UNKNOWN : one.latest();
+        });
     }
 
-    private void applyLatest() {
-        Map<ConfigSource, Map<String, String>> latest = new HashMap<>();
-        List<BatonPropertySource> sources = environment.current();
-        List<Map<String, String>> before = valuesOf(sources);
-        for (BatonPropertySource source : sources) {
-            FollowedSource one = followed.get(source.from());
-            Reading reading =
-                    one == null ? FollowedSource.UNKNOWN : one.latest().after(source.values());
-            if (reading instanceof Reading.Found found) {
-                latest.put(source.from(), found.values());
-                problems.remove(source.from());
-            } else if (reading instanceof Reading.Rejected rejected) {
-                report(source.from(), rejected.problem());
-            } else if (reading instanceof Reading.Missing && !source.values().isEmpty()) {
-                report(source.from(), "nothing is stored there");
+    private void apply(Function<ConfigSource, Reading> readings) {
+        // Hold the refresh monitor, so that a manual refresh does not rebind beans at the same time.
+        synchronized (environment.monitor()) {
+            Map<ConfigSource, Map<String, String>> latest = new LinkedHashMap<>();
+            List<BatonPropertySource> sources = environment.current();
+            List<Map<String, String>> before = valuesOf(sources);
+            for (BatonPropertySource source : sources) {
+                Reading reading = readings.apply(source.from()).after(source.values());
+                if (reading instanceof Reading.Found found) {
+                    latest.put(source.from(), found.values());
+                } else if (reading instanceof Reading.Rejected rejected) {
+                    refusals.refuse(source.from(), rejected.problem());
+                } else if (reading instanceof Reading.Missing
+                        && !source.values().isEmpty()) {
+                    refusals.refuse(source.from(), "nothing is stored there");
+                }
             }
-        }
-        try {
-            Set<String> changed = environment.apply(latest);
-            if (!changed.isEmpty()) {
-                LOG.info("the configuration has changed keys={}", changed);
-            }
-        } finally {
+            Map<ConfigSource, String> refused = environment.apply(latest);
+            refused.forEach(refusals::refuse);
+            latest.keySet().removeAll(refused.keySet());
+            latest.keySet().forEach(refusals::resolve);
             saveCopies(before, latest.keySet());
         }
     }
 
-    private void report(ConfigSource source, String problem) {
-        if (!problem.equals(problems.put(source, problem))) {
-            LOG.warn("keeping the current properties from {}: {}", source.path(), problem);
-        }
-    }
-
-    /** Saves local copies of the values in use, excluding any that a bean has rejected. */
-    private void saveCopies(List<Map<String, String>> before, Set<ConfigSource> read) {
+    /** Saves local copies of the accepted sources, if anything has changed. */
+    private void saveCopies(List<Map<String, String>> before, Set<ConfigSource> accepted) {
         List<BatonPropertySource> now = environment.current();
         boolean changed = !valuesOf(now).equals(before);
         // a completely empty configuration is probably an accident, so keep the previous copies
         if (changed && now.stream().anyMatch(source -> !source.values().isEmpty())) {
             now.stream()
-                    .filter(source -> read.contains(source.from()))
+                    .filter(source -> accepted.contains(source.from()))
                     .forEach(source -> copies.save(source.from(), source.values()));
         }
     }

@@ -12,9 +12,8 @@ import java.util.TreeSet;
  * @param kind the format of the znodes
  * @param path the path of the znode or subtree
  * @param profiles the profiles of the application, which select the applicable sections of a multi-document file
- * @param connectString the servers that the import reads from
  */
-record ConfigSource(Kind kind, String path, List<String> profiles, String connectString) {
+record ConfigSource(Kind kind, String path, List<String> profiles) {
     enum Kind {
         /**
          * One of the default subtrees that a plain {@code baton:} import reads. Unlike a {@link #SUBTREE}, it need not

@@ -1,118 +1,160 @@
 package dev.baton.spring.config;
 
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyCaching;
-import org.springframework.core.NestedExceptionUtils;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.StandardEnvironment;
 
-/** Replaces the imported properties in the environment, and calls the listeners once for all sources. */
+/**
+ * Replaces the imported properties in the environment and refreshes the beans. The change to a source applies whole or
+ * not at all, and is tried out before any other thread can see it.
+ */
 final class EnvironmentUpdate {
-    private final ConfigurableEnvironment environment;
-    private final List<RefreshListener> listeners;
+    private static final Logger LOG = LoggerFactory.getLogger(EnvironmentUpdate.class);
+
+    private final ConfigurableApplicationContext context;
+    private final @Nullable RefreshListener listener;
 
     /**
      * The properties most recently applied to this context's beans. They are tracked separately from the property
-     * sources, which are also changed by a manual refresh and by parent and child contexts. Guarded by
-     * {@link #monitor}.
+     * sources, which parent and child contexts share. Guarded by {@link #monitor}.
      */
     private final Map<ConfigSource, Map<String, String>> applied = new HashMap<>();
 
-    EnvironmentUpdate(ConfigurableEnvironment environment, List<RefreshListener> listeners) {
-        this.environment = environment;
-        this.listeners = listeners;
-        current().forEach(source -> applied.put(source.from(), source.importedValues()));
+    /**
+     * Creates the update for a context.
+     *
+     * @param listener refreshes the beans; null to update only the environment
+     */
+    EnvironmentUpdate(ConfigurableApplicationContext context, @Nullable RefreshListener listener) {
+        this.context = context;
+        this.listener = listener;
+        current().forEach(source -> applied.putIfAbsent(source.from(), source.importedValues()));
+    }
+
+    ConfigurableEnvironment environment() {
+        return context.getEnvironment();
     }
 
     /** Returns the config sources that the application has imported, with their current properties. */
     List<BatonPropertySource> current() {
-        return BatonPropertySource.in(environment);
+        return BatonPropertySource.in(environment());
     }
 
     /** Returns the monitor to hold while reading and applying new properties. */
     Object monitor() {
-        return listeners.isEmpty() ? this : listeners.get(0).monitor();
+        return listener == null ? this : listener.monitor();
     }
 
     /**
-     * Applies new properties. A property whose value a bean rejects keeps its old value; all others are updated.
+     * Applies the new properties of some sources.
      *
-     * @param latest the new properties of some sources
-     * @return the names of the changed properties, empty if there was no change
-     * @throws RefusedChangeException if a property keeps its old value
+     * @return the reason for each source that keeps its previous properties
      */
-    Set<String> apply(Map<ConfigSource, Map<String, String>> latest) {
-        Map<BatonPropertySource, Map<String, String>> before = new HashMap<>();
+    Map<ConfigSource, String> apply(Map<ConfigSource, Map<String, String>> latest) {
+        Map<ConfigSource, Map<String, String>> changes = new LinkedHashMap<>(latest);
+        changes.entrySet().removeIf(change -> change.getValue().equals(applied.get(change.getKey())));
+        Map<ConfigSource, String> refused = new HashMap<>();
+        // Try all sources together first, because a value in one may be valid only with a value in another.
+        if (changes.size() > 1 && attempt(changes).isEmpty()) {
+            return refused;
+        }
+        changes.forEach((source, values) -> {
+            Set<String> problems = attempt(Map.of(source, values));
+            if (!problems.isEmpty()) {
+                refused.put(source, String.join("; ", problems));
+            }
+        });
+        return refused;
+    }
+
+    /** Applies all changes or none, and returns the problems that prevented them. */
+    private Set<String> attempt(Map<ConfigSource, Map<String, String>> changes) {
+        Set<String> problems = tryOut(changes);
+        if (!problems.isEmpty()) {
+            return problems;
+        }
+        Map<ConfigSource, Map<String, String>> previous = new HashMap<>(applied);
+        try {
+            Set<String> keys = switchTo(changes);
+            LOG.info("the configuration has changed keys={}", keys);
+            return Set.of();
+        } catch (RuntimeException e) {
+            // The trial cannot foresee that an initialization method or an event listener fails.
+            LOG.warn("the refresh failed, restoring the previous configuration", e);
+            try {
+                switchTo(previous);
+            } catch (RuntimeException again) {
+                LOG.warn("the refresh also failed with the previous configuration", again);
+            }
+            return new TreeSet<>(RefusedChangeException.reasonsOf(e));
+        }
+    }
+
+    private Set<String> tryOut(Map<ConfigSource, Map<String, String>> changes) {
+        TrialBinding trial = new TrialBinding(context);
+        List<BatonPropertySource> sources = current();
+        Set<String> problems;
+        try {
+            sources.forEach(source -> source.preview(changes.get(source.from())));
+            problems = trial.problemsIn(copyOfEnvironment());
+        } catch (RuntimeException cannotDecrypt) {
+            return Set.of(String.valueOf(cannotDecrypt.getMessage()));
+        } finally {
+            sources.forEach(source -> source.preview(null));
+        }
+        if (!problems.isEmpty()) {
+            // The change is not to blame for a problem that the current properties have too. For example, a throwaway
+            // instance lacks the defaults that its @Bean method sets.
+            problems.removeAll(trial.problemsIn(copyOfEnvironment()));
+        }
+        return problems;
+    }
+
+    /** Returns an environment that has the same property sources, but shares no caches with the application's. */
+    private ConfigurableEnvironment copyOfEnvironment() {
+        ConfigurableEnvironment copy = copyOf(environment());
+        if (listener != null) {
+            listener.decrypt(copy);
+        }
+        return copy;
+    }
+
+    static ConfigurableEnvironment copyOf(ConfigurableEnvironment environment) {
+        StandardEnvironment copy = new StandardEnvironment();
+        environment.getPropertySources().stream()
+                .filter(source -> !ConfigurationPropertySources.isAttachedConfigurationPropertySource(source))
+                .forEach(copy.getPropertySources()::addLast);
+        return copy;
+    }
+
+    /** Updates the environment and the beans, and returns the names of the changed properties. */
+    private Set<String> switchTo(Map<ConfigSource, Map<String, String>> changes) {
         Set<String> keys = new TreeSet<>();
         for (BatonPropertySource source : current()) {
-            Map<String, String> values = latest.getOrDefault(source.from(), source.values());
-            Map<String, String> old = applied.getOrDefault(source.from(), source.values());
-            if (!values.equals(old) || !values.equals(source.values())) {
-                before.put(source, old);
-                keys.addAll(changedKeys(old, values));
-                keys.addAll(changedKeys(source.values(), values));
-                update(source, values);
+            Map<String, String> values = changes.get(source.from());
+            if (values != null) {
+                keys.addAll(changedKeys(applied.getOrDefault(source.from(), Map.of()), values));
+                source.update(values);
             }
         }
-        if (!keys.isEmpty()) {
-            callListeners(keys, before);
+        applied.putAll(changes);
+        ConfigurationPropertyCaching.get(environment()).clear(); // the binder may have cached the property names
+        if (listener != null) {
+            listener.onChange(keys);
         }
         return keys;
-    }
-
-    private void update(BatonPropertySource source, Map<String, String> values) {
-        source.update(values);
-        applied.put(source.from(), values);
-        ConfigurationPropertyCaching.get(environment).clear(); // the binder may have cached the property names
-    }
-
-    private void callListeners(Set<String> keys, Map<BatonPropertySource, Map<String, String>> before) {
-        Map<String, String> refused = new TreeMap<>();
-        while (true) {
-            try {
-                listeners.forEach(listener -> listener.onChange(keys));
-                break;
-            } catch (RuntimeException e) {
-                Set<String> candidates = new TreeSet<>(keys);
-                candidates.removeAll(refused.keySet());
-                Set<String> wrong = RefusedValues.find(e, candidates);
-                if (wrong.isEmpty()) {
-                    throw e;
-                }
-                String reason = NestedExceptionUtils.getMostSpecificCause(e).getMessage();
-                for (String key : wrong) {
-                    refused.put(key, restore(key, before) + ": " + reason);
-                }
-            }
-        }
-        if (!refused.isEmpty()) {
-            throw new RefusedChangeException("these properties keep their old values: " + refused);
-        }
-    }
-
-    /** Restores the old value of a property and returns the path of its source. */
-    private String restore(String key, Map<BatonPropertySource, Map<String, String>> before) {
-        String path = "";
-        for (var old : before.entrySet()) {
-            BatonPropertySource now = old.getKey();
-            Map<String, String> values = new TreeMap<>(now.values());
-            String value = old.getValue().get(key);
-            if (value == null) {
-                values.remove(key);
-            } else {
-                values.put(key, value);
-            }
-            if (!values.equals(now.values())) {
-                path = now.from().path();
-                update(now, values);
-            }
-        }
-        return path;
     }
 
     private static Set<String> changedKeys(Map<String, String> before, Map<String, String> after) {

@@ -13,7 +13,7 @@ import dev.baton.recipes.config.ConfigVersion;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,9 +25,6 @@ interface FollowedSource extends AutoCloseable {
     /** Returns the latest state of the source. */
     Reading latest();
 
-    /** Returns a future that completes when the source has been read for the first time. */
-    CompletableFuture<Void> ready();
-
     @Override
     void close();
 
@@ -35,7 +32,8 @@ interface FollowedSource extends AutoCloseable {
      * Starts watching a source.
      *
      * @param instance the instance that acknowledges versions
-     * @param refresh requests a refresh and returns a future for its completion
+     * @param refresh requests a refresh and returns a future for its completion, which fails if the application
+     *     refuses the properties of this source
      */
     static FollowedSource start(
             BatonClient client,
@@ -59,7 +57,6 @@ interface FollowedSource extends AutoCloseable {
     /** Watches a subtree as plain znodes, unless it is or becomes a {@link ConfigStore}. */
     final class Subtree implements FollowedSource {
         private final Supplier<FollowedSource> versions;
-        private final CompletableFuture<Void> ready;
         private @Nullable FollowedSource current; // guarded by this
         private boolean closed; // guarded by this
 
@@ -71,15 +68,13 @@ interface FollowedSource extends AutoCloseable {
             versions = () -> new Versions(client, source.path(), instance, refresh);
             // Check for a ConfigStore first, since watching one as plain znodes would cache all of its versions. If the
             // check fails, assume plain znodes; latest() detects a store later.
-            ready = isStore(client, source.path())
+            var unused = isStore(client, source.path())
                     .exceptionally(error -> false)
-                    .thenCompose(isStore -> follow(isStore ? versions.get() : new Znodes(client, source, refresh))
-                            .ready()
-                            // Request another refresh, because a refresh that ran before follow() found no source to
-                            // read.
-                            .thenRun(() -> {
-                                var unused = refresh.get();
-                            }));
+                    .thenCompose(isStore -> {
+                        follow(isStore ? versions.get() : new Znodes(client, source, refresh));
+                        // A refresh that ran before follow() found no source to read.
+                        return refresh.get();
+                    });
         }
 
         private FollowedSource follow(FollowedSource next) {
@@ -109,11 +104,6 @@ interface FollowedSource extends AutoCloseable {
             return now instanceof Znodes znodes && znodes.isStore()
                     ? follow(versions.get()).latest()
                     : reading;
-        }
-
-        @Override
-        public CompletableFuture<Void> ready() {
-            return ready;
         }
 
         @Override
@@ -186,11 +176,6 @@ interface FollowedSource extends AutoCloseable {
         }
 
         @Override
-        public CompletableFuture<Void> ready() {
-            return cache.ready();
-        }
-
-        @Override
         public void close() {
             cache.close();
         }
@@ -198,44 +183,34 @@ interface FollowedSource extends AutoCloseable {
 
     /**
      * Watches the versions of a {@link ConfigStore}. The subscriber acknowledges a version after the refresh that
-     * includes it, or reports that the refresh has failed.
+     * includes it, or reports why it was refused.
      */
     final class Versions implements FollowedSource {
-        private final AtomicReference<@Nullable Map<String, String>> latest = new AtomicReference<>();
-        private final CompletableFuture<Void> ready;
         private final ConfigSubscriber subscriber;
+        private volatile Reading latest = UNKNOWN;
 
         Versions(BatonClient client, String path, ConfigInstance instance, Supplier<CompletableFuture<Void>> refresh) {
-            ConfigStore store = ConfigStore.on(client, path);
-            this.ready = store.currentAsync().thenAccept(version -> {
-                if (!version.equals(ConfigVersion.NONE)) {
-                    latest.compareAndSet(null, version.values());
-                }
-            });
-            this.subscriber = store.subscribe(instance, version -> {
-                latest.set(version.values());
-                awaitRefresh(refresh.get());
-            });
+            subscriber = ConfigStore.on(client, path).subscribe(instance, version -> apply(version, refresh));
         }
 
-        private static void awaitRefresh(CompletableFuture<Void> refresh) {
+        private void apply(ConfigVersion version, Supplier<CompletableFuture<Void>> refresh) {
+            latest = new Reading.Found(version.values());
             try {
-                refresh.join();
-            } catch (CancellationException closed) {
-                // The refresh was cancelled because the application is shutting down. It does not matter that the
-                // version gets acknowledged, since the acknowledgement disappears with the application.
+                refresh.get().join();
+            } catch (CompletionException e) {
+                // The acknowledgement is final, so a later refresh must not apply this version after all.
+                latest = UNKNOWN;
+                // A refresh is cancelled when the application shuts down, which is no refusal. It does not matter that
+                // the version gets acknowledged, since the acknowledgement disappears with the application.
+                if (!(e.getCause() instanceof CancellationException)) {
+                    throw e.getCause() instanceof RefusedChangeException refused ? refused : e;
+                }
             }
         }
 
         @Override
         public Reading latest() {
-            Map<String, String> values = latest.get();
-            return values == null ? UNKNOWN : new Reading.Found(values);
-        }
-
-        @Override
-        public CompletableFuture<Void> ready() {
-            return ready;
+            return latest;
         }
 
         @Override

@@ -9,13 +9,11 @@ import dev.baton.spring.autoconfigure.BatonConnectionDetails;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactoryInitializer;
-import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -28,17 +26,13 @@ import org.springframework.util.ClassUtils;
  * <p>The address comes from a bean, so the check runs as soon as beans can be created, before any of the application's
  * own beans.
  */
-final class ImportedServersCheck
-        implements BeanFactoryInitializer<ListableBeanFactory>, BeanPostProcessor, DisposableBean {
+final class ImportedServersCheck implements BeanFactoryInitializer<ListableBeanFactory>, BeanPostProcessor {
     /**
      * Spring Boot's web server factory type, or null if it is not on the class path. It is a separate module in Spring
      * Boot 4.
      */
     private static final @Nullable Class<?> WEB_SERVER_FACTORY =
             find("org.springframework.boot.web.server.WebServerFactory");
-
-    /** The connect strings from which the running applications imported their configuration. */
-    private static final Map<ImportedServersCheck, List<String>> IN_USE = new ConcurrentHashMap<>();
 
     private final ListableBeanFactory beans;
     private final ConfigurableEnvironment environment;
@@ -67,29 +61,13 @@ final class ImportedServersCheck
 
     @Override
     public void initialize(ListableBeanFactory unused) {
-        List<String> imported = BatonPropertySource.in(environment).stream()
-                // Skip sources that could not be read at startup. The application's own client will read them, so they
+        BatonPropertySource.in(environment).stream()
+                // Skip sources that were not read at startup. The application's own client will read them, so they
                 // cannot come from a different ensemble.
-                .filter(BatonPropertySource::isComplete)
-                .map(source -> source.from().connectString())
+                .flatMap(source -> Stream.ofNullable(source.imported()))
+                .flatMap(imported -> Stream.ofNullable(imported.connectString()))
                 .distinct()
-                .toList();
-        imported.forEach(connectString -> check(Address.parse(connectString)));
-        IN_USE.put(this, imported);
-    }
-
-    @Override
-    public void destroy() {
-        IN_USE.remove(this);
-    }
-
-    /**
-     * Returns whether Spring Cloud's refresh may read from the given servers. It may if a running application imported
-     * its configuration from them, or if no running application has been checked. A refresh repeats the import in a new
-     * environment, which has no link to the application and lacks the properties that a test has added.
-     */
-    static boolean mayRefreshFrom(String connectString) {
-        return IN_USE.isEmpty() || IN_USE.values().stream().anyMatch(imported -> imported.contains(connectString));
+                .forEach(connectString -> check(Address.parse(connectString)));
     }
 
     private void check(Address imported) {
@@ -108,10 +86,10 @@ final class ImportedServersCheck
                     "spring.config.import",
                     null,
                     "the import connects to " + imported + ", but the application connects to " + used
-                            + " (set by " + origin + "). The import runs before BatonConnectionDetails beans, dynamic"
-                            + " test properties and profile-specific files are available",
-                    "Set baton.connect-string to the application's address, either in the file that contains the"
-                            + " import or as an environment variable or system property. In a test, use @BatonTest or"
+                            + " (set by " + origin
+                            + "). The import runs before BatonConnectionDetails beans and dynamic"
+                            + " test properties are available",
+                    "Set baton.connect-string to the application's address. In a test, use @BatonTest or"
                             + " put the @ServiceConnection container in a static field of the test class. To start"
                             + " without the imported configuration, set baton.config.enabled=false.");
         }

@@ -11,23 +11,23 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
-import org.apache.commons.logging.Log;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Keeps a local copy of each source's properties, so that the application can start without a server. */
 final class LastKnownProperties {
+    private static final Logger LOG = LoggerFactory.getLogger(LastKnownProperties.class);
+
     private final @Nullable Path dir;
-    private final Log log;
 
     /**
      * Creates the store.
      *
      * @param dir the directory, or null for no copies
-     * @param log a deferred log at startup, when Spring Boot still discards the messages of ordinary loggers
      */
-    LastKnownProperties(@Nullable Path dir, Log log) {
+    LastKnownProperties(@Nullable Path dir) {
         this.dir = dir;
-        this.log = log;
     }
 
     /**
@@ -77,7 +77,7 @@ final class LastKnownProperties {
                     StandardCopyOption.ATOMIC_MOVE,
                     StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
-            log.warn("cannot write the last known copy of " + source.path() + " to " + dir + ": " + e);
+            LOG.warn("cannot write the last known copy of {} to {}: {}", source.path(), dir, e.toString());
         }
     }
 }

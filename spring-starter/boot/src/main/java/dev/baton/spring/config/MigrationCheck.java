@@ -72,7 +72,7 @@ final class MigrationCheck implements ApplicationContextInitializer<Configurable
                 "org.springframework.cloud.zookeeper.ZookeeperProperties", context.getClassLoader());
         // The bootstrap context passes its properties on to the application's context, which is checked later.
         if (stillInUse
-                || StartupReader.isSpringCloudRefresh()
+                || ManualRefresh.followerOf(environment) != null
                 || environment.getPropertySources().contains(BOOTSTRAP)
                 || !environment.getProperty("baton.enabled", Boolean.class, true)) {
             return;
@@ -88,14 +88,10 @@ final class MigrationCheck implements ApplicationContextInitializer<Configurable
         ApplicationContext parent = context.getParent();
         if (parent != null
                 && BOOTSTRAP.equals(parent.getId())
-                && environment.getProperty("baton.config.enabled", Boolean.class, true)) {
-            if (BatonPropertySource.in(environment).isEmpty()) {
-                problems.add("the bootstrap context: add spring.config.import=baton: to application.yaml, or set"
-                        + " baton.config.enabled=false if the ensemble holds no configuration for this application");
-            } else if (!environment.getProperty("baton.config.watch", Boolean.class, true)) {
-                problems.add("the refresh endpoint, which does not repeat imports if there is a bootstrap context:"
-                        + " remove that context or baton.config.watch=false, or restart to apply changes");
-            }
+                && environment.getProperty("baton.config.enabled", Boolean.class, true)
+                && BatonPropertySource.in(environment).isEmpty()) {
+            problems.add("the bootstrap context: add spring.config.import=baton: to application.yaml, or set"
+                    + " baton.config.enabled=false if the ensemble holds no configuration for this application");
         }
         problems.forEach(problem -> LOG.warn("unlike Spring Cloud Zookeeper, Baton ignores {}", problem));
     }

@@ -1,6 +1,7 @@
 package dev.baton.spring.config;
 
 import java.util.Set;
+import org.springframework.core.env.ConfigurableEnvironment;
 
 /** Propagates property changes to beans. */
 interface RefreshListener {
@@ -10,6 +11,13 @@ interface RefreshListener {
      * @param keys the names of all properties that were added, changed or removed
      */
     void onChange(Set<String> keys);
+
+    /**
+     * Decrypts the encrypted properties of an environment again.
+     *
+     * @throws IllegalStateException if a value cannot be decrypted
+     */
+    void decrypt(ConfigurableEnvironment environment);
 
     /** Returns the monitor that other code holds while it refreshes the environment. */
     Object monitor();

@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
 import org.springframework.boot.context.properties.bind.BindMethod;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -20,13 +21,14 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.util.StringUtils;
 
 /**
- * Refreshes beans as Spring Cloud's refresh endpoint does: rebinds {@code @ConfigurationProperties} beans, and has
- * {@code @RefreshScope} beans recreated on their next use.
+ * Refreshes beans as Spring Cloud's refresh endpoint does: rebinds {@code @ConfigurationProperties} beans, and recreates
+ * {@code @RefreshScope} beans.
  */
 final class SpringCloudRefresh implements RefreshListener {
     private static final Logger LOG = LoggerFactory.getLogger(SpringCloudRefresh.class);
@@ -54,28 +56,39 @@ final class SpringCloudRefresh implements RefreshListener {
     }
 
     @Override
+    public void decrypt(ConfigurableEnvironment environment) {
+        CipherValues.decrypt(environment, context);
+    }
+
+    @Override
     public void onChange(Set<String> keys) {
-        CipherValues.decrypt(context);
         if (immutable == null || keys.contains(EXCLUDED)) {
             immutable = excludeImmutableBeans();
         }
         for (String key : keys) {
             immutable.forEach((prefix, bean) -> warnIfBelow(prefix, bean, key));
         }
-        context.publishEvent(new EnvironmentChangeEvent(context, keys));
-        scope.refreshAll();
+        try {
+            context.publishEvent(new EnvironmentChangeEvent(context, keys));
+        } finally {
+            scope.refreshAll();
+        }
+        // Recreate the beans now, as at startup. If one failed only on its next use, the change would have been
+        // accepted.
+        for (String name : context.getBeanDefinitionNames()) {
+            BeanDefinition definition = context.getBeanFactory().getBeanDefinition(name);
+            if ("refresh".equals(definition.getScope()) && !definition.isLazyInit()) {
+                context.getBean(name);
+            }
+        }
     }
 
-    /**
-     * Decrypts the imported values again during a manual refresh, before beans are rebound. Spring Cloud decrypts only
-     * a new environment, which lacks the imported properties if the ensemble is unavailable or there is a bootstrap
-     * context.
-     */
+    /** Decrypts the imported values before beans are rebound, whether Baton or Spring Cloud started the refresh. */
     @EventListener(EnvironmentChangeEvent.class)
     @Order(Ordered.HIGHEST_PRECEDENCE)
-    void onManualRefresh() {
-        if (!BatonPropertySource.in(context.getEnvironment()).isEmpty() && StartupReader.isSpringCloudRefresh()) {
-            CipherValues.decrypt(context);
+    void onRefresh() {
+        if (!BatonPropertySource.in(context.getEnvironment()).isEmpty()) {
+            decrypt(context.getEnvironment());
         }
     }
 

@@ -25,6 +25,7 @@ final class ServiceCatalog implements SmartLifecycle {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceCatalog.class);
     private static final Duration GATHER = Duration.ofMillis(50);
     private static final Duration PAUSE = Duration.ofMillis(500);
+    private static final Duration FIRST_WAIT = Duration.ofSeconds(1);
 
     private final BatonClient client;
     private final ServiceDiscovery discovery;
@@ -34,6 +35,7 @@ final class ServiceCatalog implements SmartLifecycle {
     private long heartbeats; // confined to the update thread
     private long watchedSession; // confined to the update thread
     private volatile @Nullable List<String> names;
+    private volatile boolean gaveUp;
 
     ServiceCatalog(BatonClient client, ServiceDiscovery discovery, ApplicationEventPublisher events) {
         this.client = client;
@@ -68,10 +70,24 @@ final class ServiceCatalog implements SmartLifecycle {
         }
     }
 
-    /** Returns the last known names. Asks a server if there are none yet. */
+    /**
+     * Returns the last known names, and asks a server if there are none yet. Spring Cloud's health indicators call this
+     * method, so it waits for a connection only briefly, and only once.
+     */
     List<String> names() {
         List<String> known = names;
-        return known == null ? read() : known;
+        if (known != null) {
+            return known;
+        }
+        try {
+            if (client.state().isConnected() || (!gaveUp && client.awaitConnected(FIRST_WAIT))) {
+                return read();
+            }
+            gaveUp = true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return List.of();
     }
 
     private void update() {
@@ -81,7 +97,7 @@ final class ServiceCatalog implements SmartLifecycle {
             watch();
             var unused = read();
         } else if (names == null) {
-            return; // skip the heartbeat too: its listeners would block when they ask for the names
+            return; // skip the heartbeat too: there are no names for its listeners yet
         }
         // Send a new value each time, because listeners such as Spring Cloud Gateway ignore a heartbeat that repeats
         // the previous one.

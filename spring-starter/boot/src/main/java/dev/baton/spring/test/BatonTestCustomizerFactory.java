@@ -12,9 +12,6 @@ final class BatonTestCustomizerFactory implements ContextCustomizerFactory {
     public @Nullable ContextCustomizer createContextCustomizer(
             Class<?> testClass, List<ContextConfigurationAttributes> attributes) {
         Class<?> owner = AnnotatedClass.of(testClass);
-        // Select the test's server here too, because Spring may load the context to resolve constructor parameters
-        // before any test listener runs.
-        BatonTestListener.connect(testClass);
         return owner == null ? null : new BatonTestCustomizer(testClass, AnnotatedClass.serversOf(owner));
     }
 }

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.lock.Mutex;
+import dev.baton.recipes.scheduler.JobInspector;
 import dev.baton.spring.TestServer;
 import dev.baton.spring.annotation.BatonAnnotationsAutoConfiguration;
 import dev.baton.spring.annotation.ClusterLock;
@@ -25,6 +27,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -99,7 +103,13 @@ class BatonEndpointAutoConfigurationTest {
                         Map<String, Object> seen = context.getBean(Shop.class).look(7, endpoint::state);
                         assertThat(seen)
                                 .containsOnlyKeys(
-                                        "clients", "locks", "leaderships", "jobs", "consumers", "registrations");
+                                        "clients",
+                                        "locks",
+                                        "leaderships",
+                                        "jobs",
+                                        "consumers",
+                                        "registrations",
+                                        "configRefusals");
                         assertThat(seen.get("clients"))
                                 .extracting("batonClient")
                                 .hasFieldOrPropertyWithValue("state", "CONNECTED")
@@ -180,6 +190,22 @@ class BatonEndpointAutoConfigurationTest {
     }
 
     @Test
+    @Tag("extended")
+    void manyJobsDelayTheAnswerWithoutAServerOnlyOnce() {
+        runner.run(context -> {
+            BatonClient client = context.getBean(BatonClient.class);
+            DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
+            beans.registerSingleton("jobs", (RecipeSource) () ->
+                    IntStream.range(0, 30).mapToObj(i -> JobInspector.on(client).job("/jobs/job-" + i)));
+            BatonEndpoint endpoint = new BatonEndpoint(Map.of(), beans.getBeanProvider(RecipeSource.class), null);
+
+            assertThat(assertTimeout(Duration.ofSeconds(10), endpoint::state).get("jobs"))
+                    .asString()
+                    .contains("/jobs/job-29");
+        });
+    }
+
+    @Test
     void existsOnlyIfItIsExposed() {
         runner.withPropertyValues("management.endpoints.web.exposure.include=health")
                 .run(context -> assertThat(context).hasNotFailed().doesNotHaveBean(BatonEndpoint.class));
@@ -200,7 +226,7 @@ class BatonEndpointAutoConfigurationTest {
     @Test
     void backsOffForTheUsersEndpoint() {
         BatonEndpoint own =
-                new BatonEndpoint(Map.of(), new DefaultListableBeanFactory().getBeanProvider(RecipeSource.class));
+                new BatonEndpoint(Map.of(), new DefaultListableBeanFactory().getBeanProvider(RecipeSource.class), null);
         runner.withBean("own", BatonEndpoint.class, () -> own)
                 .run(context -> assertThat(context).getBean(BatonEndpoint.class).isSameAs(own));
     }

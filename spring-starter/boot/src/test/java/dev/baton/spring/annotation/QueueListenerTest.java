@@ -183,7 +183,7 @@ class QueueListenerTest {
                                                 .value()
                                         == 1);
                     }
-                    assertThat(new BatonEndpoint(Map.of(), context.getBeanProvider(RecipeSource.class))
+                    assertThat(new BatonEndpoint(Map.of(), context.getBeanProvider(RecipeSource.class), null)
                                     .state()
                                     .get("consumers")
                                     .toString())

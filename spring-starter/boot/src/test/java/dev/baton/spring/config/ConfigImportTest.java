@@ -268,42 +268,22 @@ class ConfigImportTest {
     }
 
     @Test
-    void aValueOfAWrongTypeLeavesTheOtherPropertiesAlone(CapturedOutput output) throws Exception {
+    void aZnodeOfAWrongTypeHoldsBackItsSubtreeUntilItIsCorrected(CapturedOutput output) throws Exception {
         put("/config/orders/shop.tax", "19");
         put("/config/orders/shop.name", "Berlin");
-        put("/config/orders/address.city", "Berlin");
         try (ConfigurableApplicationContext application = run("baton:")) {
             Shop shop = application.getBean(Shop.class);
-            client.transaction()
-                    .setData("/config/orders/shop.tax", "a lot".getBytes(StandardCharsets.UTF_8))
-                    .setData("/config/orders/shop.name", "Hamburg".getBytes(StandardCharsets.UTF_8))
-                    .setData("/config/orders/address.city", "Hamburg".getBytes(StandardCharsets.UTF_8))
-                    .commit();
-            await().atMost(PATIENCE).until(() -> "Hamburg".equals(shop.getName()));
-            // The three changes can arrive in separate refreshes, and each refresh resets the bean for a moment.
-            await().atMost(PATIENCE).untilAsserted(() -> {
-                assertThat(output)
-                        .contains("these properties keep their old values: {shop.tax=/config/orders: ")
-                        .contains("property=address.city path=/config/orders bean=" + Address.class.getName());
-                assertThat(shop.getTax()).isEqualTo(19);
-                assertThat(property(application, "shop.tax")).isEqualTo("19");
-            });
-        }
-    }
+            put("/config/orders/shop.tax", "a lot");
+            put("/config/orders/shop.name", "Hamburg");
+            put("/config/orders/address.city", "Hamburg");
+            put("/config/application/greeting", "from another subtree");
+            await().atMost(PATIENCE).until(() -> property(application, "greeting") != null);
+            await().atMost(PATIENCE).until(() -> output.getAll().contains("from /config/orders: shop.tax: "));
+            assertThat(property(application, "shop.name")).isEqualTo("Berlin");
 
-    @Test
-    void aVersionThatCannotBeBoundIsReported() throws Exception {
-        ConfigStore store = ConfigStore.on(client, "/settings/shop");
-        store.publish(tax(1));
-        try (ConfigurableApplicationContext application = run("baton:/settings/shop")) {
-            ConfigVersion wrong =
-                    store.publish(ConfigUpdate.of(Map.of("shop.tax", "a lot"), "ann", "a value of another type"));
-            await().atMost(PATIENCE).until(() -> {
-                Acknowledgements all = store.awaitApplied(wrong.number(), 0, PATIENCE);
-                return all.failed().size() == 1;
-            });
-            store.publish(tax(3));
-            await().atMost(PATIENCE).until(() -> application.getBean(Shop.class).getTax() == 3);
+            put("/config/orders/shop.tax", "7");
+            await().atMost(PATIENCE).until(() -> shop.getTax() == 7 && "Hamburg".equals(shop.getName()));
+            assertThat(output).contains("property=address.city path=/config/orders bean=" + Address.class.getName());
         }
     }
 
@@ -411,7 +391,6 @@ class ConfigImportTest {
                 run("baton:", "spring.main.sources=" + Wrapping.class.getName())) {
             ConfigurationPropertyCaching.get(application.getEnvironment()).enable();
             Shop shop = application.getBean(Shop.class);
-            put("/config/orders/shop.tax", "rejected");
             put("/config/orders/shop.name", "berlin");
             await().atMost(PATIENCE).until(() -> "BERLIN".equals(shop.getName()) && shop.getTax() == 19);
         }
@@ -430,18 +409,21 @@ class ConfigImportTest {
 
             put("/config/orders/shop.name", "{cipher}damaged");
             put("/config/orders/shop.tax", "7");
-            await().atMost(PATIENCE).until(() -> shop.getTax() == 7 && "second".equals(shop.getName()));
-            await().atMost(PATIENCE).until(() -> output.getAll().contains("keep their old values: {shop.name="));
+            await().atMost(PATIENCE).until(() -> output.getAll().contains("orders: Cannot decrypt: key=shop.name"));
+            assertThat(shop.getName()).isEqualTo("second");
+            assertThat(shop.getTax()).isZero();
 
             put("/config/orders/shop.name", "plain");
             await().atMost(PATIENCE).until(() -> "plain".equals(shop.getName()));
         }
     }
 
-    @Test
-    void withoutTheWatchOnlyAManualRefreshAppliesChanges() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void withoutTheWatchOnlyAManualRefreshAppliesChanges(boolean bootstrap) {
         put("/config/orders/shop.tax", "19");
-        try (ConfigurableApplicationContext application = run("baton:", "baton.config.watch=false")) {
+        try (ConfigurableApplicationContext application =
+                run("baton:", "baton.config.watch=false", "spring.cloud.bootstrap.enabled=" + bootstrap)) {
             assertThat(application.getBean(ConfigFollower.class).isRunning()).isFalse();
             client.delete("/config/orders/shop.tax");
             assertThat(application.getBean(ContextRefresher.class).refresh()).contains("shop.tax");
@@ -481,31 +463,6 @@ class ConfigImportTest {
 
             assertThat(application.getBean(Shop.class).getName()).isEqualTo("imported");
         }
-    }
-
-    @Test
-    void aRejectedValueFromAManualRefreshDoesNotBlockLaterChanges(CapturedOutput output) {
-        put("/config/orders/shop.tax", "19");
-        try (ConfigurableApplicationContext application = run("baton:")) {
-            put("/config/orders/shop.tax", "much");
-            await().atMost(PATIENCE).until(() -> output.getAll().contains("keep their old values: {shop.tax="));
-            assertThatThrownBy(application.getBean(ContextRefresher.class)::refresh)
-                    .hasStackTraceContaining("much");
-
-            put("/config/orders/shop.name", "later");
-
-            Shop shop = application.getBean(Shop.class);
-            await().atMost(PATIENCE).until(() -> "19".equals(property(application, "shop.tax")));
-            await().atMost(PATIENCE).until(() -> "later".equals(shop.getName()) && shop.getTax() == 19);
-        }
-    }
-
-    @Test
-    void startupSaysThatABootstrapContextNeedsTheWatch(CapturedOutput output) {
-        run("baton:", "spring.cloud.bootstrap.enabled=true", "baton.config.watch=false")
-                .close();
-
-        assertThat(output).contains("ignores the refresh endpoint");
     }
 
     @Test

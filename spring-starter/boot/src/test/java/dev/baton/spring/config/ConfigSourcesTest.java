@@ -19,6 +19,7 @@ import dev.baton.server.config.ConfigLoader;
 import dev.baton.spring.TestServer;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
+import dev.baton.spring.embedded.BatonEmbeddedAutoConfiguration;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -44,10 +45,7 @@ import org.springframework.boot.Banner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
-import org.springframework.boot.logging.DeferredLog;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -281,12 +279,34 @@ class ConfigSourcesTest {
     }
 
     @Test
-    void serversThatTheImportCannotSeeFailStartup() throws Exception {
+    void theImportUsesTheServersOfAProfile() throws Exception {
+        put("/prod/config/application/shop.db", "prod-db");
         Files.writeString(
                 dir.resolve("application-prod.properties"), "baton.connect-string=" + server.connectString() + "/prod");
 
-        assertThatThrownBy(() -> run("baton:", "spring.profiles.active=prod"))
-                .hasMessageContaining("the application connects to " + server.connectString() + "/prod");
+        assertThat(dbAtStartup("baton:", "spring.profiles.active=prod")).isEqualTo("prod-db");
+    }
+
+    @Test
+    void aProfileCanReplaceTheServersWithTheEmbeddedOne(CapturedOutput output) throws Exception {
+        put("/config/developed/shop.db", "prod-db");
+        Files.writeString(dir.resolve("application-dev.properties"), "baton.embedded.enabled=true");
+
+        try (ConfigurableApplicationContext application = run(
+                "optional:baton:",
+                "spring.application.name=developed",
+                "spring.profiles.active=dev",
+                "spring.main.sources=" + BatonEmbeddedAutoConfiguration.class.getName())) {
+            assertThat(db(application)).isEqualTo("default");
+            assertThat(output).contains("only after the beans have been created");
+            application
+                    .getBean(BatonClient.class)
+                    .create(
+                            "/config/developed/shop.db",
+                            "dev-db".getBytes(StandardCharsets.UTF_8),
+                            CreateOptions.DEFAULT.withParents());
+            awaitDb(application, "dev-db");
+        }
     }
 
     @Test
@@ -506,24 +526,12 @@ class ConfigSourcesTest {
         assertThat(copy).hasContent(content);
     }
 
-    /**
-     * The warning must go to the deferred log, since Spring Boot discards everything else that is logged during the
-     * import.
-     */
     @Test
-    void anUnwritableCopyIsReportedToTheDeferredLog(CapturedOutput output) throws Exception {
+    void anUnwritableCopyIsReported(CapturedOutput output) throws Exception {
         put("/unwritable/shop.db", "prod-db");
-        Binder binder = new Binder(new MapConfigurationPropertySource(Map.of(
-                "baton.connect-string", server.connectString(),
-                "baton.config.read-timeout", "30s",
-                "baton.config.last-known-dir", Files.createFile(dir.resolve("file")))));
-        ConfigSource source = new ConfigSource(ConfigSource.Kind.SUBTREE, "/unwritable", List.of(), "");
-        DeferredLog log = new DeferredLog();
+        Files.createFile(dir.resolve("copies"));
 
-        new StartupReader(binder, ConfigDataLocation.of("baton:/unwritable"), List.of(source), log).read(source);
-
-        assertThat(output).doesNotContain("cannot write the last known copy");
-        log.replayTo(getClass());
+        assertThat(dbAtStartup("baton:/unwritable")).isEqualTo("prod-db");
         assertThat(output).contains("cannot write the last known copy");
     }
 
@@ -589,12 +597,5 @@ class ConfigSourcesTest {
 
             assertThat(application.getBean(ContextRefresher.class).refresh()).doesNotContain("shop.db");
         }
-    }
-
-    @Test
-    void anImportFromTheEmbeddedServerWarnsThatItArrivesLate(CapturedOutput output) throws Exception {
-        run("baton:", "baton.embedded.enabled=true").close();
-
-        assertThat(output).contains("only after the beans have been created");
     }
 }

@@ -132,6 +132,17 @@ class ImportedServersCheckTest {
                 .hasMessageContaining("BatonConnectionDetails");
     }
 
+    @Test
+    void anOptionalImportThatHasReadNothingAllowsOtherServers() {
+        runWithDetails(
+                "127.0.0.1:PORT/test",
+                "--spring.config.import=optional:baton:",
+                "--baton.connect-string=127.0.0.1:1",
+                "--baton.close-timeout=100ms",
+                "--baton.config.read-timeout=100ms");
+        assertThat(opened).containsExactly("default");
+    }
+
     private void runWithDetails(String address, String... arguments) {
         BatonConnectionDetails details = () -> address.replace("PORT", String.valueOf(server.clientPort()));
         run(BatonConnectionDetails.class, () -> details, arguments);

@@ -1,10 +1,12 @@
 package dev.baton.spring.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.discovery.ServiceDiscovery;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,6 +56,20 @@ class BatonDiscoveryAutoConfigurationTest {
         runner.withPropertyValues(property + "=false")
                 .run(context ->
                         assertThat(context).hasNotFailed().doesNotHaveBean(BatonDiscoveryAutoConfiguration.class));
+    }
+
+    /** Spring Cloud's health indicators ask for the services at each check. */
+    @Test
+    void theServicesAreListedPromptlyWithoutAServer() {
+        runner.run(context -> assertTimeoutPreemptively(Duration.ofSeconds(10), () -> {
+            for (int i = 0; i < 10; i++) {
+                assertThat(context.getBean(DiscoveryClient.class).getServices()).isEmpty();
+                assertThat(context.getBean(ReactiveDiscoveryClient.class)
+                                .getServices()
+                                .toIterable())
+                        .isEmpty();
+            }
+        }));
     }
 
     @Test

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.test.autoconfigure.OverrideAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.test.annotation.DirtiesContext;
@@ -116,6 +117,37 @@ class BatonTestWithSpringTest {
 
         @RepeatedTest(2)
         void eachContextImportsFromTheServerOfTheTest(@Autowired Database database) {
+            assertThat(database.url).isEqualTo("test-db");
+        }
+    }
+
+    /** The annotations of a slice such as {@code @WebMvcTest}. Contacting the server would fail this import. */
+    @Nested
+    @OverrideAutoConfiguration(enabled = false)
+    @SpringBootTest(
+            classes = Database.class,
+            properties = {"spring.config.import=baton:/shop.yaml", "baton.connect-string=127.0.0.1:1"})
+    class Slice {
+        @Test
+        void startsWithoutTheServers(@Autowired Database database) {
+            assertThat(database.url).isEqualTo("default");
+        }
+    }
+
+    @Nested
+    @BatonTest
+    @OverrideAutoConfiguration(enabled = false)
+    @SpringBootTest(
+            classes = Database.class,
+            properties = {"spring.config.import=baton:/slice.yaml", "baton.config.read-timeout=60s"})
+    class SliceWithAServer {
+        @BeforeAll
+        static void publish(BatonClient client) {
+            client.create("/slice.yaml", "shop.db: test-db".getBytes(StandardCharsets.UTF_8));
+        }
+
+        @Test
+        void importsFromIt(@Autowired Database database) {
             assertThat(database.url).isEqualTo("test-db");
         }
     }

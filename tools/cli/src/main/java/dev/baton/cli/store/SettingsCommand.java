@@ -5,19 +5,25 @@ import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.output.Table;
 import dev.baton.client.BatonClient;
+import dev.baton.client.error.NoAuthException;
+import dev.baton.recipes.config.ConfigRefusedException;
 import dev.baton.recipes.config.ConfigStore;
 import dev.baton.recipes.config.ConfigUpdate;
 import dev.baton.recipes.config.ConfigVersion;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -42,6 +48,7 @@ import picocli.CommandLine.Parameters;
 public final class SettingsCommand {
     private static final String PATH_HELP = "The path of the configuration.";
     private static final String AUTHOR_HELP = "The author to record in the history. Default: the current user.";
+    private static final String NO_WAIT_HELP = "Do not wait for the running instances to apply the version.";
     private static final Set<String> CHILDREN_OF_A_STORE = Set.of("current", "versions", "acks");
 
     private final BatonCommand baton;
@@ -52,7 +59,10 @@ public final class SettingsCommand {
 
     @Command(
             name = "publish",
-            description = "Publishes a new version. Keys that you do not specify keep their values.",
+            description = {
+                "Publishes a new version. Keys that you do not specify keep their values.",
+                "Waits for the running instances. If one refuses the version, restores the previous one and fails."
+            },
             footer = {
                 "",
                 "Example:",
@@ -76,7 +86,8 @@ public final class SettingsCommand {
                             required = true,
                             description = "The reason to record in the history.")
                     String reason,
-            @Option(names = "--author", paramLabel = "NAME", description = AUTHOR_HELP) @Nullable String author)
+            @Option(names = "--author", paramLabel = "NAME", description = AUTHOR_HELP) @Nullable String author,
+            @Option(names = "--no-wait", description = NO_WAIT_HELP) boolean noWait)
             throws IOException, InterruptedException {
         Map<String, String> fromFile = file == null ? Map.of() : SettingsFile.read(file);
         Map<String, String> changes = new TreeMap<>(fromFile);
@@ -98,7 +109,8 @@ public final class SettingsCommand {
         store.current().values().keySet().stream()
                 .filter(key -> isElementOfAny(replaced, key) && !changes.containsKey(key))
                 .forEach(obsolete::add);
-        return printPublished(path, store.publish(update.withRemoved(obsolete.toArray(String[]::new))));
+        ConfigUpdate complete = update.withRemoved(obsolete.toArray(String[]::new));
+        return new Publication(baton, path, authorOr(author)).run(to -> to.publish(complete), !noWait);
     }
 
     private static boolean isElementOfAny(Set<String> lists, String key) {
@@ -168,19 +180,29 @@ public final class SettingsCommand {
         for (long number : numbers.subList(Math.max(0, numbers.size() - last), numbers.size())) {
             versions.add(store.version(number));
         }
+        Map<Long, String> refusals = new HashMap<>();
+        for (long number : List.of(active, staged)) {
+            refusals(store, number).ifPresent(reasons -> refusals.put(number, reasons));
+        }
+        Function<ConfigVersion, @Nullable String> state =
+                one -> one.number() == active ? "active" : one.number() == staged ? "staged" : null;
         Table<ConfigVersion> table = new Table<ConfigVersion>()
                 .column("VERSION", "version", ConfigVersion::number)
                 .column(
                         "STATE",
                         "state",
-                        one -> one.number() == active ? "active" : one.number() == staged ? "staged" : null)
+                        state::apply,
+                        one -> Objects.requireNonNullElse(state.apply(one), "-")
+                                + (refusals.containsKey(one.number()) ? ", refused" : ""))
                 .column(
                         "PUBLISHED",
                         "published",
                         one -> Instant.ofEpochMilli(one.publishedAtMillis()).toString())
                 .column("AUTHOR", "author", ConfigVersion::author)
-                .column("REASON", "reason", ConfigVersion::reason);
+                .column("REASON", "reason", ConfigVersion::reason)
+                .field("refusals", one -> refusals.get(one.number()));
         baton.printer().print(table, versions);
+        refusals.forEach(this::printRefusals);
         if (numbers.size() > last) {
             baton.printNote("Showing " + last + " of " + numbers.size() + " versions. Use --last to show more.");
         }
@@ -210,6 +232,7 @@ public final class SettingsCommand {
                 .column("KEY", "key", Map.Entry::getKey)
                 .column("VALUE", "value", Map.Entry::getValue);
         baton.printer().print(table, List.copyOf(version.values().entrySet()));
+        refusals(store, version.number()).ifPresent(reasons -> printRefusals(version.number(), reasons));
         return ExitCode.OK;
     }
 
@@ -223,18 +246,30 @@ public final class SettingsCommand {
             @Option(names = "--reason", paramLabel = "TEXT", description = "The reason to record in the history.")
                     @Nullable
                     String reason,
-            @Option(names = "--author", paramLabel = "NAME", description = AUTHOR_HELP) @Nullable String author)
+            @Option(names = "--author", paramLabel = "NAME", description = AUTHOR_HELP) @Nullable String author,
+            @Option(names = "--no-wait", description = NO_WAIT_HELP) boolean noWait)
             throws InterruptedException {
         String why = Objects.requireNonNullElse(reason, "Roll back to version " + number);
-        return printPublished(path, ConfigStore.on(baton.client(), path).rollback(number, authorOr(author), why));
+        return new Publication(baton, path, authorOr(author))
+                .run(to -> to.rollback(number, authorOr(author), why), !noWait);
     }
 
-    private int printPublished(String path, ConfigVersion version) {
-        baton.printer()
-                .print(
-                        "Published version " + version.number() + " of " + path + ".",
-                        Map.of("version", version.number()));
-        return ExitCode.OK;
+    /** Returns why running instances refuse a version, if any do. */
+    private Optional<String> refusals(ConfigStore store, long number) throws InterruptedException {
+        try {
+            return number == 0
+                    ? Optional.empty()
+                    : Publication.refusals(store.awaitApplied(number, 0, Duration.ofMillis(1)));
+        } catch (ConfigRefusedException neitherActiveNorStaged) {
+            return Optional.empty();
+        } catch (NoAuthException e) {
+            baton.printNote("Cannot tell whether instances refuse version " + number + ": " + e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private void printRefusals(long number, String reasons) {
+        baton.printNote("Version " + number + " is refused by " + reasons);
     }
 
     private static CommandException nothingPublished(String path) {

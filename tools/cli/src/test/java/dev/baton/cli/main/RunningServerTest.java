@@ -16,7 +16,10 @@ import dev.baton.data.AclId;
 import dev.baton.data.CreateMode;
 import dev.baton.data.Perms;
 import dev.baton.data.Stat;
+import dev.baton.recipes.config.ConfigInstance;
 import dev.baton.recipes.config.ConfigStore;
+import dev.baton.recipes.config.ConfigSubscriber;
+import dev.baton.recipes.config.ConfigUpdate;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.recipes.queue.WorkQueue;
@@ -277,7 +280,7 @@ class RunningServerTest {
         assertThat(
                         run(
                                 0,
-                                "settings publish /settings/shop shop.url=a=b --file DIR/shop.yaml --reason first --author ann"))
+                                "settings publish /settings/shop shop.url=a=b --file DIR/shop.yaml --reason first --author ann --no-wait"))
                 .isEqualTo("Published version 1 of /settings/shop.\n");
         Map<String, String> first = Map.of(
                 "shop.tax",
@@ -292,18 +295,85 @@ class RunningServerTest {
                 "a=b");
         assertThat(store.current().values()).isEqualTo(first);
 
-        run(0, "settings publish /settings/shop shop.tax=7 --remove shop.url --reason second");
+        assertThat(run(0, "settings publish /settings/shop shop.tax=7 --remove shop.url --reason second"))
+                .isEqualTo("Published version 2 of /settings/shop. No instance is running.\n");
         assertThat(store.current().values()).containsEntry("shop.tax", "7").hasSize(4);
-        run(0, "settings publish /settings/shop --file DIR/shop.properties --replace --reason third");
+        run(0, "settings publish /settings/shop --file DIR/shop.properties --replace --reason third --no-wait");
         assertThat(store.current().values()).isEqualTo(Map.of("shop.name", "Grüße"));
 
-        assertThat(run(0, "settings rollback /settings/shop 1 -o ndjson")).isEqualTo("{\"version\":4}\n");
+        assertThat(run(0, "settings rollback /settings/shop 1 -o ndjson"))
+                .isEqualTo("{\"applied\":0,\"instances\":0,\"version\":4}\n");
         assertThat(store.current().values()).isEqualTo(first);
         assertThat(run(0, "settings list /settings/shop"))
                 .containsPattern("1 .* ann +first\n")
                 .containsPattern("4 +active .* Roll back to version 1\n");
         assertThat(run(0, "settings list /settings/shop --last 1")).hasLineCount(2);
         assertThat(run(0, "settings show /settings/shop 3")).containsPattern("shop.name +Grüße");
+    }
+
+    /** Starts an instance that refuses a version unless its value is a number. */
+    private static ConfigSubscriber instance(ConfigStore store, String id) throws InterruptedException {
+        ConfigSubscriber instance = store.subscribe(
+                ConfigInstance.of(id), version -> version.values().values().forEach(Integer::parseInt));
+        assertThat(instance.awaitJoined(Duration.ofSeconds(60))).isTrue();
+        return instance;
+    }
+
+    @Test
+    void settingsThatAnInstanceRefusesAreTakenBack() throws Exception {
+        ConfigStore store = ConfigStore.on(client, "/refused");
+        try (ConfigSubscriber instance = instance(store, "one")) {
+            run(ExitCode.FAILED, "settings publish /refused a=first --reason test");
+            assertThat(store.current().values()).isEmpty();
+            assertThat(run(0, "settings publish /refused a=1 --reason test")).contains("Applied by 1 of 1 instance.");
+
+            for (String command : List.of("publish /refused a=x b=2 --reason test", "rollback /refused 1")) {
+                run(ExitCode.FAILED, "settings " + command);
+                assertThat(err.toString())
+                        .contains("refused by 1 of 1 instances. one: ", "For input string", "Restored version");
+                assertThat(store.current().values()).isEqualTo(Map.of("a", "1"));
+            }
+            assertThat(run(0, "settings list /refused")).contains("Restore version 3. Version 4 was refused by");
+
+            run(0, "settings publish /refused a=y --reason test --no-wait");
+            await().atMost(Duration.ofSeconds(60))
+                    .until(() -> run(0, "settings list /refused -o ndjson").contains("\"refusals\":\"1 of 1"));
+            assertThat(run(0, "settings list /refused")).containsPattern("8 +active, refused");
+            run(0, "settings show /refused");
+            assertThat(err.toString()).contains("Version 8 is refused by 1 of 1 instances. one: ");
+            assertThat(instance.applied().values()).isEqualTo(Map.of("a", "1"));
+        }
+    }
+
+    @Test
+    void settingsAreNotRestoredOverALaterVersion() throws Exception {
+        ConfigStore store = ConfigStore.on(client, "/overtaken");
+        store.publish(ConfigUpdate.of(Map.of("a", "1"), "ann", "test"));
+        try (ConfigSubscriber instance = store.subscribe(ConfigInstance.of("one"), version -> {
+            if (version.number() == 2) {
+                store.publish(ConfigUpdate.of(Map.of("a", "3"), "bob", "test"));
+                throw new IllegalStateException("too late");
+            }
+        })) {
+            assertThat(instance.awaitJoined(Duration.ofSeconds(60))).isTrue();
+
+            run(0, "settings publish /overtaken a=2 --reason test");
+
+            assertThat(err.toString()).contains("Another version became active");
+            assertThat(store.current().number()).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void aSilentInstanceDoesNotRefuseSettings() throws Exception {
+        ConfigStore store = ConfigStore.on(client, "/silent");
+        create("/silent", "");
+        create("/silent/acks", "");
+        create("/silent/acks/frozen", "{\"number\":0,\"applied\":true}");
+
+        assertThat(run(0, "settings publish /silent a=1 --reason test --timeout 1s"))
+                .contains("Applied by 0 of 1 instance; no answer from the rest yet.");
+        assertThat(store.current().number()).isEqualTo(1);
     }
 
     @Test
@@ -346,7 +416,7 @@ class RunningServerTest {
     void settingsIgnoreAByteOrderMark() throws Exception {
         Files.writeString(dir.resolve("marked.properties"), "\uFEFFa=1\n");
 
-        run(0, "settings publish /marked --file DIR/marked.properties --reason test");
+        run(0, "settings publish /marked --file DIR/marked.properties --reason test --no-wait");
 
         assertThat(ConfigStore.on(client, "/marked").current().values()).isEqualTo(Map.of("a", "1"));
     }
@@ -354,9 +424,9 @@ class RunningServerTest {
     @Test
     void settingsReplaceAListAsAWhole() throws Exception {
         Files.writeString(dir.resolve("admins.yaml"), "admins: [ann]\npages[500]: b\n");
-        run(0, "settings publish /lists admins[0]=ann admins[1]=bob hosts[0]=a pages[404]=a --reason test");
+        run(0, "settings publish /lists admins[0]=ann admins[1]=bob hosts[0]=a pages[404]=a --reason test --no-wait");
 
-        run(0, "settings publish /lists --file DIR/admins.yaml --reason test");
+        run(0, "settings publish /lists --file DIR/admins.yaml --reason test --no-wait");
 
         assertThat(ConfigStore.on(client, "/lists").current().values())
                 .containsOnlyKeys("admins[0]", "hosts[0]", "pages[404]", "pages[500]");
