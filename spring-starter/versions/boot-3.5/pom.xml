@@ -76,6 +76,7 @@
                     <include>**/*AutoConfigurationTest.java</include>
                     <include>**/FailureAnalysesTest.java</include>
                     <include>**/BatonMetricsTest.java</include>
+                    <include>**/RefusedVersionTest.java</include>
                   </includes>
                 </resource>
               </resources>

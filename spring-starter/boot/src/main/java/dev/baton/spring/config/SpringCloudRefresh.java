@@ -6,7 +6,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -40,9 +39,6 @@ final class SpringCloudRefresh implements RefreshListener {
     private final RefreshScope scope;
     private final Object monitor;
 
-    /** The immutable beans by property prefix. Confined to the refresh thread. */
-    private @Nullable Map<ConfigurationPropertyName, String> immutable;
-
     SpringCloudRefresh(ConfigurableApplicationContext context, RefreshScope scope) {
         this.context = context;
         this.scope = scope;
@@ -62,15 +58,14 @@ final class SpringCloudRefresh implements RefreshListener {
 
     @Override
     public void onChange(Set<String> keys) {
-        if (immutable == null || keys.contains(EXCLUDED)) {
-            immutable = excludeImmutableBeans();
-        }
+        Map<ConfigurationPropertyName, String> immutable = excludeImmutableBeans();
         for (String key : keys) {
             immutable.forEach((prefix, bean) -> warnIfBelow(prefix, bean, key));
         }
         try {
             context.publishEvent(new EnvironmentChangeEvent(context, keys));
         } finally {
+            context.getEnvironment().getPropertySources().remove(EXCLUSIONS);
             scope.refreshAll();
         }
         // Recreate the beans now, as at startup. If one failed only on its next use, the change would have been
@@ -93,13 +88,11 @@ final class SpringCloudRefresh implements RefreshListener {
     }
 
     /**
-     * Excludes constructor-bound beans, such as records, from rebinding. They cannot change, and Spring Cloud would log
+     * Excludes constructor-bound beans, such as records, from the next rebinding. They cannot change, and Spring Cloud would log
      * a warning with a stack trace for each of them at each refresh.
      */
     private Map<ConfigurationPropertyName, String> excludeImmutableBeans() {
         MutablePropertySources sources = context.getEnvironment().getPropertySources();
-        // Remove our own exclusion list first, since it hides the one that the application has configured.
-        sources.remove(EXCLUSIONS);
         Map<ConfigurationPropertyName, String> found = new HashMap<>();
         Set<String> types = new TreeSet<>(StringUtils.commaDelimitedListToSet(
                 context.getEnvironment().getProperty(EXCLUDED, EXCLUDED_BY_DEFAULT)));
