@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -87,7 +88,8 @@ final class TrialBinding {
 
     private void bind(ConfigurationPropertiesBean bean, GenericApplicationContext trial) {
         String name = bean.getName();
-        Class<?> type = ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(bean.getInstance()));
+        Class<?> type =
+                ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(Objects.requireNonNull(bean.getInstance())));
         if (bean.asBindTarget().getBindMethod() == BindMethod.VALUE_OBJECT) {
             ConstructorBound.from(trial, name, type);
             return;
