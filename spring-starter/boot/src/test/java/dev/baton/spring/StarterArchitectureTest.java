@@ -38,7 +38,7 @@ class StarterArchitectureTest {
     /** Optional libraries, and the only packages that may depend on them. */
     private static final Map<String, List<String>> OPTIONAL = Map.ofEntries(
             Map.entry("dev.baton.server..", List.of("embedded")),
-            Map.entry("io.micrometer.core..", List.of("metrics", "lock", "job", "queue")),
+            Map.entry("io.micrometer.core..", List.of("metrics", "config", "lock", "job", "queue")),
             Map.entry("org.springframework.integration..", List.of("lock", "leader")),
             Map.entry("org.springframework.transaction..", List.of("intercept", "lock", "fence", "queue", "jdbc")),
             Map.entry("org.springframework.jdbc..", List.of("fence", "queue", "jdbc")),

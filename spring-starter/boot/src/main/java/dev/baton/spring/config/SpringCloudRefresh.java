@@ -6,9 +6,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
 import org.springframework.boot.context.properties.bind.BindMethod;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -20,13 +20,14 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.util.StringUtils;
 
 /**
- * Refreshes beans as Spring Cloud's refresh endpoint does: rebinds {@code @ConfigurationProperties} beans, and has
- * {@code @RefreshScope} beans recreated on their next use.
+ * Refreshes beans as Spring Cloud's refresh endpoint does: rebinds {@code @ConfigurationProperties} beans, and recreates
+ * {@code @RefreshScope} beans.
  */
 final class SpringCloudRefresh implements RefreshListener {
     private static final Logger LOG = LoggerFactory.getLogger(SpringCloudRefresh.class);
@@ -37,9 +38,6 @@ final class SpringCloudRefresh implements RefreshListener {
     private final ConfigurableApplicationContext context;
     private final RefreshScope scope;
     private final Object monitor;
-
-    /** The immutable beans by property prefix. Confined to the refresh thread. */
-    private @Nullable Map<ConfigurationPropertyName, String> immutable;
 
     SpringCloudRefresh(ConfigurableApplicationContext context, RefreshScope scope) {
         this.context = context;
@@ -54,39 +52,47 @@ final class SpringCloudRefresh implements RefreshListener {
     }
 
     @Override
+    public void decrypt(ConfigurableEnvironment environment) {
+        CipherValues.decrypt(environment, context);
+    }
+
+    @Override
     public void onChange(Set<String> keys) {
-        CipherValues.decrypt(context);
-        if (immutable == null || keys.contains(EXCLUDED)) {
-            immutable = excludeImmutableBeans();
-        }
+        Map<ConfigurationPropertyName, String> immutable = excludeImmutableBeans();
         for (String key : keys) {
             immutable.forEach((prefix, bean) -> warnIfBelow(prefix, bean, key));
         }
-        context.publishEvent(new EnvironmentChangeEvent(context, keys));
-        scope.refreshAll();
+        try {
+            context.publishEvent(new EnvironmentChangeEvent(context, keys));
+        } finally {
+            context.getEnvironment().getPropertySources().remove(EXCLUSIONS);
+            scope.refreshAll();
+        }
+        // Recreate the beans now, as at startup. If one failed only on its next use, the change would have been
+        // accepted.
+        for (String name : context.getBeanDefinitionNames()) {
+            BeanDefinition definition = context.getBeanFactory().getBeanDefinition(name);
+            if ("refresh".equals(definition.getScope()) && !definition.isLazyInit()) {
+                context.getBean(name);
+            }
+        }
     }
 
-    /**
-     * Decrypts the imported values again during a manual refresh, before beans are rebound. Spring Cloud decrypts only
-     * a new environment, which lacks the imported properties if the ensemble is unavailable or there is a bootstrap
-     * context.
-     */
+    /** Decrypts the imported values before beans are rebound, whether Baton or Spring Cloud started the refresh. */
     @EventListener(EnvironmentChangeEvent.class)
     @Order(Ordered.HIGHEST_PRECEDENCE)
-    void onManualRefresh() {
-        if (!BatonPropertySource.in(context.getEnvironment()).isEmpty() && StartupReader.isSpringCloudRefresh()) {
-            CipherValues.decrypt(context);
+    void onRefresh() {
+        if (!BatonPropertySource.in(context.getEnvironment()).isEmpty()) {
+            decrypt(context.getEnvironment());
         }
     }
 
     /**
-     * Excludes constructor-bound beans, such as records, from rebinding. They cannot change, and Spring Cloud would log
+     * Excludes constructor-bound beans, such as records, from the next rebinding. They cannot change, and Spring Cloud would log
      * a warning with a stack trace for each of them at each refresh.
      */
     private Map<ConfigurationPropertyName, String> excludeImmutableBeans() {
         MutablePropertySources sources = context.getEnvironment().getPropertySources();
-        // Remove our own exclusion list first, since it hides the one that the application has configured.
-        sources.remove(EXCLUSIONS);
         Map<ConfigurationPropertyName, String> found = new HashMap<>();
         Set<String> types = new TreeSet<>(StringUtils.commaDelimitedListToSet(
                 context.getEnvironment().getProperty(EXCLUDED, EXCLUDED_BY_DEFAULT)));
