@@ -83,7 +83,10 @@ final class ServiceCatalog implements SmartLifecycle {
             if (client.state().isConnected() || (!gaveUp && client.awaitConnected(FIRST_WAIT))) {
                 return read();
             }
-            gaveUp = true;
+            if (!gaveUp) {
+                gaveUp = true;
+                LOG.warn("listing no services until the client has connected root={}", discovery.path());
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
