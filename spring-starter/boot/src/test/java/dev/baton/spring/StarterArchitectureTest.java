@@ -13,13 +13,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import dev.baton.spring.lock.LockedCalls;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -149,6 +154,31 @@ class StarterArchitectureTest {
                 .should()
                 .dependOnClassesThat(equivalentTo(LockedCalls.class))
                 .check(STARTER);
+    }
+
+    /** Applications in one JVM, such as the cached contexts of tests, must not affect each other. */
+    @Test
+    void stateBelongsToAnApplication() throws IllegalAccessException {
+        List<String> mutable = new ArrayList<>();
+        for (JavaClass type : STARTER) {
+            for (JavaField declared : type.getFields()) {
+                if (declared.getModifiers().contains(JavaModifier.STATIC)) {
+                    Field field = declared.reflect();
+                    field.setAccessible(true);
+                    if (!Modifier.isFinal(field.getModifiers()) || isContainerOfState(field.get(null))) {
+                        mutable.add(type.getSimpleName() + "." + field.getName());
+                    }
+                }
+            }
+        }
+        assertThat(mutable).containsExactly("LeaseScope.CURRENT");
+    }
+
+    private static boolean isContainerOfState(Object value) {
+        String type = value.getClass().getName();
+        return value instanceof ThreadLocal
+                || type.startsWith("java.util.concurrent.")
+                || ((value instanceof Map || value instanceof Collection) && !type.contains("Immutable"));
     }
 
     @Test

@@ -81,8 +81,8 @@ public @interface ClusterLock {
      * acquire the locks in the same order, so they cannot deadlock unless they already hold other locks. The method runs
      * only with all of its locks, and its transactions are fenced with each of them.
      *
-     * <p>{@link CurrentLease} provides the lock that comes last in that order, whose fencing token is not valid for the
-     * other keys. To get the token of a particular key, call a method that locks only this key: it shares the lock.
+     * <p>Each lock has its own fencing token, so {@link CurrentLease#fencingToken()} throws if there are several. To get
+     * the token of one key, call a method that locks only this key: it shares the lock.
      */
     String[] keys() default {};
 

@@ -19,7 +19,7 @@ import dev.baton.spring.intercept.LeaseScope;
  * Mono.deferContextual(context -> invoices.save(invoice, context.get(FencedLease.class).fencingToken()))
  * }</pre>
  *
- * <p>A method with several {@linkplain ClusterLock#keys keys} gets the lease of only one of them.
+ * <p>The lease of a method with several {@linkplain ClusterLock#keys keys} covers all of them, but has no single token.
  *
  * <p>A unit test that runs without Spring provides a lease with {@link TestLease}.
  */
@@ -29,7 +29,7 @@ public final class CurrentLease {
     /**
      * Returns the fencing token of the innermost annotated method on this thread.
      *
-     * @throws IllegalStateException if this thread is not running an annotated method
+     * @throws IllegalStateException if this thread is not running an annotated method, or the method has several locks
      */
     public static long fencingToken() {
         return get().fencingToken();
@@ -50,6 +50,6 @@ public final class CurrentLease {
                             + " start other threads. In a Reactor operator, get the lease from the context under the key"
                             + " FencedLease.class. In a unit test, provide one with TestLease.open.");
         }
-        return scope.lease();
+        return scope.whole();
     }
 }

@@ -8,13 +8,20 @@ import org.jspecify.annotations.Nullable;
  *
  * @param holder the lock, which nested calls share; null if the method takes no lock
  * @param outer the annotated method that made the call, if any
+ * @param whole the lease that the method sees. It differs if the method has several locks, and so a scope for each
  */
 public record LeaseScope(
         FencedLease lease,
         @Nullable Holder holder,
-        @Nullable LeaseScope outer) {
+        @Nullable LeaseScope outer,
+        FencedLease whole) {
     /** Static, because applications read it through the static methods of {@code CurrentLease}. */
     private static final ThreadLocal<@Nullable LeaseScope> CURRENT = new ThreadLocal<>();
+
+    /** Creates the scope of a method with a single lease. */
+    public LeaseScope(FencedLease lease, @Nullable Holder holder, @Nullable LeaseScope outer) {
+        this(lease, holder, outer, lease);
+    }
 
     /** The owner of a lease that was acquired for the call. */
     public interface Holder {

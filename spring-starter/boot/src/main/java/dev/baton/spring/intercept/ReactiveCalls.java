@@ -65,9 +65,8 @@ public final class ReactiveCalls {
                 // Signal the loss as a value: takeUntilOther would propagate an error without cancelling the work.
                 .takeUntilOther(Mono.fromFuture(loss).publishOn(scheduler).doOnNext(reason -> lost.set(true)))
                 .concatWith(Mono.fromRunnable(() -> {
-                    // A call with several locks has a level for each of them.
-                    for (LeaseScope level = scope; lost.get() && level != null; level = level.outer()) {
-                        level.lease().requireHeld();
+                    if (lost.get()) {
+                        scope.whole().requireHeld();
                     }
                 }))
                 // Switch threads, so that the caller's downstream operators never run inside subscribe(), where they
@@ -77,7 +76,7 @@ public final class ReactiveCalls {
     }
 
     private static Context contextOf(LeaseScope scope) {
-        return Context.of(FencedLease.class, scope.lease(), LeaseScope.class, scope);
+        return Context.of(FencedLease.class, scope.whole(), LeaseScope.class, scope);
     }
 
     /** Creates a publisher and subscribes to it, which runs all operators up to the first asynchronous one. */

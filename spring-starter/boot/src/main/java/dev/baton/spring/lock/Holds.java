@@ -1,5 +1,6 @@
 package dev.baton.spring.lock;
 
+import dev.baton.recipes.FencedLease;
 import dev.baton.spring.intercept.LeaseScope;
 import java.util.List;
 import java.util.Objects;
@@ -17,8 +18,11 @@ record Holds(List<Hold> all) {
     /** Returns the scope in which the method runs. It has a level for each lock, so that transactions check them all. */
     LeaseScope scopeInside(@Nullable LeaseScope outer) {
         LeaseScope scope = outer;
+        FencedLease whole = all.size() == 1
+                ? last().handle()
+                : new CombinedLease(all.stream().map(Hold::handle).toList());
         for (Hold hold : all) {
-            scope = new LeaseScope(hold.handle(), hold, scope);
+            scope = new LeaseScope(hold.handle(), hold, scope, whole);
         }
         return Objects.requireNonNull(scope);
     }

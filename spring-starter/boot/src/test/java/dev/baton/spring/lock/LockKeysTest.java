@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
+import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.lock.LockHandle;
@@ -251,7 +252,12 @@ class LockKeysTest {
     @EnumSource
     void aNestedCallSharesTheLockOfItsKey(Style style) {
         start(style, List.of("nested-b", "nested-a"), () -> {
-                    assertThat(service.one("nested-b")).isSameAs(CurrentLease.get());
+                    assertThat(CurrentLease.get().exclusiveHolds())
+                            .extracting(ExclusiveHold::fencingToken)
+                            .containsExactly(
+                                    service.one("nested-a").fencingToken(),
+                                    service.one("nested-b").fencingToken());
+                    assertThatThrownBy(CurrentLease::fencingToken).hasMessageContaining("several locks");
                     assertThat(service.one("nested-a").isHeld())
                             .as("after the nested call")
                             .isTrue();
