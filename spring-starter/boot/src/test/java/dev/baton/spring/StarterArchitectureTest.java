@@ -175,7 +175,7 @@ class StarterArchitectureTest {
     }
 
     private static boolean isContainerOfState(Object value) {
-        String type = value.getClass().getName();
+        String type = value == null ? "" : value.getClass().getName();
         return value instanceof ThreadLocal
                 || type.startsWith("java.util.concurrent.")
                 || ((value instanceof Map || value instanceof Collection) && !type.contains("Immutable"));

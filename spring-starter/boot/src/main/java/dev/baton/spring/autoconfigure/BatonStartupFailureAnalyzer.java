@@ -9,7 +9,7 @@ import org.springframework.boot.diagnostics.FailureAnalysis;
 /** Reports the probe result for each server address and suggests a fix. */
 final class BatonStartupFailureAnalyzer extends AbstractFailureAnalyzer<BatonStartupException> {
     private static final Set<ProbeResult.Kind> ABSENT =
-            EnumSet.of(ProbeResult.Kind.NOTHING_LISTENS, ProbeResult.Kind.UNKNOWN_HOST);
+            Set.of(ProbeResult.Kind.NOTHING_LISTENS, ProbeResult.Kind.UNKNOWN_HOST);
 
     @Override
     protected FailureAnalysis analyze(Throwable rootFailure, BatonStartupException cause) {
