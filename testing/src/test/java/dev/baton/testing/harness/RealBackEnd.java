@@ -1,5 +1,7 @@
 package dev.baton.testing.harness;
 
+import dev.baton.client.BatonClient;
+import dev.baton.client.ClientOptions;
 import dev.baton.server.file.SessionSecret;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.session.SessionPasswords;
@@ -9,6 +11,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +48,7 @@ public enum RealBackEnd implements BackEnd {
         synchronized (RealBackEnd.class) {
             if (connectString == null) {
                 connectString = start();
+                openReceipts(connectString);
             }
             return connectString;
         }
@@ -101,6 +105,20 @@ public enum RealBackEnd implements BackEnd {
                 yield ensemble.connectString();
             }
         };
+    }
+
+    /**
+     * Creates the parent of all receipts, open to everyone. Otherwise it would get the ACL of whichever test writes
+     * first. Another client's first write would then be rejected and sent again, and a test that drops the reply to one
+     * write would hit that attempt.
+     */
+    private static void openReceipts(String servers) {
+        try (BatonClient client =
+                BatonClient.connect(ClientOptions.of(servers).withOperationTimeout(Duration.ofMinutes(1)))) {
+            if (client.exists("/baton-receipts").isEmpty()) {
+                client.create("/baton-receipts", new byte[0]);
+            }
+        }
     }
 
     private static void closeAll() {
