@@ -1,5 +1,7 @@
 package dev.baton.spring.config;
 
+import dev.baton.spring.internal.AttributeCheck;
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
@@ -17,7 +19,10 @@ import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.BeanInstantiationException;
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.TypeMismatchException;
+import org.springframework.beans.factory.BeanExpressionException;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.beans.factory.config.BeanExpressionContext;
+import org.springframework.beans.factory.config.BeanExpressionResolver;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
@@ -33,16 +38,22 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.MethodParameter;
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.core.convert.TypeDescriptor;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.format.datetime.standard.DurationFormatterUtils;
 import org.springframework.objenesis.SpringObjenesis;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.support.CronExpression;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
+import org.springframework.util.StringUtils;
 
 /**
  * Finds out whether the application could start with an environment, without changing any of its beans. It binds and
- * validates a throwaway instance of each {@code @ConfigurationProperties} bean, converts each {@code @Value}, and parses
- * the log levels. It runs no initialization methods, because they can have side effects.
+ * validates a throwaway instance of each {@code @ConfigurationProperties} bean, resolves the placeholders of annotations, and parses
+ * values, schedules and log levels. It runs no initialization methods, because they can have side effects.
  */
 final class TrialBinding {
     private final ConfigurableApplicationContext context;
@@ -56,6 +67,10 @@ final class TrialBinding {
         ConfigurationPropertiesBean.getAll(context).values().forEach(bean -> checks.add(trial -> bind(bean, trial)));
         for (String name : beans.getBeanDefinitionNames()) {
             addValuesOf(name);
+        }
+        for (AttributeCheck feature :
+                beans.getBeansOfType(AttributeCheck.class, false, false).values()) {
+            checks.add(trial -> feature.checkAttributes(text -> String.valueOf(evaluate(trial, text))));
         }
         checks.add(trial ->
                 Binder.get(trial.getEnvironment()).bind("logging.level", Bindable.mapOf(String.class, LogLevel.class)));
@@ -98,8 +113,16 @@ final class TrialBinding {
         RootBeanDefinition definition = new RootBeanDefinition(Object.class);
         definition.setResolvedFactoryMethod(factoryMethodOf(name));
         trial.registerBeanDefinition(name, definition);
-        trial.getBean(ConfigurationPropertiesBindingPostProcessor.class)
-                .postProcessBeforeInitialization(throwaway(type), name);
+        try {
+            trial.getBean(ConfigurationPropertiesBindingPostProcessor.class)
+                    .postProcessBeforeInitialization(throwaway(type), name);
+        } catch (RuntimeException e) {
+            // A setter that needs a dependency cannot be tried out, so the real bean has to decide.
+            if (ClassUtils.hasConstructor(type)
+                    || !(NestedExceptionUtils.getRootCause(e) instanceof NullPointerException)) {
+                throw e;
+            }
+        }
     }
 
     /** Creates an instance without any dependencies, through which its setters could reach the application. */
@@ -142,6 +165,12 @@ final class TrialBinding {
     }
 
     private void addValuesOf(Executable method) {
+        for (Annotation annotation : method.getAnnotations()) {
+            // Look at the text first, because reading an attribute fails if it names a class that is absent.
+            if (annotation.toString().contains("${")) {
+                checks.add(trial -> checkAttributes(annotation, trial.getEnvironment()));
+            }
+        }
         for (int i = 0; i < method.getParameterCount(); i++) {
             MethodParameter parameter = MethodParameter.forExecutable(method, i);
             Value value = parameter.getParameterAnnotation(Value.class);
@@ -149,22 +178,47 @@ final class TrialBinding {
         }
     }
 
+    private static void checkAttributes(Annotation annotation, ConfigurableEnvironment environment) {
+        AnnotationUtils.getAnnotationAttributes(annotation).forEach((name, value) -> {
+            for (Object element : value instanceof String[] several ? several : new Object[] {value}) {
+                String text = environment.resolveRequiredPlaceholders(String.valueOf(element));
+                if (annotation instanceof Scheduled && !text.isEmpty() && !text.contains("#{")) {
+                    parseSchedule(name, text);
+                }
+            }
+        });
+    }
+
+    /** Parses an attribute of {@code @Scheduled}, which Spring reads only at startup. */
+    private static void parseSchedule(String attribute, String text) {
+        if (attribute.equals("cron") && !text.equals(Scheduled.CRON_DISABLED)) {
+            CronExpression.parse(text);
+        } else if (attribute.equals("zone")) {
+            StringUtils.parseTimeZoneString(text);
+        } else if (attribute.endsWith("String")) {
+            DurationFormatterUtils.detectAndParse(text);
+        }
+    }
+
     private void addValue(@Nullable Value value, Supplier<TypeDescriptor> target) {
-        // An expression can call other beans, so it is not evaluated.
-        if (value == null || value.value().contains("#{")) {
+        if (value == null || !value.value().contains("${")) {
             return;
         }
         checks.add(trial -> {
-            String text = trial.getEnvironment().resolveRequiredPlaceholders(value.value());
             TypeDescriptor type = target.get();
             try {
-                if (!text.contains("#{")) {
-                    beans.getTypeConverter().convertIfNecessary(text, type.getType(), type);
-                }
-            } catch (TypeMismatchException e) {
+                beans.getTypeConverter().convertIfNecessary(evaluate(trial, value.value()), type.getType(), type);
+            } catch (TypeMismatchException | BeanExpressionException e) {
                 throw new RefusedChangeException(
                         value.value() + ": " + e.getMostSpecificCause().getMessage());
             }
         });
+    }
+
+    /** Resolves the placeholders in a text, and then its expressions. */
+    private @Nullable Object evaluate(GenericApplicationContext trial, String text) {
+        String resolved = trial.getEnvironment().resolveRequiredPlaceholders(text);
+        BeanExpressionResolver expressions = beans.getBeanExpressionResolver();
+        return expressions == null ? resolved : expressions.evaluate(resolved, new BeanExpressionContext(beans, null));
     }
 }

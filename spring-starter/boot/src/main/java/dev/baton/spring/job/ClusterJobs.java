@@ -15,6 +15,7 @@ import dev.baton.spring.intercept.LeaseScope;
 import dev.baton.spring.intercept.ReactiveCalls;
 import dev.baton.spring.intercept.ResultCheck;
 import dev.baton.spring.intercept.Stages;
+import dev.baton.spring.internal.AttributeCheck;
 import dev.baton.spring.internal.ScopedPath;
 import dev.baton.spring.recipes.RecipeListener;
 import dev.baton.spring.recipes.RecipeSource;
@@ -49,10 +50,12 @@ import org.springframework.core.Ordered;
 import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.env.Environment;
 import org.springframework.util.ReflectionUtils;
+import org.springframework.util.StringValueResolver;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Finds {@link ClusterScheduled} methods and schedules them when the application is ready. */
-final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource, SmartInitializingSingleton {
+final class ClusterJobs
+        implements AttributeCheck, BeanPostProcessor, Ordered, RecipeSource, SmartInitializingSingleton {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterJobs.class);
 
     private final ConfigurableListableBeanFactory beans;
@@ -188,6 +191,15 @@ final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource, Sma
                             + other.method().getDeclaringClass().getName() + "."
                             + other.method().getName(),
                     "Give each job its own name.");
+        }
+    }
+
+    @Override
+    public void checkAttributes(StringValueResolver resolver) {
+        for (Method method : names.keySet()) {
+            for (ClusterScheduled annotation : Annotated.all(method, ClusterScheduled.class)) {
+                var unused = specOf(new JobSpecReader(annotation, resolver), method);
+            }
         }
     }
 

@@ -38,11 +38,17 @@ public final class BatonLockAutoConfiguration {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static AnnotationPostProcessor batonClusterLocks(
+    static ClusterLockInterceptor batonClusterLockInterceptor(
             ConfigurableListableBeanFactory beans, Environment environment, LockedCalls locks) {
         // Post-processors are created before @ConfigurationProperties beans are available.
         BatonLockProperties properties = Binder.get(environment).bindOrCreate("baton.lock", BatonLockProperties.class);
-        ClusterLockInterceptor interceptor = new ClusterLockInterceptor(beans, properties, locks);
+        return new ClusterLockInterceptor(beans, properties, locks);
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static AnnotationPostProcessor batonClusterLocks(
+            ConfigurableListableBeanFactory beans, ClusterLockInterceptor interceptor) {
         return new AnnotationPostProcessor(beans, ClusterLock.class, interceptor, interceptor::check, 2);
     }
 

@@ -4,6 +4,7 @@ import dev.baton.spring.annotation.ClusterLock;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.intercept.Annotated;
 import dev.baton.spring.intercept.GuardedCall;
+import dev.baton.spring.internal.AttributeCheck;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -30,12 +32,14 @@ import org.springframework.expression.ParseException;
 import org.springframework.expression.spel.SpelNode;
 import org.springframework.expression.spel.ast.VariableReference;
 import org.springframework.util.ObjectUtils;
+import org.springframework.util.StringValueResolver;
 
 /** Derives the locks of a call from its {@link ClusterLock} and its arguments. Thread-safe. */
-final class ClusterLockInterceptor extends CachedExpressionEvaluator implements MethodInterceptor {
+final class ClusterLockInterceptor extends CachedExpressionEvaluator implements AttributeCheck, MethodInterceptor {
     private final ConfigurableBeanFactory beans;
     private final BatonLockProperties properties;
     private final LockedCalls locks;
+    private final Set<Method> methods = ConcurrentHashMap.newKeySet();
     private final Map<ExpressionKey, Expression> expressions = new ConcurrentHashMap<>();
 
     /** Caches the resolved lock names. If a refresh changed a name, new callers would not wait for the current holder. */
@@ -56,17 +60,8 @@ final class ClusterLockInterceptor extends CachedExpressionEvaluator implements 
     void check(Class<?> type, Method method) {
         ClusterLock lock = annotationOf(method);
         name(lock, method);
-        try {
-            if (timeout(lock).isNegative()) {
-                throw new IllegalArgumentException("it must not be negative");
-            }
-        } catch (IllegalArgumentException e) {
-            throw Annotated.refusal(
-                    ClusterLock.class,
-                    method,
-                    "the timeout " + lock.timeout() + " is invalid: " + e.getMessage(),
-                    "Use a duration such as 10s or 500ms, or 0s for a call that does not wait.");
-        }
+        methods.add(method);
+        timeout(method, beans::resolveEmbeddedValue);
         if (!lock.key().isEmpty() && lock.keys().length > 0) {
             throw Annotated.refusal(
                     ClusterLock.class, method, "it has both key and keys", "Move the key into the list of keys.");
@@ -118,8 +113,27 @@ final class ClusterLockInterceptor extends CachedExpressionEvaluator implements 
                 lock.name(), text -> Annotated.name(ClusterLock.class, method, () -> Annotated.resolve(beans, text)));
     }
 
-    private Duration timeout(ClusterLock lock) {
-        return DurationStyle.detectAndParse(Annotated.resolve(beans, lock.timeout()));
+    @Override
+    public void checkAttributes(StringValueResolver resolver) {
+        methods.forEach(method -> timeout(method, resolver));
+    }
+
+    private static Duration timeout(Method method, StringValueResolver resolver) {
+        String text = annotationOf(method).timeout();
+        try {
+            Duration timeout =
+                    DurationStyle.detectAndParse(Objects.requireNonNullElse(resolver.resolveStringValue(text), ""));
+            if (timeout.isNegative()) {
+                throw new IllegalArgumentException("it must not be negative");
+            }
+            return timeout;
+        } catch (IllegalArgumentException e) {
+            throw Annotated.refusal(
+                    ClusterLock.class,
+                    method,
+                    "the timeout " + text + " is invalid: " + e.getMessage(),
+                    "Use a duration such as 10s or 500ms, or 0s for a call that does not wait.");
+        }
     }
 
     @Override
@@ -136,7 +150,7 @@ final class ClusterLockInterceptor extends CachedExpressionEvaluator implements 
         List<String> paths = keys.stream()
                 .map(key -> properties.keyMapping().pathOf(properties.root(), key))
                 .toList();
-        return locks.invoke(call, paths, timeout(lock), properties.layout());
+        return locks.invoke(call, paths, timeout(call.method(), beans::resolveEmbeddedValue), properties.layout());
     }
 
     private List<String> keysOf(ClusterLock lock, GuardedCall call, Object target) {

@@ -9,6 +9,7 @@ import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.intercept.Annotated;
 import dev.baton.spring.intercept.LeaseScope;
 import dev.baton.spring.intercept.ProxyCheck;
+import dev.baton.spring.internal.AttributeCheck;
 import io.micrometer.observation.Observation;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.GenericArrayType;
@@ -39,6 +40,7 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
+import org.springframework.util.StringValueResolver;
 
 /** A {@link QueueListener} method. The constructor validates everything that can be checked before the first item. */
 final class ListenerMethod {
@@ -52,6 +54,7 @@ final class ListenerMethod {
     private final ConfigurableListableBeanFactory beans;
     private final WorkQueues queues;
     private final Method method;
+    private final QueueListener annotation;
     private final Object bean;
     private final Method invocable;
 
@@ -75,11 +78,9 @@ final class ListenerMethod {
         if (!path().matches("(/(?!\\.\\.?(/|$))[^/\\p{Cntrl}]+)+")) {
             throw refusal(queue + " is not a valid queue name", "Use a name such as orders, or a path.");
         }
-        this.concurrency = attribute("concurrency", annotation.concurrency(), Integer::parseInt);
-        if (concurrency < 1) {
-            throw refusal("concurrency is " + concurrency, "Set it to at least 1.");
-        }
-        this.options = options(annotation);
+        this.annotation = annotation;
+        this.concurrency = concurrency(beans::resolveEmbeddedValue);
+        this.options = options(beans::resolveEmbeddedValue);
         Type payload = payloadType(type);
         try {
             this.codec = queues.codec(payload);
@@ -217,16 +218,31 @@ final class ListenerMethod {
                 "Declare a concrete type, or a subclass that sets the type arguments.");
     }
 
-    private WorkQueueOptions<Object> options(QueueListener annotation) {
-        Duration backoff = attribute("backoff", annotation.backoff(), DurationStyle::detectAndParse);
+    /** See {@link AttributeCheck}. */
+    void checkAttributes(StringValueResolver resolver) {
+        concurrency(resolver);
+        options(resolver);
+    }
+
+    private int concurrency(StringValueResolver resolver) {
+        int threads = attribute(resolver, "concurrency", annotation.concurrency(), Integer::parseInt);
+        if (threads < 1) {
+            throw refusal("concurrency is " + threads, "Set it to at least 1.");
+        }
+        return threads;
+    }
+
+    private WorkQueueOptions<Object> options(StringValueResolver resolver) {
+        Duration backoff = attribute(resolver, "backoff", annotation.backoff(), DurationStyle::detectAndParse);
         Duration maxBackoff = attribute(
+                resolver,
                 "maxBackoff",
                 annotation.maxBackoff(),
                 text -> text.isEmpty()
                         ? (backoff.compareTo(MAX_BACKOFF) > 0 ? backoff : MAX_BACKOFF)
                         : DurationStyle.detectAndParse(text));
-        int maxAttempts = attribute("maxAttempts", annotation.maxAttempts(), Integer::parseInt);
-        int maxDeadLetters = attribute("maxDeadLetters", annotation.maxDeadLetters(), Integer::parseInt);
+        int maxAttempts = attribute(resolver, "maxAttempts", annotation.maxAttempts(), Integer::parseInt);
+        int maxDeadLetters = attribute(resolver, "maxDeadLetters", annotation.maxDeadLetters(), Integer::parseInt);
         try {
             return WorkQueueOptions.DEFAULT
                     .withMaxAttempts(maxAttempts)
@@ -237,9 +253,10 @@ final class ListenerMethod {
         }
     }
 
-    private <T> T attribute(String name, String text, Function<String, T> parse) {
+    private <T> T attribute(StringValueResolver resolver, String name, String text, Function<String, T> parse) {
         try {
-            return parse.apply(Annotated.resolve(beans, text).strip());
+            return parse.apply(Objects.requireNonNullElse(resolver.resolveStringValue(text), "")
+                    .strip());
         } catch (IllegalArgumentException e) {
             throw refusal(name + " = \"" + text + "\" is not valid: " + e.getMessage(), "Correct the value.");
         }

@@ -5,6 +5,7 @@ import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.recipes.queue.WorkQueueConsumer;
 import dev.baton.spring.annotation.QueueListener;
 import dev.baton.spring.intercept.Annotated;
+import dev.baton.spring.internal.AttributeCheck;
 import dev.baton.spring.recipes.RecipeSource;
 import java.time.Duration;
 import java.util.HashSet;
@@ -25,9 +26,10 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.StringValueResolver;
 
 /** Finds {@link QueueListener} methods and runs a consumer for each. */
-final class QueueListeners implements BeanPostProcessor, SmartInitializingSingleton, RecipeSource {
+final class QueueListeners implements AttributeCheck, BeanPostProcessor, SmartInitializingSingleton, RecipeSource {
     private static final Logger LOG = LoggerFactory.getLogger(QueueListeners.class);
 
     private record Running(WorkQueue<Object> queue, WorkQueueConsumer consumer) {}
@@ -107,6 +109,11 @@ final class QueueListeners implements BeanPostProcessor, SmartInitializingSingle
         });
         listening = names;
         created.forEach((name, type) -> checkListening(names, name, type));
+    }
+
+    @Override
+    public void checkAttributes(StringValueResolver resolver) {
+        byPath.values().forEach(listener -> listener.checkAttributes(resolver));
     }
 
     private WorkQueues queues() {

@@ -11,12 +11,19 @@ import dev.baton.recipes.config.ConfigUpdate;
 import dev.baton.spring.TestServer;
 import dev.baton.spring.actuator.BatonEndpoint;
 import dev.baton.spring.actuator.BatonEndpointAutoConfiguration;
+import dev.baton.spring.annotation.ClusterLock;
+import dev.baton.spring.annotation.ClusterScheduled;
+import dev.baton.spring.annotation.QueueListener;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
+import dev.baton.spring.job.BatonJobAutoConfiguration;
+import dev.baton.spring.lock.BatonLockAutoConfiguration;
+import dev.baton.spring.queue.BatonQueueAutoConfiguration;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -29,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.Banner;
 import org.springframework.boot.WebApplicationType;
@@ -47,6 +55,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.convert.converter.Converter;
+import org.springframework.core.io.ResourceLoader;
+import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.Assert;
 import org.springframework.validation.Errors;
 import org.springframework.validation.Validator;
@@ -55,7 +65,8 @@ import org.springframework.validation.Validator;
 @Timeout(120)
 class RefusedVersionTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final Map<String, String> GOOD = Map.of("price.amount", "10", "price.currency", "USD", "limit", "1");
+    private static final Map<String, String> GOOD =
+            Map.of("price.amount", "10", "price.currency", "USD", "limit", "1", "work.zone", "UTC");
 
     /** The currencies that the environment has had during a refresh of the shared application. */
     private static final Set<String> SEEN = ConcurrentHashMap.newKeySet();
@@ -147,9 +158,39 @@ class RefusedVersionTest {
         }
     }
 
+    /** Properties whose setter needs a dependency. */
+    @ConfigurationProperties("mail")
+    public static class Mail {
+        private final ResourceLoader resources;
+
+        @Autowired
+        Mail(ResourceLoader resources) {
+            this.resources = resources;
+        }
+
+        public void setTemplate(String location) {
+            resources.getResource(location);
+        }
+    }
+
     static class Retries {
         @Value("${retries:3}")
         int count;
+
+        @Value("#{${retry-delays:{1,2}}}")
+        List<Integer> delays;
+    }
+
+    static class Work {
+        @Scheduled(cron = "${work.cron:@yearly}", zone = "${work.zone}")
+        public void locally() {}
+
+        @ClusterScheduled(name = "work", cron = "${work.job:-}")
+        public void once() {}
+
+        @ClusterLock(name = "work", timeout = "${work.timeout:1s}")
+        @QueueListener(value = "work", concurrency = "${work.threads:1}")
+        public void process(String item) {}
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -158,9 +199,12 @@ class RefusedVersionTest {
         RefreshAutoConfiguration.class,
         ConfigurationPropertiesRebinderAutoConfiguration.class,
         BatonConfigAutoConfiguration.class,
+        BatonJobAutoConfiguration.class,
+        BatonLockAutoConfiguration.class,
+        BatonQueueAutoConfiguration.class,
         BatonEndpointAutoConfiguration.class
     })
-    @EnableConfigurationProperties({Price.class, Delivery.class})
+    @EnableConfigurationProperties({Price.class, Delivery.class, Mail.class})
     static class Application {
         @Bean
         @ConfigurationPropertiesBinding
@@ -172,6 +216,11 @@ class RefusedVersionTest {
         @ConfigurationProperties("pool")
         Pool pool() {
             return new Pool("main");
+        }
+
+        @Bean
+        Work work() {
+            return new Work();
         }
 
         @Bean
@@ -217,6 +266,8 @@ class RefusedVersionTest {
                 .properties(
                         "baton.connect-string=" + server.connectString(),
                         "baton.config.read-timeout=60s",
+                        "baton.listeners.enabled=false",
+                        "baton.scope=shop",
                         "baton.config.refresh-pause=10ms",
                         "management.endpoints.web.exposure.include=baton",
                         "spring.config.import=baton:" + path)
@@ -272,6 +323,12 @@ class RefusedVersionTest {
                 "retries | often | ${retries:3}: ",
                 "limit | none | ${limit}: ",
                 "limit | | Could not resolve placeholder 'limit'",
+                "retry-delays | {1, | #{${retry-delays:{1,2}}}: ",
+                "work.cron | 0 3 * * * | Cron expression must consist of 6 fields",
+                "work.zone | | Could not resolve placeholder 'work.zone'",
+                "work.job | daily | @ClusterScheduled on ",
+                "work.timeout | 5 s | @ClusterLock on ",
+                "work.threads | 0 | @QueueListener on ",
                 "logging.level.shop | loud | logging.level.shop: "
             })
     void noValueOfARefusedVersionIsEverVisible(String key, String value, String reason) {
@@ -299,7 +356,15 @@ class RefusedVersionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"delivery.carrier, post", "pool.size, 5", "logging.level.shop, false", "retries, 5"})
+    @CsvSource({
+        "delivery.carrier, post",
+        "pool.size, 5",
+        "logging.level.shop, false",
+        "retries, 5",
+        "mail.template, welcome.txt",
+        "work.job, @daily",
+        "work.cron, -"
+    })
     void aGoodVersionFollowsARefusedOne(String key, String value) {
         assertThat(answerTo("/shared", inYen("price.amount", "1,600")).applied())
                 .isFalse();

@@ -62,7 +62,7 @@ class PublishedVersionTest {
     void aBadVersionReachesNoReaderAndIsTakenBack() throws Exception {
         try (Deployment deployment = new Deployment()) {
             assertThat(publish(deployment, "9", "EUR")).isEqualTo(ExitCode.OK);
-            assertThat(output.toString()).contains("No instance is running.");
+            assertThat(output.toString()).contains("No instance is running, or none watches this path.");
             List<ConfigurableApplicationContext> running = List.of(start(deployment, "a"), start(deployment, "b"));
             await().atMost(Duration.ofSeconds(60))
                     .until(() -> deployment

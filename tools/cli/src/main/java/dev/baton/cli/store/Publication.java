@@ -71,7 +71,7 @@ final class Publication {
         int running = answers.get().all().size();
         int applied = answers.get().applied().size();
         String outcome = running == 0
-                ? " No instance is running."
+                ? " No instance is running, or none watches this path."
                 : " Applied by " + applied + " of " + running + (running == 1 ? " instance" : " instances")
                         + (applied < running ? "; no answer from the rest yet." : ".");
         baton.printer()
@@ -110,7 +110,7 @@ final class Publication {
     }
 
     /** Publishes the previous values again if the refused version is still active, and describes the outcome. */
-    private String restore(ConfigVersion previous, long refused, String reason) {
+    private String restore(ConfigVersion previous, long refused, String reason) throws InterruptedException {
         String name = previous.number() == 0 ? "the empty configuration" : "version " + previous.number();
         // As in run(), the version that the validator reads is the one that the store replaces.
         ConfigStore unchanged = store.withValidator(next -> {
@@ -122,7 +122,13 @@ final class Publication {
         try {
             ConfigVersion restored = unchanged.publish(
                     ConfigUpdate.replaceAll(previous.values(), author, "Restore " + name + ". " + reason));
-            return "Restored " + name + " as version " + restored.number() + ".";
+            // The refused value may be older than this command, for example if it was published with --no-wait.
+            String again = await(restored.number())
+                    .flatMap(Publication::refusals)
+                    .map(refusals ->
+                            "\nThat version is refused too, by " + refusals + "\nPublish a correction or roll back.")
+                    .orElse("");
+            return "Restored " + name + " as version " + restored.number() + "." + again;
         } catch (BatonException e) {
             return "Could not restore " + name + ": " + e.getMessage();
         }

@@ -296,7 +296,8 @@ class RunningServerTest {
         assertThat(store.current().values()).isEqualTo(first);
 
         assertThat(run(0, "settings publish /settings/shop shop.tax=7 --remove shop.url --reason second"))
-                .isEqualTo("Published version 2 of /settings/shop. No instance is running.\n");
+                .isEqualTo(
+                        "Published version 2 of /settings/shop. No instance is running, or none watches this path.\n");
         assertThat(store.current().values()).containsEntry("shop.tax", "7").hasSize(4);
         run(0, "settings publish /settings/shop --file DIR/shop.properties --replace --reason third --no-wait");
         assertThat(store.current().values()).isEqualTo(Map.of("shop.name", "Grüße"));
@@ -342,6 +343,9 @@ class RunningServerTest {
             run(0, "settings show /refused");
             assertThat(err.toString()).contains("Version 8 is refused by 1 of 1 instances. one: ");
             assertThat(instance.applied().values()).isEqualTo(Map.of("a", "1"));
+
+            run(ExitCode.FAILED, "settings publish /refused b=3 --reason test");
+            assertThat(err.toString()).contains("Restored version 8 as version 10.", "That version is refused too");
         }
     }
 
