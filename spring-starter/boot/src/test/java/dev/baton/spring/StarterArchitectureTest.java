@@ -1,7 +1,6 @@
 package dev.baton.spring;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -17,7 +16,6 @@ import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import dev.baton.spring.lock.LockedCalls;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Field;
@@ -145,15 +143,9 @@ class StarterArchitectureTest {
             noClasses()
                     .that(not(resideInAnyPackage(own, "dev.baton.spring.actuator")))
                     .should()
-                    // A direct call of a job takes the job's lock, exactly as @ClusterLock would.
-                    .dependOnClassesThat(resideInAPackage(own).and(not(equivalentTo(LockedCalls.class))))
+                    .dependOnClassesThat(resideInAPackage(own))
                     .check(STARTER);
         }
-        noClasses()
-                .that(not(resideInAnyPackage("dev.baton.spring.lock", "dev.baton.spring.job")))
-                .should()
-                .dependOnClassesThat(equivalentTo(LockedCalls.class))
-                .check(STARTER);
     }
 
     /** Applications in one JVM, such as the cached contexts of tests, must not affect each other. */

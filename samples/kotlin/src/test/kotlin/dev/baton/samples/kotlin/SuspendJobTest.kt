@@ -5,6 +5,7 @@ import dev.baton.recipes.scheduler.JobContext
 import dev.baton.recipes.scheduler.JobOutcome
 import dev.baton.recipes.scheduler.ScheduledJob
 import dev.baton.spring.job.BatonJobAutoConfiguration
+import dev.baton.spring.lock.BatonLockAutoConfiguration
 import dev.baton.spring.leader.BatonLeaderAutoConfiguration
 import dev.baton.spring.annotation.ClusterScheduled
 import dev.baton.spring.annotation.CurrentLease
@@ -94,7 +95,7 @@ open class SuspendingFlowJob {
 class SuspendJobTest(@ConnectString servers: String) {
     private val context = SpringApplicationBuilder(
         BatonAutoConfiguration::class.java,
-        BatonJobAutoConfiguration::class.java, BatonLeaderAutoConfiguration::class.java,
+        BatonJobAutoConfiguration::class.java, BatonLockAutoConfiguration::class.java, BatonLeaderAutoConfiguration::class.java,
         Reports::class.java,
     ).web(WebApplicationType.NONE)
         .run("--baton.scope=kotlin", "--baton.connect-string=$servers", "--baton.election.first-result-timeout=10m")
@@ -144,7 +145,7 @@ class SuspendJobTest(@ConnectString servers: String) {
     }
 
     private fun startupFailureOf(bean: Class<*>) = assertThrows<RuntimeException> {
-        AnnotationConfigApplicationContext(BatonJobAutoConfiguration::class.java, BatonLeaderAutoConfiguration::class.java, bean).close()
+        AnnotationConfigApplicationContext(BatonJobAutoConfiguration::class.java, BatonLockAutoConfiguration::class.java, BatonLeaderAutoConfiguration::class.java, bean).close()
     }.message.orEmpty()
 
     @Test

@@ -1,12 +1,13 @@
 package dev.baton.spring.job;
 
 import dev.baton.client.BatonClient;
+import dev.baton.recipes.lock.Mutex;
 import dev.baton.recipes.scheduler.ScheduledJob;
 import dev.baton.spring.annotation.ClusterScheduled;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.intercept.AnnotationPostProcessor;
+import dev.baton.spring.intercept.CallLocks;
 import dev.baton.spring.intercept.TransactionGuardConfiguration;
-import dev.baton.spring.lock.LockedCalls;
 import dev.baton.spring.recipes.RecipeLifecycle;
 import dev.baton.spring.recipes.RecipeSource;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -25,11 +26,14 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
 
-/** Enables {@code @ClusterScheduled}, creates the {@code BatonJobRegistry}, and registers meters for every job. */
+/**
+ * Enables {@code @ClusterScheduled}, creates the {@code BatonJobRegistry}, and registers meters for every job.
+ * Requires {@code BatonLockAutoConfiguration}, because a direct call takes the lock of its job.
+ */
 @AutoConfiguration(after = BatonAutoConfiguration.class)
-@ConditionalOnClass({BatonClient.class, ScheduledJob.class})
+@ConditionalOnClass({BatonClient.class, Mutex.class, ScheduledJob.class})
 @EnableConfigurationProperties(BatonJobProperties.class)
-@Import({LockedCalls.class, TransactionGuardConfiguration.class})
+@Import(TransactionGuardConfiguration.class)
 @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 public final class BatonJobAutoConfiguration {
     BatonJobAutoConfiguration() {}
@@ -52,7 +56,7 @@ public final class BatonJobAutoConfiguration {
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static AnnotationPostProcessor batonJobCalls(
-            ConfigurableListableBeanFactory beans, ClusterJobs jobs, LockedCalls locks) {
+            ConfigurableListableBeanFactory beans, ClusterJobs jobs, CallLocks locks) {
         // Runs before a @ClusterLock on the same method, so that direct calls and scheduled runs lock in the same
         // order.
         AnnotationPostProcessor processor = new AnnotationPostProcessor(

@@ -3,11 +3,11 @@ package dev.baton.spring.job;
 import dev.baton.recipes.lock.LockOptions;
 import dev.baton.spring.annotation.ClusterLock;
 import dev.baton.spring.annotation.ClusterScheduled;
+import dev.baton.spring.intercept.CallLocks;
 import dev.baton.spring.intercept.GuardedCall;
 import dev.baton.spring.intercept.LeaseScope;
 import dev.baton.spring.intercept.ReactiveCalls;
 import dev.baton.spring.intercept.ResultCheck;
-import dev.baton.spring.lock.LockedCalls;
 import java.time.Duration;
 import java.util.function.Predicate;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -27,9 +27,9 @@ final class JobCallInterceptor implements MethodInterceptor {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final ClusterJobs jobs;
-    private final LockedCalls locks;
+    private final CallLocks locks;
 
-    JobCallInterceptor(ClusterJobs jobs, LockedCalls locks) {
+    JobCallInterceptor(ClusterJobs jobs, CallLocks locks) {
         this.jobs = jobs;
         this.locks = locks;
     }

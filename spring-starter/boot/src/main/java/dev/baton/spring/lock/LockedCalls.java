@@ -7,6 +7,7 @@ import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.LockListener;
 import dev.baton.recipes.lock.LockOptions;
 import dev.baton.recipes.lock.Mutex;
+import dev.baton.spring.intercept.CallLocks;
 import dev.baton.spring.intercept.GuardedCall;
 import dev.baton.spring.intercept.LeaseScope;
 import dev.baton.spring.intercept.ResultCheck;
@@ -28,9 +29,9 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.context.annotation.Role;
 
-/** Acquires locks, calls a method, and releases the locks when the result is complete. Jobs use it for direct calls. */
+/** Acquires locks, calls a method, and releases the locks when the result is complete. */
 @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-public final class LockedCalls implements RecipeSource {
+final class LockedCalls implements CallLocks, RecipeSource {
     private static final Duration DELETION_WAIT = Duration.ofSeconds(5);
 
     private final ObjectProvider<BatonClient> clients;
@@ -51,11 +52,7 @@ public final class LockedCalls implements RecipeSource {
         this.observations = LockObservations.of(observations);
     }
 
-    /**
-     * Invokes a method while holding the locks at the given paths.
-     *
-     * @param timeout how long to wait for all locks together
-     */
+    @Override
     public @Nullable Object invoke(GuardedCall call, List<String> paths, Duration timeout, LockOptions.Layout layout)
             throws Throwable {
         if (paths.isEmpty()) {

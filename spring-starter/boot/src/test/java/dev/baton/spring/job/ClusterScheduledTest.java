@@ -11,6 +11,7 @@ import dev.baton.recipes.scheduler.JobSpec;
 import dev.baton.spring.TestServer;
 import dev.baton.spring.annotation.ClusterScheduled;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
+import dev.baton.spring.lock.BatonLockAutoConfiguration;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.reflect.Method;
@@ -202,7 +203,11 @@ class ClusterScheduledTest {
     @ClusterScheduled(name = "composed", cron = "@daily")
     @interface Daily {}
 
-    @ImportAutoConfiguration({BatonAutoConfiguration.class, BatonJobAutoConfiguration.class})
+    @ImportAutoConfiguration({
+        BatonAutoConfiguration.class,
+        BatonJobAutoConfiguration.class,
+        BatonLockAutoConfiguration.class
+    })
     static class Shop {
         @ClusterScheduled(name = "${shop.job}", fixedDelayString = "#{1000 * ${shop.seconds}}", initialDelay = 10)
         @ClusterScheduled(name = "later", fixedRateString = "1s", initialDelayString = "${shop.later:1h}")

@@ -23,6 +23,7 @@ import dev.baton.spring.annotation.LeaderOnly;
 import dev.baton.spring.annotation.LockNotAcquiredException;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.leader.BatonLeaderAutoConfiguration;
+import dev.baton.spring.lock.BatonLockAutoConfiguration;
 import dev.baton.testing.BatonTest;
 import dev.baton.testing.ConnectString;
 import java.time.Duration;
@@ -70,6 +71,7 @@ class JobRunsTest {
                 .withConfiguration(AutoConfigurations.of(
                         BatonAutoConfiguration.class,
                         BatonJobAutoConfiguration.class,
+                        BatonLockAutoConfiguration.class,
                         BatonLeaderAutoConfiguration.class))
                 .withBean(Works.class, () -> works)
                 .withPropertyValues(

@@ -13,6 +13,7 @@ import dev.baton.spring.annotation.LeaderOnly;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.job.BatonJobAutoConfiguration;
 import dev.baton.spring.job.BatonJobRegistry;
+import dev.baton.spring.lock.BatonLockAutoConfiguration;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -72,6 +73,7 @@ class LeaderOnlyTest {
     @ImportAutoConfiguration({
         BatonAutoConfiguration.class,
         BatonJobAutoConfiguration.class,
+        BatonLockAutoConfiguration.class,
         BatonLeaderAutoConfiguration.class
     })
     static class Shop {
