@@ -792,6 +792,7 @@
       <modules>
         <module>testing/containers</module>
         <module>verification/release</module>
+        <module>verification/oldest-dependencies</module>
         <module>spring-starter/versions</module>
         <module>spring-starter/versions/server</module>
         <module>spring-starter/versions/boot-3.5</module>

@@ -19,7 +19,8 @@ public interface AclProvider {
     /**
      * Returns the ACL for a new znode. The list must not be empty.
      *
-     * @param path the path as the caller specified it, or the full path when a missing part of the chroot is created
+     * @param path the path including any {@linkplain BatonClient#namespace namespace}, but not the chroot; the full path
+     *     when a missing ancestor of the chroot is created
      */
     List<Acl> aclOf(String path);
 }

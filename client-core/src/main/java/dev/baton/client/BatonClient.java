@@ -7,11 +7,13 @@ import dev.baton.client.event.ConnectionStateListener;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.event.Watcher;
 import dev.baton.client.internal.Arguments;
+import dev.baton.client.internal.BlockingPolicy;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.access.CloseSequence;
 import dev.baton.client.session.QuorumCheck;
 import dev.baton.client.session.WatchUpdate;
+import dev.baton.client.transport.BackgroundThreads;
 import dev.baton.client.transport.SessionDriver;
 import dev.baton.data.Acl;
 import dev.baton.data.AddWatchMode;
@@ -42,22 +44,23 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * A client for a Baton or Apache ZooKeeper ensemble. It maintains one session and reconnects automatically. The package
  * documentation describes its guarantees.
  *
  * <p>Methods with the {@code Async} suffix return a future; their counterparts without it block until the result is
- * available. Futures complete on the callback thread. A slow dependent stage delays only other callbacks, but calling a
- * blocking method on that thread throws an {@link IllegalStateException}.
+ * available. Futures complete on the callback thread. Dependent stages, watchers and listeners may call
+ * the blocking methods, but delay the client's other callbacks meanwhile. They must not wait for a future.
  *
  * <p>The client is thread-safe and shares its threads with all other clients in the process. Create one client per
  * process.
@@ -68,7 +71,7 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
     /** The version that matches every version of a znode. */
     public static final int ANY_VERSION = -1;
 
-    private static final Logger LOG = SafeLogger.of(BatonClient.class);
+    private static final SafeLogger LOG = SafeLogger.of(BatonClient.class);
     private static final long CLOSE_MARGIN_MILLIS = 1_000;
     private static final String CONFIG_PATH = "/zookeeper/config";
     private static final @Nullable Void NOTHING = null;
@@ -105,7 +108,7 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
             @Nullable BatonClient owner,
             RequestSender requests,
             AtomicReference<Consumer<String>> lockCheck) {
-        super(driver);
+        super(driver, owner == null ? blockingPolicyOf(driver) : owner.blocking);
         this.options = options;
         this.owner = owner == null ? this : owner;
         authListeners = owner == null ? new ConcurrentLinkedQueue<>() : owner.authListeners;
@@ -120,7 +123,7 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
     }
 
     private BatonClient(BatonClient other, Caller caller) {
-        super(other.driver);
+        super(other.driver, other.blocking);
         options = other.options;
         owner = other.owner;
         authListeners = other.authListeners;
@@ -196,6 +199,14 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
 
     BatonClient withoutLockCheck() {
         return new BatonClient(options, driver, owner, requests, noLockCheck()).view(requests.caller());
+    }
+
+    private static BlockingPolicy blockingPolicyOf(SessionDriver driver) {
+        return new BlockingPolicy(
+                driver::isEventLoop,
+                driver::isCallbackThread,
+                driver::runCallback,
+                task -> BackgroundThreads.background(driver.application(), task));
     }
 
     private static AtomicReference<Consumer<String>> noLockCheck() {
@@ -488,6 +499,26 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
     }
 
     /**
+     * Adds a listener that runs on an executor, where it may block for long and acquire locks. It is still called one
+     * change at a time and in order, but no longer in order with the client's other callbacks.
+     */
+    @CanIgnoreReturnValue
+    public ListenerRegistration addConnectionStateListener(ConnectionStateListener listener, Executor executor) {
+        Objects.requireNonNull(listener, "listener");
+        Executor calls = driver.handOverTo(executor);
+        AtomicBoolean removed = new AtomicBoolean();
+        ListenerRegistration registration = driver.addListener(change -> calls.execute(() -> {
+            if (!removed.get()) {
+                listener.onStateChange(change);
+            }
+        }));
+        return () -> {
+            removed.set(true);
+            registration.close();
+        };
+    }
+
+    /**
      * Replaces the server list. If the new list contains the connected server, the client stays on it unless clients
      * need to be rebalanced across added servers. Otherwise the client moves to another server within two seconds, at a
      * moment when no request is in flight, and keeps its session.
@@ -511,7 +542,7 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
      * @return whether the client is connected; if it is not, {@link #diagnostics()} shows why
      */
     public boolean awaitConnected(Duration timeout) throws InterruptedException {
-        refuseOnCallbackThread();
+        blocking.checkMayBlock();
         Arguments.positive(timeout);
         if (Thread.interrupted()) {
             throw new InterruptedException();
@@ -525,11 +556,7 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
         // Listen on the event loop, so that a slow application callback cannot delay the result.
         try (ListenerRegistration unused = driver.addRecipeListener(change -> decide.accept(change.state()))) {
             decide.accept(state());
-            return connected.get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
-        } catch (TimeoutException e) {
-            return false;
-        } catch (ExecutionException e) {
-            throw new IllegalStateException(e.getCause());
+            return blocking.completesWithin(connected, timeout) && connected.join();
         }
     }
 
@@ -572,7 +599,7 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
         if (owner != this) {
             return;
         }
-        if (driver.isCallbackThread()) {
+        if (blocking.isClientThread()) {
             var unused = closing.start();
             return;
         }

@@ -6,6 +6,7 @@ import dev.baton.client.error.ErrorContext;
 import dev.baton.client.error.OverloadedException;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.event.Watcher;
+import dev.baton.client.internal.BlockingPolicy;
 import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.access.ClientAccess;
 import dev.baton.client.transport.SessionDriver;
@@ -27,10 +28,9 @@ import org.jspecify.annotations.Nullable;
  * The blocking methods of {@link BatonClient}. Each one waits for the future of its {@code Async} counterpart and
  * throws the exception that the future fails with.
  *
- * <p>Calling one on the client's callback thread throws an {@link IllegalStateException}. An interrupt aborts the call
- * with a {@link RequestInterruptedException} and leaves the interrupt flag set. If the flag was set before the call,
- * nothing is sent; otherwise the server may still execute the request. A call that has already succeeded returns its
- * result and leaves the interrupt flag set.
+ * <p>An interrupt aborts the call with a {@link RequestInterruptedException} and leaves the interrupt flag set. If the
+ * flag was set before the call, nothing is sent; otherwise the server may still execute the request. A call that has
+ * already succeeded returns its result and leaves the interrupt flag set.
  */
 abstract sealed class BlockingOperations extends ClientAccess.Source<BatonClient, ClientOptions> permits BatonClient {
     /**
@@ -42,8 +42,12 @@ abstract sealed class BlockingOperations extends ClientAccess.Source<BatonClient
 
     final SessionDriver driver;
 
-    BlockingOperations(SessionDriver driver) {
+    /** Shared by all views of a client. */
+    final BlockingPolicy blocking;
+
+    BlockingOperations(SessionDriver driver, BlockingPolicy blocking) {
         this.driver = driver;
+        this.blocking = blocking;
     }
 
     /**
@@ -54,15 +58,6 @@ abstract sealed class BlockingOperations extends ClientAccess.Source<BatonClient
     @Override
     protected final ClientAccess<BatonClient, ClientOptions> access() {
         return new ViewAccess((BatonClient) this);
-    }
-
-    /** Throws an exception if called on the client's callback thread or event loop. */
-    void refuseOnCallbackThread() {
-        if (driver.isCallbackThread()) {
-            throw new IllegalStateException(
-                    "blocking call on the client's callback thread, which would hold up all other callbacks. Use the"
-                            + " asynchronous method, or do the work on another thread");
-        }
     }
 
     /**
@@ -257,18 +252,21 @@ abstract sealed class BlockingOperations extends ClientAccess.Source<BatonClient
     private <T> T send(
             String operation,
             @Nullable String path,
-            Applied ifInterrupted,
+            Applied ifAborted,
             Function<BatonClient, CompletableFuture<T>> request) {
         BatonClient client = (BatonClient) this;
-        refuseOnCallbackThread();
+        blocking.checkMayBlock();
         if (Thread.interrupted()) {
             throw Futures.interrupted(new ErrorContext(operation, path, client.lastZxid()), Applied.NO);
         }
         try {
             // This view's futures complete on the event loop, so a busy callback thread cannot hold up the result.
-            return await(request.apply(client.view(Caller.WAITING_USER)));
+            CompletableFuture<T> reply = request.apply(client.view(Caller.WAITING_USER));
+            return blocking.await(
+                    () -> await(reply),
+                    () -> Futures.abandon(reply, new ErrorContext(operation, path, client.lastZxid()), ifAborted));
         } catch (InterruptedException e) {
-            throw Futures.interrupted(new ErrorContext(operation, path, client.lastZxid()), ifInterrupted);
+            throw Futures.interrupted(new ErrorContext(operation, path, client.lastZxid()), ifAborted);
         } catch (OverloadedException e) {
             // With OverloadPolicy.AWAIT, an interrupt aborts the wait for capacity before anything is sent.
             throw Thread.interrupted()
@@ -279,10 +277,10 @@ abstract sealed class BlockingOperations extends ClientAccess.Source<BatonClient
 
     /**
      * Waits for a future that completes on the event loop, and then until the watchers have received the events that
-     * the result reflects. The wait for the watchers is bounded by the call's timeout, and is skipped if a blocked
-     * watcher has already made another call time out.
+     * the result reflects. The wait for the watchers is bounded by the call's timeout. It is skipped if the caller is
+     * a callback itself, or if another call has already found the current callback blocked.
      */
-    <T> T await(CompletableFuture<T> future) throws InterruptedException {
+    private <T> T await(CompletableFuture<T> future) throws InterruptedException {
         long deadlineNanos =
                 System.nanoTime() + ((BatonClient) this).operationTimeout().toNanos();
         T result;
@@ -309,20 +307,28 @@ abstract sealed class BlockingOperations extends ClientAccess.Source<BatonClient
     }
 
     private void awaitEvents(long deadlineNanos) throws InterruptedException {
-        CompletableFuture<@Nullable Void> delivered = driver.eventsDelivered();
-        if (delivered.isDone()) {
+        if (blocking.isClientThread()) {
             return;
         }
-        long waitNanos = Math.max(0, deadlineNanos - System.nanoTime());
-        try {
-            delivered.get(waitNanos, TimeUnit.NANOSECONDS);
-        } catch (TimeoutException e) {
-            if (waitNanos >= BLOCKED_NANOS_MIN) {
-                delivered.cancel(false); // mark the callback as blocked, so that later calls do not wait for it
+        CompletableFuture<@Nullable Void> delivered = driver.eventsDelivered();
+        long waitedNanos = 0;
+        while (!delivered.isDone()) {
+            long leftNanos = Math.max(0, deadlineNanos - System.nanoTime());
+            long sliceNanos = Math.min(leftNanos, BLOCKED_NANOS_MIN);
+            try {
+                delivered.get(sliceNanos, TimeUnit.NANOSECONDS);
+            } catch (TimeoutException e) {
+                waitedNanos += sliceNanos;
+                // A synchronized watcher may be waiting for the caller's monitor, a common pattern with ZooKeeper.
+                if (sliceNanos == leftNanos || driver.isCallbackStuck()) {
+                    if (waitedNanos >= BLOCKED_NANOS_MIN) {
+                        delivered.cancel(false); // mark the callback as blocked, so that later calls do not wait for it
+                    }
+                    delivered.complete(null);
+                }
+            } catch (ExecutionException e) {
+                throw new IllegalStateException(e.getCause());
             }
-            delivered.complete(null);
-        } catch (ExecutionException e) {
-            throw new IllegalStateException(e.getCause());
         }
     }
 

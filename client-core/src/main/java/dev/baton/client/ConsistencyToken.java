@@ -54,7 +54,7 @@ public record ConsistencyToken(long zxid) {
      *     client.getDataAsync("/x")}
      */
     public <T> T readAtLeast(BatonClient client, Supplier<CompletableFuture<T>> read) {
-        return client.read("read", null, view -> inTime(client, readAtLeastAsync(client, read)));
+        return await(client, () -> readAtLeastAsync(client, read));
     }
 
     /** Asynchronous version of {@link #readAtLeast}. */
@@ -75,7 +75,12 @@ public record ConsistencyToken(long zxid) {
      *     client.getDataAsync("/x")}
      */
     public static <T> T readLinearizable(BatonClient client, Supplier<CompletableFuture<T>> read) {
-        return client.read("read", null, view -> inTime(client, readLinearizableAsync(client, read)));
+        return await(client, () -> readLinearizableAsync(client, read));
+    }
+
+    private static <T> T await(BatonClient client, Supplier<CompletableFuture<T>> read) {
+        client.blocking.checkMayWait(); // the user's read completes on the callback thread
+        return client.read("read", null, view -> inTime(client, read.get()));
     }
 
     /**

@@ -13,9 +13,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Options for {@link BatonClient#create(String, byte[], CreateOptions)}. Instances are immutable: each {@code with}
  * method returns a modified copy.
- *
- * <p>If you are migrating from Curator, use {@link #withParents()} for {@code creatingParentContainersIfNeeded()},
- * {@link #withProtection()} for {@code withProtection()}, and {@link #withOverwrite()} for {@code orSetData()}.
  */
 public final class CreateOptions {
     /** The default options: a persistent znode with the ACL from the client's {@link AclProvider}. */
@@ -34,7 +31,7 @@ public final class CreateOptions {
         private CreateMode mode = CreateMode.PERSISTENT;
         private @Nullable List<Acl> acl;
         private @Nullable Duration ttl;
-        private boolean parents;
+        private @Nullable CreateMode parents;
         private boolean overwrite;
         private @Nullable String protectedId;
     }
@@ -76,15 +73,24 @@ public final class CreateOptions {
     }
 
     /**
-     * Creates any missing parents, as containers with the ACL from the client's {@link AclProvider}. A missing chroot
-     * or namespace is created as a persistent znode.
+     * Creates any missing parents as containers, which the server deletes with their last child, like Curator's {@code
+     * creatingParentContainersIfNeeded()}. They have empty data and the ACL from the client's {@link AclProvider}. A
+     * missing chroot or namespace is created as a persistent znode.
      */
     public CreateOptions withParents() {
-        return with(v -> v.parents = true);
+        return with(v -> v.parents = CreateMode.CONTAINER);
     }
 
     /**
-     * Replaces the data instead of failing if the znode already exists. The result contains the stat after the change.
+     * Creates any missing parents like {@link #withParents()}, but as persistent znodes, like Curator's {@code
+     * creatingParentsIfNeeded()}. Use it if a parent will hold data, or must exist while it has no children.
+     */
+    public CreateOptions withPersistentParents() {
+        return with(v -> v.parents = CreateMode.PERSISTENT);
+    }
+
+    /**
+     * Replaces the data instead of failing if the znode already exists, like Curator's {@code orSetData()}. The result contains the stat after the change.
      * If the znode does not exist, it is created with the other options, which takes several requests.
      */
     public CreateOptions withOverwrite() {
@@ -123,7 +129,12 @@ public final class CreateOptions {
     }
 
     boolean hasParents() {
-        return values.parents;
+        return values.parents != null;
+    }
+
+    /** Returns the mode of missing parents. */
+    CreateMode parentMode() {
+        return Objects.requireNonNullElse(values.parents, CreateMode.PERSISTENT);
     }
 
     boolean hasOverwrite() {

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * Creates a znode and its missing parents. Parents are rarely missing, so it tries the znode first. If that fails, it
  * walks up to the first ancestor that it can create, and then back down.
  *
- * <p>Parents are created as containers, which the server deletes once their last child is gone. If that happens before
- * the znode is created, the procedure starts over. Servers older than ZooKeeper 3.5.3 have no containers and get
+ * <p>The server deletes a container once its last child is gone. If that happens to a parent before the znode is
+ * created, the procedure starts over. Servers older than ZooKeeper 3.5.3 have no containers and get
  * persistent parents.
  *
  * <p>All paths are server paths, so a missing chroot or namespace is created too. It and its ancestors are persistent,
@@ -30,12 +30,15 @@ import org.jspecify.annotations.Nullable;
 final class ParentCreator {
     private static final int ROUNDS_MAX = 4;
 
+    /** Empty rather than null, as Curator creates parents, so that code which reads them need not expect null. */
+    private static final byte[] NO_DATA = {};
+
     private final Requests requests;
     private final String path;
     private final byte @Nullable [] data;
     private final CreateOptions options;
     private final CompletableFuture<CreateResult> result = new CompletableFuture<>();
-    private CreateMode parentMode = CreateMode.CONTAINER;
+    private CreateMode parentMode;
     private int rounds;
     private int lostReplies;
 
@@ -55,6 +58,7 @@ final class ParentCreator {
         this.path = path;
         this.data = data;
         this.options = options;
+        this.parentMode = options.parentMode();
     }
 
     CompletableFuture<CreateResult> run() {
@@ -83,7 +87,7 @@ final class ParentCreator {
 
     private void make(String parent, Runnable then) {
         CreateMode mode = requests.containsRoot(parent) ? CreateMode.PERSISTENT : parentMode;
-        requests.createOnce(parent, null, CreateOptions.of(mode)).whenComplete((created, error) -> {
+        requests.createOnce(parent, NO_DATA, CreateOptions.of(mode)).whenComplete((created, error) -> {
             if (error == null || error instanceof NodeExistsException) {
                 then.run();
             } else if (error instanceof OutcomeUnknownException && lostReplies++ < ROUNDS_MAX) {

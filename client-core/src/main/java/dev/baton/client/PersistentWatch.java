@@ -16,11 +16,10 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /** A watch added by {@code addWatch}. Forwards events to the watcher until it is closed. */
 final class PersistentWatch implements LossyWatcher, ListenerRegistration {
-    private static final Logger LOG = SafeLogger.of(PersistentWatch.class);
+    private static final SafeLogger LOG = SafeLogger.of(PersistentWatch.class);
 
     /**
      * The timeout for removing the watch, long enough to outlast any disconnection that the session survives. If the

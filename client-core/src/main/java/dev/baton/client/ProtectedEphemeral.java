@@ -12,14 +12,13 @@ import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
 
 /**
  * Deletes a protected ephemeral znode whose name the caller never learned. Left in place, it would block a lock or an
  * election for the rest of the session.
  */
 final class ProtectedEphemeral {
-    private static final Logger LOG = SafeLogger.of(ProtectedEphemeral.class);
+    private static final SafeLogger LOG = SafeLogger.of(ProtectedEphemeral.class);
 
     /** The timeout for deleting the znode, long enough to outlast any disconnection that the session survives. */
     private static final Duration DELETION_TIMEOUT = Duration.ofDays(1);

@@ -9,14 +9,13 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * The future of one request. It completes on the callback thread if it is exposed to user code, and on the event loop
  * otherwise.
  */
 final class RequestFuture<T> extends CompletableFuture<T> implements Completion {
-    private static final Logger LOG = SafeLogger.of(RequestFuture.class);
+    private static final SafeLogger LOG = SafeLogger.of(RequestFuture.class);
 
     private final Answer<T> answer;
     private final RequestListener.@Nullable Pending pending;

@@ -28,14 +28,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Builds the operations of a client or one of its namespaces and submits them to the driver, translating the caller's
  * paths to server paths. Thread-safe.
  */
 final class RequestSender implements ParentCreator.Requests {
-    private static final Logger LOG = SafeLogger.of(RequestSender.class);
+    private static final SafeLogger LOG = SafeLogger.of(RequestSender.class);
 
     private final SessionDriver driver;
     private final Chroot chroot;
@@ -44,6 +43,9 @@ final class RequestSender implements ParentCreator.Requests {
      * it from event paths.
      */
     private final Chroot namespace;
+
+    /** The session's chroot alone. The ACL provider serves all namespaces, so it receives paths relative to this. */
+    private final Chroot sessionRoot;
 
     private final AclProvider acls;
     private final @Nullable RequestListener listener;
@@ -65,6 +67,7 @@ final class RequestSender implements ParentCreator.Requests {
         this.receipts = false;
         this.namespace = new Chroot(namespace);
         chroot = new Chroot(options.chroot() + namespace);
+        sessionRoot = new Chroot(options.chroot());
         acls = options.aclProvider();
         listener = options.requestListener();
         this.timeout = timeout;
@@ -84,6 +87,7 @@ final class RequestSender implements ParentCreator.Requests {
         this.caller = caller;
         this.namespace = other.namespace;
         this.chroot = other.chroot;
+        this.sessionRoot = other.sessionRoot;
         this.acls = other.acls;
         this.listener = other.listener;
         this.timeout = timeout;
@@ -207,15 +211,16 @@ final class RequestSender implements ParentCreator.Requests {
     }
 
     /**
-     * Returns the ACL of a new znode.
+     * Returns the ACL of a new znode, given its server path.
      *
      * @throws IllegalArgumentException if the provider fails or returns an empty list
      */
-    List<Acl> aclOf(String path, CreateOptions options) {
+    List<Acl> aclOf(String server, CreateOptions options) {
         List<Acl> explicit = options.acl();
         if (explicit != null) {
             return explicit;
         }
+        String path = sessionRoot.toClient(server);
         List<Acl> given;
         try {
             given = Arguments.acl(acls.aclOf(path));
@@ -296,7 +301,7 @@ final class RequestSender implements ParentCreator.Requests {
         String path = chroot.toClient(server);
         OpRequest request;
         try {
-            request = RequestMapper.create(server, data, options, aclOf(path, options));
+            request = RequestMapper.create(server, data, options, aclOf(server, options));
         } catch (IllegalArgumentException e) {
             // Fail the future instead of throwing: this may be a later step that runs in a callback.
             return CompletableFuture.failedFuture(e);
@@ -315,7 +320,7 @@ final class RequestSender implements ParentCreator.Requests {
 
     private List<Acl> aclOfReceipts() {
         try {
-            return aclOf(Receipts.PARENT, CreateOptions.DEFAULT);
+            return aclOf(sessionRoot.toServer(Receipts.PARENT), CreateOptions.DEFAULT);
         } catch (IllegalArgumentException e) {
             // The provider knows only the application's own paths. The server refuses an empty ACL, upon which the
             // client warns and writes without receipts.

@@ -58,7 +58,7 @@ public final class Transaction {
         }
         return plus(
                 creatablePath(path, options.mode()),
-                at -> RequestMapper.create(at, data, options, client.requests().aclOf(path, options)));
+                at -> RequestMapper.create(at, data, options, client.requests().aclOf(at, options)));
     }
 
     /** Adds an operation that replaces a znode's data. See {@link TransactionResult#stat}. */

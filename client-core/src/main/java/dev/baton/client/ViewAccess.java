@@ -1,5 +1,6 @@
 package dev.baton.client;
 
+import dev.baton.client.internal.BlockingPolicy;
 import dev.baton.client.internal.access.ClientAccess;
 import dev.baton.client.internal.access.CloseSequence;
 import dev.baton.client.transport.SessionDriver;
@@ -25,6 +26,11 @@ record ViewAccess(BatonClient view) implements ClientAccess<BatonClient, ClientO
     @Override
     public CloseSequence closing() {
         return view.closing;
+    }
+
+    @Override
+    public BlockingPolicy blocking() {
+        return view.blocking;
     }
 
     @Override
@@ -75,10 +81,5 @@ record ViewAccess(BatonClient view) implements ClientAccess<BatonClient, ClientO
     @Override
     public CompletableFuture<Void> quorumSync(String path) {
         return view.quorumSyncAsync(path);
-    }
-
-    @Override
-    public void refuseOnCallbackThread() {
-        view.refuseOnCallbackThread();
     }
 }

@@ -15,6 +15,9 @@
  *   <li><b>Ordering.</b> The ensemble executes a client's requests in the order in which they were made. Results, watch
  *       events and state changes are delivered in the order in which the server sent them, one at a time, on a single
  *       callback thread. A watcher receives an event before any result that reflects the change.
+ *   <li><b>Blocking in callbacks.</b> A callback may make blocking requests, whose results can be ahead of the events
+ *       that wait behind it. It must not wait for a future. Methods that wait for other clients, such as a lock's
+ *       {@code acquire}, could deadlock there and throw an {@link java.lang.IllegalStateException}.
  *   <li><b>Timeouts.</b> No request hangs forever: it gets a reply, times out, or fails because the session expires or
  *       the client is closed. {@code withTimeout} returns a view of the client with a different timeout.
  *   <li><b>Cancellation.</b> Cancelling a future or interrupting a call only stops the wait; the client still sends the

@@ -1,7 +1,7 @@
 package dev.baton.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
@@ -41,13 +41,14 @@ class AwaitConnectedTest {
     }
 
     @Test
-    void waitingOnTheCallbackThreadIsRefused() {
+    void aCallbackMayWait() {
         CompletableFuture<Void> asked = new CompletableFuture<>();
         try (FakeServer server = new FakeServer(FakeServer.wellBehavedAfter(asked));
                 BatonClient client = BatonClient.connect(server.address())) {
             CompletableFuture<Void> waited = client.getDataAsync("/x")
-                    .thenAccept(node -> assertThatThrownBy(() -> client.awaitConnected(SECONDS_30))
-                            .isInstanceOf(IllegalStateException.class));
+                    .thenAccept(node -> assertThatCode(() -> assertThat(client.awaitConnected(SECONDS_30))
+                                    .isTrue())
+                            .doesNotThrowAnyException());
             asked.complete(null);
             waited.join();
         }

@@ -6,13 +6,19 @@ import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.event.ConnectionState;
+import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.data.AddWatchMode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -58,6 +64,76 @@ class BlockedCallbackTest {
             assertThat(client.getData("/x").data()).hasSize(3);
             assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(SECONDS_30.dividedBy(2));
             release.countDown();
+        }
+    }
+
+    @Test
+    void aSynchronizedWatcherDoesNotHoldUpTheOwnerOfItsMonitor() {
+        FakeServer.Script withEvent = connection -> {
+            connection.handshake();
+            connection.serveOne();
+            connection.sendRaw(FakeServer.Connection.event("/x"));
+            connection.serveReads();
+        };
+        Object monitor = new Object();
+        try (FakeServer server = new FakeServer(withEvent);
+                BatonClient client = connect(server)) {
+            long start = System.nanoTime();
+            synchronized (monitor) {
+                client.getData("/x", event -> {
+                    synchronized (monitor) {
+                        asked.complete(null);
+                    }
+                });
+                client.getData("/y");
+            }
+            assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(SECONDS_30.dividedBy(2));
+            asked.join();
+        }
+    }
+
+    @Test
+    void aListenerWithAnExecutorDelaysNoOtherCallbackAndKeepsItsOrder() throws InterruptedException {
+        ExecutorService pool = Executors.newCachedThreadPool();
+        List<ConnectionState> states = new CopyOnWriteArrayList<>();
+        List<ConnectionState> afterRemoval = new CopyOnWriteArrayList<>();
+        try (FakeServer server = new FakeServer(FakeServer::wellBehaved)) {
+            BatonClient client = connect(server);
+            client.getData("/x");
+            client.addConnectionStateListener(
+                    change -> {
+                        if (change.isInitial()) {
+                            block();
+                        }
+                        states.add(change.state());
+                    },
+                    pool);
+            Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+            ListenerRegistration removed =
+                    client.addConnectionStateListener(change -> afterRemoval.add(change.state()), tasks::add);
+            blocked.await();
+            client.closeAsync().join();
+
+            removed.close();
+            tasks.remove().run();
+            release.countDown();
+
+            await().atMost(SECONDS_30).until(() -> states.contains(ConnectionState.CLOSED));
+            assertThat(states).containsExactly(ConnectionState.CONNECTED, ConnectionState.CLOSED);
+            assertThat(afterRemoval).isEmpty();
+        } finally {
+            pool.shutdown();
+        }
+    }
+
+    @Test
+    void aListenerWhoseExecutorRejectsTasksIsStillCalled() {
+        ExecutorService stopped = Executors.newCachedThreadPool();
+        stopped.shutdown();
+        try (FakeServer server = new FakeServer(FakeServer::wellBehaved);
+                BatonClient client = connect(server)) {
+            client.addConnectionStateListener(change -> asked.complete(null), stopped);
+            asked.join();
         }
     }
 

@@ -273,31 +273,14 @@ class ClientDriverTest {
     }
 
     @Test
-    void blockingOnTheCallbackThreadIsRefusedBeforeAnythingIsSent() throws InterruptedException {
-        AtomicInteger requests = new AtomicInteger();
-        CountDownLatch answer = new CountDownLatch(1);
-        FakeServer.Script counting = connection -> {
-            connection.handshake();
-            awaitQuietly(answer);
-            while (connection.serveOne()) {
-                requests.incrementAndGet();
-            }
-        };
-        try (FakeServer server = new FakeServer(counting);
+    void aDependentStageMayMakeABlockingRequest() {
+        CompletableFuture<Void> asked = new CompletableFuture<>();
+        try (FakeServer server = new FakeServer(FakeServer.wellBehavedAfter(asked));
                 BatonClient client = BatonClient.connect(options(server.address()))) {
-            CompletableFuture<Throwable> thrown = client.getDataAsync("/x").handle((node, error) -> {
-                try {
-                    client.getData("/y");
-                    return null;
-                } catch (RuntimeException e) {
-                    return e;
-                }
-            });
-            answer.countDown();
-            assertThat(thrown.join()).isInstanceOf(IllegalStateException.class).hasMessageContaining("callback thread");
-            client.getData("/z");
-            client.close();
-            assertThat(requests.get()).isEqualTo(2);
+            CompletableFuture<byte[]> second = client.getDataAsync("/x")
+                    .thenApply(node -> client.getData("/y").data());
+            asked.complete(null);
+            assertThat(second.join()).hasSize(3);
         }
     }
 

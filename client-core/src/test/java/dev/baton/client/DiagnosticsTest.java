@@ -9,7 +9,6 @@ import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.error.OutcomeUnknownException;
 import dev.baton.client.error.RequestDiagnostics;
 import dev.baton.client.error.RequestTooLargeException;
-import dev.baton.client.internal.recipe.RecipeContext;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -158,27 +157,6 @@ class DiagnosticsTest {
             assertThatThrownBy(() -> client.withTimeout(Duration.ofMillis(100)).getData("/x"))
                     .isInstanceOf(DeadlineExceededException.class)
                     .hasMessageContaining("last failure: none since " + fake.address() + " opened the session");
-        }
-    }
-
-    @Test
-    void blockingCallsOnTheCallbackThreadAreRefused() {
-        try (FakeServer fake = new FakeServer(FakeServer::wellBehaved);
-                BatonClient client = BatonClient.connect(fake.address())) {
-            assertThat(RecipeContext.of(client).isCallbackThread()).isFalse();
-            CompletableFuture<Throwable> refusal = new CompletableFuture<>();
-            client.addConnectionStateListener(state -> {
-                try {
-                    assertThat(RecipeContext.of(client).isCallbackThread()).isTrue();
-                    client.getData("/x");
-                    refusal.complete(null);
-                } catch (RuntimeException | AssertionError e) {
-                    refusal.complete(e);
-                }
-            });
-            assertThat(refusal.join())
-                    .isInstanceOf(IllegalStateException.class)
-                    .hasMessageContaining("callback thread");
         }
     }
 

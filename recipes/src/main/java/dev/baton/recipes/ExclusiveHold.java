@@ -23,7 +23,6 @@ public interface ExclusiveHold {
      *
      * @throws dev.baton.client.error.BatonException if the client is closed, or if the ensemble does not reply before
      *     the lease runs out. If it had already run out, the client's operation timeout applies
-     * @throws IllegalStateException if called on the client's callback thread
      */
     boolean confirm();
 }

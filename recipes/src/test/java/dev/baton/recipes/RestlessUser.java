@@ -41,7 +41,7 @@ final class RestlessUser {
         }
     }
 
-    /** Makes a blocking call, which the client rejects on its callback thread but allows on other threads. */
+    /** Makes a blocking call, which the client allows on every thread but its event loop. */
     private static void callAndWait(BatonClient client) {
         try {
             client.getData("/");

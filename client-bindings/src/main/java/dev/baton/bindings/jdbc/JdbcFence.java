@@ -39,8 +39,8 @@ import javax.sql.DataSource;
  * transaction blocks its successor until the holder resumes or the database aborts the transaction.
  *
  * <p>Old rows can be deleted; see {@link #removeUnused}. A holder that finds no row asks the ensemble to
- * {@linkplain ExclusiveHold#confirm() confirm} its lease, so do not use the fence on the client's callback thread.
- * If the client is disconnected, that call waits for the connection as long as the lease lasts.
+ * {@linkplain ExclusiveHold#confirm() confirm} its lease. If the client is disconnected, that call waits for the
+ * connection as long as the lease lasts.
  *
  * <p>The supported databases are PostgreSQL, MySQL 8, MariaDB 10.6 and H2 2.2, and later versions. Instances are
  * immutable and thread-safe.

@@ -371,7 +371,7 @@ public final class NearCache implements AutoCloseable {
 
         @Override
         public <T> T await(String path, CompletableFuture<T> future) {
-            // A cache hit does not block, so return it even on the callback thread or an interrupted thread.
+            // A cache hit does not block, so return it even on the event loop or an interrupted thread.
             return future.isDone() && !future.isCompletedExceptionally()
                     ? future.join()
                     : context.awaitRead("getData", path, () -> future);

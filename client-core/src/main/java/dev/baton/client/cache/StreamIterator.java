@@ -35,11 +35,7 @@ public final class StreamIterator implements AutoCloseable {
      */
     public Optional<StreamItem> next(Duration timeout) throws InterruptedException {
         Arguments.notNegative("timeout", timeout);
-        if (RecipeContext.of(client).isCallbackThread()) {
-            throw new IllegalStateException(
-                    "next() cannot be called on the client's callback thread, which delivers the changes that it"
-                            + " waits for");
-        }
+        RecipeContext.of(client).blocking().checkMayWait(); // the callback thread delivers the items
         StreamItem item = items.poll(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
         if (item == END) {
             items.add(END);

@@ -13,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Buffers the items of a {@link WatchStream} for one subscriber. Thread-safe.
@@ -22,7 +21,7 @@ import org.slf4j.Logger;
  * therefore learns of the loss even if no further change ever arrives.
  */
 final class StreamSubscription implements Flow.Subscription, TreeMirrorDriver.Listener {
-    private static final Logger LOG = SafeLogger.of(WatchStream.class);
+    private static final SafeLogger LOG = SafeLogger.of(WatchStream.class);
 
     private final Flow.Subscriber<? super StreamItem> subscriber;
     private final String root;

@@ -19,13 +19,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
+import java.util.concurrent.Executor;
 
 /**
  * An in-memory copy of a subtree that is kept up to date with the ensemble. Reads send no request and return the last
  * known state, however stale; see {@link #freshness()}. This class is thread-safe.
  *
- * <p>Listeners run on the client's callback thread, in the order of the changes. By the time a listener is notified of
+ * <p>Listeners run on the client's callback thread or their own executor, in the order of the changes. By the time a listener is notified of
  * a change, the cache already reflects that change or a later one.
  *
  * <p>If the ensemble is restored or rebuilt, the cache shows the ensemble's data once it is live again, even if that
@@ -37,7 +37,7 @@ import org.slf4j.Logger;
  * znode is created, so those are also the only times the cache notices such changes.
  */
 public final class TreeCache implements AutoCloseable {
-    private static final Logger LOG = SafeLogger.of(TreeCache.class);
+    private static final SafeLogger LOG = SafeLogger.of(TreeCache.class);
 
     private final String root;
     private final TreeMirrorDriver driver;
@@ -84,7 +84,6 @@ public final class TreeCache implements AutoCloseable {
      *
      * @return whether the initial load finished within the timeout
      * @throws NoAuthException if the client is not permitted to read the root
-     * @throws IllegalStateException if called on the client's callback thread, which must not block
      */
     public boolean awaitReady(Duration timeout) throws InterruptedException {
         return driver.awaitReady(timeout);
@@ -151,8 +150,20 @@ public final class TreeCache implements AutoCloseable {
      * per znode, followed by {@link TreeCacheListener#onResynced}. After that it receives every change, in order.
      */
     public ListenerRegistration addListener(TreeCacheListener listener) {
+        return driver.addListener(adapt(listener));
+    }
+
+    /**
+     * Adds a listener that runs on an executor, where it may block for long and acquire locks. It is still called one
+     * change at a time and in order.
+     */
+    public ListenerRegistration addListener(TreeCacheListener listener, Executor executor) {
+        return driver.addListener(adapt(listener), executor);
+    }
+
+    private TreeMirrorDriver.Listener adapt(TreeCacheListener listener) {
         Objects.requireNonNull(listener, "listener");
-        return driver.addListener(new TreeMirrorDriver.Listener() {
+        return new TreeMirrorDriver.Listener() {
             @Override
             public void begin(List<StreamItem> state) {
                 state.forEach(this::item);
@@ -180,7 +191,7 @@ public final class TreeCache implements AutoCloseable {
             public void ended() {
                 // nothing to do: listeners are not notified when the cache closes
             }
-        });
+        };
     }
 
     /** Removes the watch and the listeners. The last known state remains readable. */

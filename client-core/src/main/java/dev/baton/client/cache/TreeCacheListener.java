@@ -4,7 +4,7 @@ import dev.baton.client.stream.StreamItem;
 
 /**
  * A listener that receives the current state of a {@link TreeCache} and then every change, in order. Its methods are
- * called one at a time on the client's callback thread. Exceptions that they throw are logged.
+ * called one at a time on the client's callback thread, unless the listener has its own executor. Exceptions that they throw are logged.
  */
 @FunctionalInterface
 public interface TreeCacheListener {

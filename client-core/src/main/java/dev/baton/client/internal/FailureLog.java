@@ -8,7 +8,6 @@ import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.NodeExistsException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import org.slf4j.Logger;
 
 /**
  * Logs the failures of background work, which has no caller to throw to. Thread-safe.
@@ -21,7 +20,7 @@ public final class FailureLog {
     private static final long WINDOW_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int ROUTINE_FAILURES_PER_WINDOW = 20;
 
-    private final Logger log;
+    private final SafeLogger log;
     private final String path;
     private final LongSupplier nanoTime;
 
@@ -31,11 +30,11 @@ public final class FailureLog {
     private boolean warnedInWindow;
 
     /** Creates a failure log for the background work on the given path. */
-    public FailureLog(Logger log, String path) {
+    public FailureLog(SafeLogger log, String path) {
         this(log, path, () -> System.nanoTime());
     }
 
-    FailureLog(Logger log, String path, LongSupplier nanoTime) {
+    FailureLog(SafeLogger log, String path, LongSupplier nanoTime) {
         this.log = log;
         this.path = path;
         this.nanoTime = nanoTime;

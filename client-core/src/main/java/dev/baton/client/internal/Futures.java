@@ -2,6 +2,7 @@ package dev.baton.client.internal;
 
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.BatonException;
+import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.error.RequestInterruptedException;
 import java.util.Objects;
@@ -129,6 +130,16 @@ public final class Futures {
             error.fillInStackTrace();
         }
         return cause instanceof RuntimeException error ? error : new IllegalStateException("unexpected failure", cause);
+    }
+
+    /** Fails the request that a callback is waiting for; see {@code BlockingPolicy.makeWayForWarning}. */
+    public static void abandon(CompletableFuture<?> request, ErrorContext context, Applied applied) {
+        request.completeExceptionally(new DeadlineExceededException(
+                context,
+                applied,
+                true,
+                "a callback cannot wait any longer, because the session lease has run out and the listeners of locks"
+                        + " and elections must be told"));
     }
 
     /** Restores the interrupt flag, and returns the exception for an interrupted request. */

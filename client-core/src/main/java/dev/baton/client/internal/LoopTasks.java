@@ -3,7 +3,6 @@ package dev.baton.client.internal;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Runs the event loop tasks of one client without nesting them. If a task submits another one, the new task runs after
@@ -12,7 +11,7 @@ import org.slf4j.Logger;
  * <p>The owner must call {@link #run} from one thread at a time. Any thread may call {@link #isCurrent}.
  */
 public final class LoopTasks {
-    private static final Logger LOG = SafeLogger.of(LoopTasks.class);
+    private static final SafeLogger LOG = SafeLogger.of(LoopTasks.class);
 
     private final Deque<Runnable> followUps = new ArrayDeque<>();
 

@@ -1,87 +1,82 @@
 package dev.baton.client.internal;
 
-import java.io.Serial;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.Marker;
 import org.slf4j.event.Level;
-import org.slf4j.helpers.AbstractLogger;
-import org.slf4j.helpers.LegacyAbstractLogger;
+import org.slf4j.helpers.FormattingTuple;
+import org.slf4j.helpers.MessageFormatter;
 import org.slf4j.spi.LocationAwareLogger;
 
-/** A logger that drops a message if the log backend throws. Otherwise a log line could stop the client. */
-@SuppressWarnings("serial") // never serialized
-public final class SafeLogger extends LegacyAbstractLogger {
-    @Serial
-    private static final long serialVersionUID = 1L;
+/**
+ * A logger that drops a message if the log backend throws. Otherwise a log line could stop the client. Messages have
+ * SLF4J's format, with an optional exception as the last argument.
+ *
+ * <p>It uses only what SLF4J 1.7 has, because many applications pin that version.
+ */
+public final class SafeLogger {
+    private final Logger backend;
 
-    private final transient Logger backend;
-
-    private SafeLogger(Logger backend) {
+    SafeLogger(Logger backend) {
         this.backend = backend;
-        this.name = backend.getName();
     }
 
     /** Returns a logger named after a class. */
-    public static Logger of(Class<?> owner) {
+    public static SafeLogger of(Class<?> owner) {
         return new SafeLogger(LoggerFactory.getLogger(owner));
     }
 
-    private boolean isEnabled(Level level) {
+    public void trace(String format, @Nullable Object... arguments) {
+        log(Level.TRACE, format, arguments);
+    }
+
+    public void debug(String format, @Nullable Object... arguments) {
+        log(Level.DEBUG, format, arguments);
+    }
+
+    public void info(String format, @Nullable Object... arguments) {
+        log(Level.INFO, format, arguments);
+    }
+
+    public void warn(String format, @Nullable Object... arguments) {
+        log(Level.WARN, format, arguments);
+    }
+
+    public void error(String format, @Nullable Object... arguments) {
+        log(Level.ERROR, format, arguments);
+    }
+
+    private void log(Level level, String format, @Nullable Object[] arguments) {
         try {
-            return backend.isEnabledForLevel(level);
-        } catch (Throwable e) {
-            return false;
-        }
-    }
-
-    @Override
-    public boolean isTraceEnabled() {
-        return isEnabled(Level.TRACE);
-    }
-
-    @Override
-    public boolean isDebugEnabled() {
-        return isEnabled(Level.DEBUG);
-    }
-
-    @Override
-    public boolean isInfoEnabled() {
-        return isEnabled(Level.INFO);
-    }
-
-    @Override
-    public boolean isWarnEnabled() {
-        return isEnabled(Level.WARN);
-    }
-
-    @Override
-    public boolean isErrorEnabled() {
-        return isEnabled(Level.ERROR);
-    }
-
-    /** Returns the class name that the backend skips when it looks for the code that logged a message. */
-    @Override
-    protected String getFullyQualifiedCallerName() {
-        return AbstractLogger.class.getName();
-    }
-
-    @Override
-    protected void handleNormalizedLoggingCall(
-            Level level,
-            @Nullable Marker marker,
-            String message,
-            Object @Nullable [] arguments,
-            @Nullable Throwable error) {
-        try {
+            if (!isEnabled(level)) {
+                return;
+            }
             if (backend instanceof LocationAwareLogger located) {
-                located.log(marker, getFullyQualifiedCallerName(), level.toInt(), message, arguments, error);
-            } else {
-                backend.atLevel(level).setCause(error).log(message, arguments);
+                // The backend skips this class when it looks for the caller. Some backends ignore the arguments here.
+                FormattingTuple line = MessageFormatter.arrayFormat(format, arguments);
+                located.log(
+                        null, SafeLogger.class.getName(), level.toInt(), line.getMessage(), null, line.getThrowable());
+                return;
+            }
+            switch (level) {
+                case ERROR -> backend.error(format, arguments);
+                case WARN -> backend.warn(format, arguments);
+                case INFO -> backend.info(format, arguments);
+                case DEBUG -> backend.debug(format, arguments);
+                case TRACE -> backend.trace(format, arguments);
             }
         } catch (Throwable e) {
             // logging itself failed, so there is nowhere to report this
         }
+    }
+
+    private boolean isEnabled(Level level) {
+        return switch (level) {
+            case ERROR -> backend.isErrorEnabled();
+            case WARN -> backend.isWarnEnabled();
+            case INFO -> backend.isInfoEnabled();
+            case DEBUG -> backend.isDebugEnabled();
+            case TRACE -> backend.isTraceEnabled();
+        };
     }
 }

@@ -4,11 +4,10 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.slf4j.Logger;
 
 /** Runs tasks on a thread pool, one at a time and in order, and logs what they throw. Tasks may block. Thread-safe. */
 public final class SerialWorker implements Executor {
-    private static final Logger LOG = SafeLogger.of(SerialWorker.class);
+    private static final SafeLogger LOG = SafeLogger.of(SerialWorker.class);
 
     private final Executor pool;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();

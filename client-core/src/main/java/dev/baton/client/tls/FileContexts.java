@@ -7,7 +7,6 @@ import java.security.GeneralSecurityException;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Supplies an SSLContext built from files, and rebuilds it when a file changes. If the new content cannot be read, for
@@ -15,7 +14,7 @@ import org.slf4j.Logger;
  * the next connection. Thread-safe. Blocks while it reads files.
  */
 public final class FileContexts implements Supplier<SSLContext> {
-    private static final Logger LOG = SafeLogger.of(FileContexts.class);
+    private static final SafeLogger LOG = SafeLogger.of(FileContexts.class);
 
     private final Reloader<SSLContext> contexts;
 

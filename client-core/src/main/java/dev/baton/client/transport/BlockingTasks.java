@@ -13,13 +13,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.security.sasl.SaslException;
-import org.slf4j.Logger;
 
 /**
  * Runs a driver's potentially blocking work: loading server lists, computing SASL tokens, and probing other servers.
  */
 final class BlockingTasks {
-    private static final Logger LOG = SafeLogger.of(BlockingTasks.class);
+    private static final SafeLogger LOG = SafeLogger.of(BlockingTasks.class);
     private static final long RETRY_MILLIS = 500;
 
     private final DriverConfig config;

@@ -9,7 +9,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
-import org.slf4j.Logger;
 
 /**
  * A thread pool, shared by the clients of one application, for tasks that may block: callbacks and DNS lookups. It
@@ -20,7 +19,7 @@ import org.slf4j.Logger;
  * takes a task wakes another if more tasks are queued, so a blocking task does not delay the others.
  */
 final class CallbackThreadPool implements Executor {
-    private static final Logger LOG = SafeLogger.of(CallbackThreadPool.class);
+    private static final SafeLogger LOG = SafeLogger.of(CallbackThreadPool.class);
     private static final long KEEP_ALIVE_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final AtomicInteger NAMED = new AtomicInteger();
 

@@ -29,7 +29,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Opens one connection by racing several hosts. It starts with the first host and adds the next one whenever an attempt
@@ -38,7 +37,7 @@ import org.slf4j.Logger;
  * closed. Everything runs on the event loop except DNS lookups, loading keys, and TLS computations.
  */
 final class Dialer {
-    private static final Logger LOG = SafeLogger.of(Dialer.class);
+    private static final SafeLogger LOG = SafeLogger.of(Dialer.class);
 
     /** The delay before starting the connection attempt to the next candidate. */
     static final long STAGGER_MILLIS = 75;

@@ -4,6 +4,7 @@ import dev.baton.client.event.WatchedEvent;
 import dev.baton.client.event.Watcher;
 import dev.baton.client.internal.LoopTasks;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.client.internal.SerialWorker;
 import dev.baton.client.session.Completion;
 import dev.baton.client.session.Operation;
 import dev.baton.client.session.SessionOutput;
@@ -18,14 +19,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Runs a client's callbacks one at a time, in the order of the state machine's outputs. The event loop adds them in
  * batches, and a single task on the underlying executor works through several batches.
  */
 final class SerialCallbackExecutor {
-    private static final Logger LOG = SafeLogger.of(SerialCallbackExecutor.class);
+    private static final SafeLogger LOG = SafeLogger.of(SerialCallbackExecutor.class);
     private static final int BATCHES_PER_TASK = 256;
 
     private static final AtomicReferenceFieldUpdater<SerialCallbackExecutor, Thread> RUNNER =
@@ -116,6 +116,31 @@ final class SerialCallbackExecutor {
         }
     }
 
+    /**
+     * Returns an executor with which callbacks pass the calls of one listener on to that listener's own executor. The
+     * calls run one at a time and in order, and count toward {@link #size()} until then.
+     */
+    Executor handOverTo(Executor target) {
+        Objects.requireNonNull(target, "executor");
+        Executor serial = new SerialWorker(task -> {
+            try {
+                target.execute(task);
+            } catch (RuntimeException e) {
+                LOG.warn(
+                        "the executor of a listener rejects tasks, so it runs on the callback thread: {}",
+                        e.toString());
+                task.run();
+            }
+        });
+        return call -> {
+            itemCount.incrementAndGet();
+            serial.execute(() -> {
+                run(call);
+                listener.drained(itemCount.decrementAndGet());
+            });
+        };
+    }
+
     /** Immediately delivers the outputs that {@link PendingCallbacks} has selected for the event loop. */
     void deliverOnEventLoop(List<SessionOutput> outputs) {
         for (SessionOutput output : outputs) {
@@ -203,6 +228,11 @@ final class SerialCallbackExecutor {
     /** Returns whether the calling thread is currently delivering callbacks. */
     boolean isCurrent() {
         return runner == Thread.currentThread();
+    }
+
+    boolean isBlockedOnMonitor() {
+        Thread thread = runner;
+        return thread != null && thread.getState() == Thread.State.BLOCKED;
     }
 
     private void start() {

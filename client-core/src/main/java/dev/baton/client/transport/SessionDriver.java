@@ -35,7 +35,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Runs one {@link SessionMachine} on one event loop. The public methods may be called from any thread; the state
@@ -43,7 +42,7 @@ import org.slf4j.Logger;
  * outputs.
  */
 public final class SessionDriver {
-    private static final Logger LOG = SafeLogger.of(SessionDriver.class);
+    private static final SafeLogger LOG = SafeLogger.of(SessionDriver.class);
     private static final long NO_TURN = -1;
 
     /**
@@ -231,6 +230,16 @@ public final class SessionDriver {
         callbackExecutor.execute(callback);
     }
 
+    /** See {@link SerialCallbackExecutor#handOverTo}. */
+    public Executor handOverTo(Executor executor) {
+        return callbackExecutor.handOverTo(executor);
+    }
+
+    /** Returns whether a callback is waiting to enter a monitor. */
+    public boolean isCallbackStuck() {
+        return callbackExecutor.isBlockedOnMonitor();
+    }
+
     /**
      * Returns a future that completes once all events and state changes received so far have been delivered to the
      * application.
@@ -266,11 +275,13 @@ public final class SessionDriver {
         }
     }
 
-    /**
-     * Returns whether the calling thread is the client's callback thread or event loop, and therefore must not block.
-     */
     public boolean isCallbackThread() {
-        return callbackExecutor.isCurrent() || loop.inEventLoop() || tasks.isCurrent();
+        return callbackExecutor.isCurrent();
+    }
+
+    /** Returns whether the caller is the event loop, even if it is serving another client. */
+    public boolean isEventLoop() {
+        return loop.inEventLoop() || tasks.isCurrent();
     }
 
     public ConnectionState state() {
@@ -314,7 +325,7 @@ public final class SessionDriver {
             return true;
         }
         // Permits are released on the callback thread and the event loop, so neither may wait for one.
-        if (!config.awaitCredit() || isCallbackThread()) {
+        if (!config.awaitCredit() || isCallbackThread() || isEventLoop()) {
             return false;
         }
         try {

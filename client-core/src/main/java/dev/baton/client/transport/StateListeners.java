@@ -11,11 +11,10 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
 
 /** A set of connection state listeners. A client has one for the event loop and one for the callback thread. */
 final class StateListeners {
-    private static final Logger LOG = SafeLogger.of(StateListeners.class);
+    private static final SafeLogger LOG = SafeLogger.of(StateListeners.class);
 
     /** A linked set for constant-time adds and removes, because every lock object in use registers a listener. */
     private final Set<Entry> entries = Collections.synchronizedSet(new LinkedHashSet<>());

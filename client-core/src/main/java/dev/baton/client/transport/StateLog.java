@@ -7,7 +7,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Logs connection state changes. A lost session and several seconds without any server are logged as warnings, because
@@ -17,7 +16,7 @@ final class StateLog {
     static final long WARNING_DELAY_SECONDS = 5;
     static final long WARNING_INTERVAL_SECONDS = 60;
 
-    private static final Logger LOG = SafeLogger.of(SessionDriver.class);
+    private static final SafeLogger LOG = SafeLogger.of(SessionDriver.class);
 
     private final ScheduledExecutorService loop;
     private final Timeline timeline;

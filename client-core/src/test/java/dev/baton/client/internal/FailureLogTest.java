@@ -22,7 +22,8 @@ class FailureLogTest {
 
     private final Queue<SubstituteLoggingEvent> events = new ArrayDeque<>();
     private final AtomicLong nanos = new AtomicLong();
-    private final FailureLog log = new FailureLog(new SubstituteLogger("test", events, false), "/work", nanos::get);
+    private final FailureLog log =
+            new FailureLog(new SafeLogger(new SubstituteLogger("test", events, false)), "/work", nanos::get);
 
     private void failEverySecond(int seconds, Throwable error) {
         for (int i = 0; i < seconds; i++) {

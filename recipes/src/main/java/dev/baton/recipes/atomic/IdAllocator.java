@@ -13,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Generates numeric ids that are unique across all clients. Ids are reserved in blocks, so most calls send no request.
@@ -34,7 +33,7 @@ import org.slf4j.Logger;
  * continues after its own highest id.
  */
 public final class IdAllocator {
-    private static final Logger LOG = SafeLogger.of(IdAllocator.class);
+    private static final SafeLogger LOG = SafeLogger.of(IdAllocator.class);
     private static final int BLOCK_SIZE_DEFAULT = 1_000;
     private static final int LOW_DIVISOR = 4;
 

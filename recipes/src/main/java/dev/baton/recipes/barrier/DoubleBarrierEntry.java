@@ -216,7 +216,7 @@ public final class DoubleBarrierEntry implements AutoCloseable {
      * @return false if a participant is still present when the timeout expires. This client has left either way
      */
     public boolean leave(Duration timeout) throws InterruptedException {
-        context.checkMayBlock();
+        context.blocking().checkMayWait();
         return Futures.await(leaveAsync(timeout)); // an interrupted participant still leaves, without waiting
     }
 

@@ -21,7 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import org.slf4j.Logger;
 
 /**
  * A versioned configuration store, which publishes and rolls out changes. It is thread-safe and does not need to be
@@ -50,7 +49,7 @@ import org.slf4j.Logger;
  * <p>Each change is bounded by the {@linkplain BatonClient#withTimeout client's timeout}.
  */
 public final class ConfigStore {
-    private static final Logger LOG = SafeLogger.of(ConfigStore.class);
+    private static final SafeLogger LOG = SafeLogger.of(ConfigStore.class);
     private static final int HISTORY_MAX_DEFAULT = 1_000;
 
     private final ConfigStateUpdater updater;

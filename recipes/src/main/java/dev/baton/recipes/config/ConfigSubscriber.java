@@ -5,14 +5,12 @@ import dev.baton.client.Incubating;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.recipes.internal.node.EphemeralNode;
 import dev.baton.recipes.internal.node.MaintainedNode;
-import dev.baton.recipes.internal.node.Waits;
 import dev.baton.wire.path.ZnodePath;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Applies each version of a configuration that one instance should see, and reports the result. Thread-safe.
@@ -33,7 +31,7 @@ import org.slf4j.Logger;
  */
 @Incubating
 public final class ConfigSubscriber implements AutoCloseable {
-    private static final Logger LOG = SafeLogger.of(ConfigSubscriber.class);
+    private static final SafeLogger LOG = SafeLogger.of(ConfigSubscriber.class);
 
     private static final int MESSAGE_CHARS_MAX = 2_000;
 
@@ -102,7 +100,7 @@ public final class ConfigSubscriber implements AutoCloseable {
      * trying.
      */
     public boolean awaitJoined(Duration timeout) throws InterruptedException {
-        return Waits.awaitCompletion(view.client(), this::joined, timeout);
+        return view.context().awaitCompletion(this::joined, timeout);
     }
 
     /** Returns the last version that was applied, or {@link ConfigVersion#NONE}. */

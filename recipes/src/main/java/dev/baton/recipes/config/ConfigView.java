@@ -8,7 +8,6 @@ import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.internal.node.LastKnownFile;
 import dev.baton.recipes.internal.node.Listeners;
 import dev.baton.recipes.internal.node.NodeWatch;
-import dev.baton.recipes.internal.node.Waits;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * A local, continuously updated view of a configuration's active version. {@link #version()} sends no request.
@@ -28,7 +26,7 @@ import org.slf4j.Logger;
  * ensemble is unreachable at startup, it shows the version saved in its file, if there is one.
  */
 public final class ConfigView implements AutoCloseable {
-    private static final Logger LOG = SafeLogger.of(ConfigView.class);
+    private static final SafeLogger LOG = SafeLogger.of(ConfigView.class);
 
     private final RecipeContext context;
     private final BatonClient client;
@@ -88,7 +86,7 @@ public final class ConfigView implements AutoCloseable {
 
     /** Waits for {@link #ready()} to complete. Returns whether the view was ready before the timeout. */
     public boolean awaitReady(Duration timeout) throws InterruptedException {
-        return Waits.awaitCompletion(client, this::ready, timeout);
+        return context.awaitCompletion(this::ready, timeout);
     }
 
     /**

@@ -9,14 +9,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Runs a {@link RolloutMachine} for a version that is already staged for its first audience. Confined to the event
  * loop.
  */
 final class RolloutDriver implements RolloutMachine.Commands {
-    private static final Logger LOG = SafeLogger.of(RolloutDriver.class);
+    private static final SafeLogger LOG = SafeLogger.of(RolloutDriver.class);
 
     private static final Duration SYNC_RETRY = Duration.ofSeconds(1);
 

@@ -20,14 +20,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Monitors a version that is being rolled out, and notifies a listener whenever its audience or an acknowledgement
  * changes. Confined to the event loop.
  */
 final class RolloutMonitor implements AutoCloseable {
-    private static final Logger LOG = SafeLogger.of(RolloutMonitor.class);
+    private static final SafeLogger LOG = SafeLogger.of(RolloutMonitor.class);
 
     private final ConfigStateUpdater updater;
     private final long number;

@@ -7,7 +7,6 @@ import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.internal.node.Listeners;
-import dev.baton.recipes.internal.node.Waits;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -16,7 +15,6 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * A local, continuously updated view of a configuration's active version as a typed value. {@link #value()} sends no
@@ -28,7 +26,7 @@ import org.slf4j.Logger;
  * @param <T> the type of the value
  */
 public final class TypedConfigView<T> implements AutoCloseable {
-    private static final Logger LOG = SafeLogger.of(TypedConfigView.class);
+    private static final SafeLogger LOG = SafeLogger.of(TypedConfigView.class);
 
     private final ConfigType<T> type;
     private final ConfigView view;
@@ -95,7 +93,7 @@ public final class TypedConfigView<T> implements AutoCloseable {
 
     /** Waits for {@link #ready()} to complete. Returns whether the view was ready before the timeout. */
     public boolean awaitReady(Duration timeout) throws InterruptedException {
-        return Waits.awaitCompletion(view.client(), this::ready, timeout);
+        return view.context().awaitCompletion(this::ready, timeout);
     }
 
     /**

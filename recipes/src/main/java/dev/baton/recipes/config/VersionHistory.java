@@ -19,14 +19,13 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import org.slf4j.Logger;
 
 /**
  * The published versions of a configuration, one znode each. Their parent stores the number of the active version, so
  * that the store can restore the {@code current} znode if another client deletes it.
  */
 final class VersionHistory {
-    private static final Logger LOG = SafeLogger.of(VersionHistory.class);
+    private static final SafeLogger LOG = SafeLogger.of(VersionHistory.class);
     private static final String FORMAT = "%010d";
     private static final int REMOVED_AT_ONCE_MAX = 100;
 

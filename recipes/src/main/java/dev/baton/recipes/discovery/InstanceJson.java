@@ -1,10 +1,8 @@
 package dev.baton.recipes.discovery;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import dev.baton.recipes.discovery.ServiceInstance.Builder;
 import dev.baton.recipes.internal.node.Json;
 import java.io.IOException;
@@ -18,12 +16,6 @@ import org.jspecify.annotations.Nullable;
  * {@code baton}. Unknown fields are skipped.
  */
 final class InstanceJson {
-    private static final int NESTING_MAX = 100;
-    private static final JsonFactory FACTORY = JsonFactory.builder()
-            .streamReadConstraints(
-                    StreamReadConstraints.builder().maxNestingDepth(NESTING_MAX).build())
-            .build();
-
     private InstanceJson() {}
 
     /**
@@ -111,7 +103,7 @@ final class InstanceJson {
             out.writeNull();
             return;
         }
-        try (JsonParser in = FACTORY.createParser(json)) {
+        try (JsonParser in = Json.FACTORY.createParser(json)) {
             if (in.nextToken() == null) {
                 throw new IOException(name + " is empty");
             }
@@ -148,7 +140,7 @@ final class InstanceJson {
 
     private static Entry readEntry(byte[] json, Switches switches) throws IOException {
         Builder builder = new Builder();
-        try (JsonParser in = FACTORY.createParser(json)) {
+        try (JsonParser in = Json.FACTORY.createParser(json)) {
             if (in.nextToken() != JsonToken.START_OBJECT) {
                 throw new IOException("not a JSON object");
             }

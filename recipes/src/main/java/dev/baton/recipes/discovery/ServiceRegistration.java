@@ -23,7 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Keeps a service instance registered until it is closed. Thread-safe.
@@ -48,7 +47,7 @@ import org.slf4j.Logger;
  * </ul>
  */
 public final class ServiceRegistration implements AutoCloseable {
-    private static final Logger LOG = SafeLogger.of(ServiceRegistration.class);
+    private static final SafeLogger LOG = SafeLogger.of(ServiceRegistration.class);
 
     private final RecipeContext context;
     private final BatonClient client;
@@ -92,7 +91,7 @@ public final class ServiceRegistration implements AutoCloseable {
      * @throws BatonException if the server rejects the instance
      */
     public boolean awaitRegistered(Duration timeout) throws InterruptedException {
-        return Waits.awaitCompletion(client, this::registered, timeout);
+        return context.awaitCompletion(this::registered, timeout);
     }
 
     /** Returns whether the znode existed when the client last read it, and belongs to the current session. */
@@ -361,7 +360,7 @@ public final class ServiceRegistration implements AutoCloseable {
      *     within this time, the instance is deregistered without further delay
      */
     public void drain(Duration gracePeriod) throws InterruptedException {
-        context.checkMayBlock();
+        context.blocking().checkMayBlock();
         Futures.await(drainAsync(gracePeriod)); // an interrupted thread still starts the drain
     }
 

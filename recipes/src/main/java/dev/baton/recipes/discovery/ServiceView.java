@@ -12,7 +12,6 @@ import dev.baton.recipes.internal.node.ChildrenSnapshots;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.LastKnownFile;
 import dev.baton.recipes.internal.node.Listeners;
-import dev.baton.recipes.internal.node.Waits;
 import dev.baton.wire.path.ZnodePath;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,7 +30,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * A local, continuously updated view of one service's instances. {@link #snapshot()} sends no request. Thread-safe.
@@ -50,7 +48,7 @@ import org.slf4j.Logger;
  * </ul>
  */
 public final class ServiceView implements AutoCloseable {
-    private static final Logger LOG = SafeLogger.of(ServiceView.class);
+    private static final SafeLogger LOG = SafeLogger.of(ServiceView.class);
 
     private final RecipeContext context;
     private final BatonClient client;
@@ -120,7 +118,7 @@ public final class ServiceView implements AutoCloseable {
 
     /** Waits for {@link #ready()} to complete. Returns whether the view was ready before the timeout. */
     public boolean awaitReady(Duration timeout) throws InterruptedException {
-        return Waits.awaitCompletion(client, this::ready, timeout);
+        return context.awaitCompletion(this::ready, timeout);
     }
 
     /**
@@ -179,6 +177,11 @@ public final class ServiceView implements AutoCloseable {
      */
     public ListenerRegistration addListener(Consumer<ServiceSnapshot> listener) {
         return listeners.add(context::callback, listener);
+    }
+
+    /** Adds a listener that runs on an executor, where it may block for long and acquire locks. It is still called serially. */
+    public ListenerRegistration addListener(Consumer<ServiceSnapshot> listener, Executor executor) {
+        return listeners.add(context.callbacksOn(executor), listener);
     }
 
     /** Stops tracking the service. {@link #snapshot()} still returns the last known instances. */

@@ -8,7 +8,6 @@ import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.client.internal.recipe.RecipeContext.Timer;
 import dev.baton.recipes.internal.node.ChildrenSnapshots;
 import dev.baton.recipes.internal.node.Listeners;
-import dev.baton.recipes.internal.node.Waits;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +21,6 @@ public final class GroupView implements AutoCloseable {
     private static final GroupSnapshot UNKNOWN = new GroupSnapshot(List.of(), false);
 
     private final RecipeContext context;
-    private final BatonClient client;
     private final Listeners<GroupSnapshot> listeners = new Listeners<>();
     private final ChildrenSnapshots children;
     private final boolean immediate;
@@ -35,7 +33,6 @@ public final class GroupView implements AutoCloseable {
 
     GroupView(BatonClient client, String path, GroupViewOptions options) {
         this.context = RecipeContext.of(client);
-        this.client = context.client();
         this.immediate = options.quietPeriod().isZero();
         this.debouncer = new Debouncer(RecipeContext.nanos(options.quietPeriod()));
         this.children = ChildrenSnapshots.start(client, path, options.readsData(), this::onSnapshot);
@@ -57,7 +54,7 @@ public final class GroupView implements AutoCloseable {
 
     /** Waits for {@link #ready()} to complete. Returns whether the view was ready before the timeout. */
     public boolean awaitReady(Duration timeout) throws InterruptedException {
-        return Waits.awaitCompletion(client, this::ready, timeout);
+        return context.awaitCompletion(this::ready, timeout);
     }
 
     /**

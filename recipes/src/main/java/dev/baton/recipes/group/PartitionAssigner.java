@@ -32,7 +32,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Distributes partitions among the members of a group, and rebalances with as few moves as possible when members join
@@ -65,7 +64,7 @@ import org.slf4j.Logger;
  */
 @Incubating
 public final class PartitionAssigner implements AutoCloseable {
-    private static final Logger LOG = SafeLogger.of(PartitionAssigner.class);
+    private static final SafeLogger LOG = SafeLogger.of(PartitionAssigner.class);
     private static final Duration UNLIMITED = Duration.ofDays(10_000);
 
     private final RecipeContext context;

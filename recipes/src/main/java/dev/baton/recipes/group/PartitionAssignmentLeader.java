@@ -21,14 +21,13 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Takes part in the election and, while it is the leader, writes the partition assignment whenever the group changes or
  * another client overwrites it. Each write is fenced by the leadership. Confined to the event loop.
  */
 final class PartitionAssignmentLeader implements LeaderListener {
-    private static final Logger LOG = SafeLogger.of(PartitionAssignmentLeader.class);
+    private static final SafeLogger LOG = SafeLogger.of(PartitionAssignmentLeader.class);
     private static final long RETRY_NANOS = 200_000_000;
 
     private final RecipeContext context;

@@ -31,14 +31,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Drives one {@link ElectionMachine}. The methods that the latch uses may be called from any thread; the state is
  * confined to the event loop.
  */
 final class ElectionDriver implements ElectionMachine.Commands {
-    private static final Logger LOG = SafeLogger.of(LeaderLatch.class);
+    private static final SafeLogger LOG = SafeLogger.of(LeaderLatch.class);
     private static final Duration FOREVER = Duration.ofDays(10_000);
     private static final Duration PAUSE_AFTER_REJECTION = Duration.ofSeconds(1);
 

@@ -5,7 +5,6 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.recipe.RecipeContext;
-import dev.baton.recipes.internal.node.Waits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -198,7 +197,8 @@ public final class LeaderLatch implements AutoCloseable {
      */
     @CheckReturnValue
     public boolean await(Duration timeout) throws InterruptedException {
-        return Waits.awaitCompletion(client, this::elected, timeout);
+        context.blocking().checkMayWait();
+        return context.awaitCompletion(this::elected, timeout);
     }
 
     /**

@@ -9,13 +9,12 @@ import dev.baton.recipes.internal.contention.LeaseWatchdog;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Calls a {@link LeaderTask} once in each leadership, and interrupts it before the ensemble can elect another leader.
  */
 final class LeaderTaskRunner implements LeaderListener {
-    private static final Logger LOG = SafeLogger.of(LeaderLatch.class);
+    private static final SafeLogger LOG = SafeLogger.of(LeaderLatch.class);
     private static final long MARGIN_NANOS_MAX = 500_000_000;
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
 

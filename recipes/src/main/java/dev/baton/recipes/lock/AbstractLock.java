@@ -61,7 +61,7 @@ abstract class AbstractLock implements FencedLock {
     @CheckReturnValue
     public Optional<LockHandle> tryAcquire(Duration timeout) throws InterruptedException {
         context().checkMayLock(path());
-        return context().await(() -> tryAcquireAsync(timeout));
+        return context().await(timeout, () -> tryAcquireAsync(timeout));
     }
 
     @Override

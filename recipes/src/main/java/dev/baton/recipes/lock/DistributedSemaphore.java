@@ -244,7 +244,7 @@ public final class DistributedSemaphore implements AutoCloseable {
     /** Acquires one permit if it becomes available before the timeout. See {@link #tryAcquire(int, Duration)}. */
     @CheckReturnValue
     public Optional<LockHandle> tryAcquire(Duration timeout) throws InterruptedException {
-        return context.await(() -> tryAcquireAsync(timeout));
+        return context.await(timeout, () -> tryAcquireAsync(timeout));
     }
 
     /** Asynchronous version of {@link #tryAcquire(Duration)}. Cancel the future to stop waiting. */
@@ -263,7 +263,7 @@ public final class DistributedSemaphore implements AutoCloseable {
      */
     @CheckReturnValue
     public Optional<LockHandle> tryAcquire(int permits, Duration timeout) throws InterruptedException {
-        return context.await(() -> tryAcquireAsync(permits, timeout));
+        return context.await(timeout, () -> tryAcquireAsync(permits, timeout));
     }
 
     /** Asynchronous version of {@link #tryAcquire(int, Duration)}. Cancel the future to stop waiting. */

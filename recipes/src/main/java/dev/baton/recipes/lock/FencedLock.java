@@ -74,7 +74,7 @@ public interface FencedLock {
      *
      * @param timeout the maximum time to wait, including time spent disconnected; positive
      * @throws LockTimeoutException if the timeout expires
-     * @throws IllegalStateException if called on the client's callback thread, which must not block on the client
+     * @throws IllegalStateException if it would wait on the client's callback thread, which could deadlock
      * @throws BatonException as described by the implementing class
      * @throws InterruptedException if the thread is interrupted
      */
@@ -86,7 +86,6 @@ public interface FencedLock {
      *
      * @return the handle, or empty if another participant was first
      * @throws LockTimeoutException if no server replies within the client's timeout
-     * @throws IllegalStateException if called on the client's callback thread, which must not block on the client
      * @throws BatonException as described by the implementing class
      * @throws RequestInterruptedException if the thread is interrupted; the interrupt status stays set, and the lock is
      *     not left held
@@ -100,7 +99,7 @@ public interface FencedLock {
      * @param timeout the maximum time to wait, including time spent disconnected; zero behaves like
      *     {@link #tryAcquire()}
      * @return the handle, or empty if the timeout expires
-     * @throws IllegalStateException if called on the client's callback thread, which must not block on the client
+     * @throws IllegalStateException if it would wait on the client's callback thread, which could deadlock
      * @throws BatonException as described by the implementing class
      * @throws InterruptedException if the thread is interrupted
      */

@@ -10,14 +10,13 @@ import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * A semaphore's limit, stored in a znode and kept up to date by a watch. The semaphore grants no permits until the
  * first reply arrives, or while the server rejects reads. Confined to the event loop, except for {@link #value}.
  */
 final class LimitNode {
-    private static final Logger LOG = SafeLogger.of(LimitNode.class);
+    private static final SafeLogger LOG = SafeLogger.of(LimitNode.class);
 
     private final BatonClient client;
     private final String path;

@@ -80,7 +80,7 @@ public final class MultiLock {
      */
     @CheckReturnValue
     public MultiLockHandle acquire(Duration timeout) throws InterruptedException {
-        checkBlockingCall();
+        checkBlockingCall(timeout);
         return context.await(() -> acquireAsync(timeout));
     }
 
@@ -93,7 +93,7 @@ public final class MultiLock {
     /** Acquires all locks if they are free. See {@link FencedLock#tryAcquire()}. */
     @CheckReturnValue
     public Optional<MultiLockHandle> tryAcquire() {
-        checkBlockingCall();
+        checkBlockingCall(Duration.ZERO);
         return context.awaitRead("lock", allPaths(), this::tryAcquireAsync);
     }
 
@@ -111,8 +111,8 @@ public final class MultiLock {
     /** Acquires all locks if they become available before the timeout. See {@link FencedLock#tryAcquire(Duration)}. */
     @CheckReturnValue
     public Optional<MultiLockHandle> tryAcquire(Duration timeout) throws InterruptedException {
-        checkBlockingCall();
-        return context.await(() -> tryAcquireAsync(timeout));
+        checkBlockingCall(timeout);
+        return context.await(timeout, () -> tryAcquireAsync(timeout));
     }
 
     /** Asynchronous version of {@link #tryAcquire(Duration)}. Cancel the future to stop waiting. */
@@ -159,10 +159,10 @@ public final class MultiLock {
         return String.join(",", paths);
     }
 
-    private void checkBlockingCall() {
+    private void checkBlockingCall(Duration timeout) {
         for (AbstractLock lock : locks) {
             lock.context().checkMayLock(lock.path());
-            lock.context().checkMayBlock();
+            lock.context().blocking().checkMayWait(timeout);
         }
     }
 

@@ -18,7 +18,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /** Runs a task under a handle, and cancels it before another participant can be admitted. Thread-safe. */
 abstract class TaskContext implements DistributedLease {
@@ -32,7 +31,7 @@ abstract class TaskContext implements DistributedLease {
      */
     private static final Duration CANCEL_AHEAD_MAX = Duration.ofMillis(500);
 
-    private static final Logger LOG = SafeLogger.of(LockContext.class);
+    private static final SafeLogger LOG = SafeLogger.of(LockContext.class);
 
     private final AbstractHandle handle;
 

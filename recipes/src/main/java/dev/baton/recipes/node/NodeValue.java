@@ -21,7 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.slf4j.Logger;
 
 /**
  * A typed value, stored in a single znode, that all clients can read, update and watch. Thread-safe. It needs to be
@@ -57,7 +56,7 @@ import org.slf4j.Logger;
  * @param <T> the type of the value
  */
 public final class NodeValue<T> implements AutoCloseable {
-    private static final Logger LOG = SafeLogger.of(NodeValue.class);
+    private static final SafeLogger LOG = SafeLogger.of(NodeValue.class);
 
     private final BatchedNodeUpdater updater;
     private final DataCodec<T> codec;
@@ -248,6 +247,13 @@ public final class NodeValue<T> implements AutoCloseable {
     public ListenerRegistration addListener(Consumer<Optional<T>> listener) {
         Objects.requireNonNull(listener, "listener");
         return follow(call -> decoder.execute(() -> context.callback(call)), listener);
+    }
+
+    /** Adds a listener that runs on an executor, where it may block for long and acquire locks. It is still called serially. */
+    public ListenerRegistration addListener(Consumer<Optional<T>> listener, Executor executor) {
+        Objects.requireNonNull(listener, "listener");
+        Executor calls = context.callbacksOn(executor);
+        return follow(call -> decoder.execute(() -> calls.execute(call)), listener);
     }
 
     private ListenerRegistration follow(Executor thread, Consumer<Optional<T>> listener) {

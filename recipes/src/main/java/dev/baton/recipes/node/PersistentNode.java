@@ -20,7 +20,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.slf4j.Logger;
 
 /**
  * An ephemeral znode that the client keeps in existence, even across sessions, until you close this object.
@@ -49,7 +48,7 @@ import org.slf4j.Logger;
  * </ul>
  */
 public final class PersistentNode implements AutoCloseable {
-    private static final Logger LOG = SafeLogger.of(PersistentNode.class);
+    private static final SafeLogger LOG = SafeLogger.of(PersistentNode.class);
 
     private final RecipeContext context;
     private final BatonClient client;
@@ -146,7 +145,7 @@ public final class PersistentNode implements AutoCloseable {
      * @return whether it was created before the timeout; if not, the client keeps trying
      */
     public boolean awaitCreated(Duration timeout) throws InterruptedException {
-        return Waits.awaitCompletion(client, this::created, timeout);
+        return context.awaitCompletion(this::created, timeout);
     }
 
     /** Returns whether the znode existed when the client last read it, and the connection has not been lost since. */

@@ -25,14 +25,13 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * One call to {@link WorkQueue#take} or {@link WorkQueue#poll}. It tries to claim the items that the reader offers
  * until one claim succeeds.
  */
 final class ClaimAttempt<T> implements QueueReader.Taker {
-    private static final Logger LOG = SafeLogger.of(ClaimAttempt.class);
+    private static final SafeLogger LOG = SafeLogger.of(ClaimAttempt.class);
     private static final Duration LOOKUP_TIMEOUT = Duration.ofMinutes(5);
 
     // operation indexes in the claim transaction
@@ -161,7 +160,7 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
          */
         private CompletableFuture<Void> claim() {
             Attempts attempts = isExhausted() ? before : before.begin();
-            Transaction claim = client.transaction().check(itemPath).create(holderPath(), null, WorkQueue.CLAIM);
+            Transaction claim = client.transaction().check(itemPath).create(holderPath(), new byte[0], WorkQueue.CLAIM);
             // Create or update the znode that records the attempts. Either operation fails if another consumer has
             // recorded an attempt in the meantime.
             claim = attemptsStat == null

@@ -17,14 +17,13 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.slf4j.Logger;
 
 /**
  * Finds the names of items whose put has succeeded although its reply was lost. The receipt of the put has its zxid,
  * which is the czxid of the items. Confined to the event loop.
  */
 final class ItemFinder {
-    private static final Logger LOG = SafeLogger.of(WorkQueue.class);
+    private static final SafeLogger LOG = SafeLogger.of(WorkQueue.class);
     private static final int READS_AT_ONCE = 32;
     private static final String GONE = "gone-";
 

@@ -26,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Tracks a queue's items, and offers the first free item to each call that wants one.
@@ -38,7 +37,7 @@ import org.slf4j.Logger;
  * offer.
  */
 abstract sealed class QueueReader permits SimpleQueueReader, WorkQueueReader {
-    private static final Logger LOG = SafeLogger.of(QueueReader.class);
+    private static final SafeLogger LOG = SafeLogger.of(QueueReader.class);
 
     /** The maximum time that waiting calls rely on watches and the local clock before the reader checks again. */
     static final Duration RECHECK = Duration.ofMinutes(1);

@@ -33,7 +33,6 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * A queue with at-most-once delivery: an item is removed as soon as a client takes it. If that client then crashes, the
@@ -74,7 +73,7 @@ public final class SimpleQueue<T> implements AutoCloseable {
     private static final int READ_AHEAD = 16;
     private static final String RESTORED = "-restored-";
     private static final Duration RESTORE_TIMEOUT = Duration.ofMinutes(5);
-    private static final Logger LOG = SafeLogger.of(SimpleQueue.class);
+    private static final SafeLogger LOG = SafeLogger.of(SimpleQueue.class);
 
     private final RecipeContext context;
     private final BatonClient client;
@@ -191,7 +190,7 @@ public final class SimpleQueue<T> implements AutoCloseable {
      * @param timeout the maximum time to wait; zero behaves like {@link #poll()}
      */
     public Optional<T> poll(Duration timeout) throws InterruptedException {
-        context.checkMayBlock();
+        context.blocking().checkMayWait(timeout);
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
@@ -200,7 +199,9 @@ public final class SimpleQueue<T> implements AutoCloseable {
         try {
             // Wait on a copy of the future, so that an interrupt does not cancel a call that is already removing an
             // item.
-            return Futures.await(take.result.copy()).map(this::decode);
+            return context.blocking()
+                    .await(() -> Futures.await(take.result.copy()), () -> context.execute(() -> timeOut(take)))
+                    .map(this::decode);
         } catch (InterruptedException e) {
             context.execute(() -> take.stop(null));
             boolean hasItem = take.result
@@ -244,15 +245,16 @@ public final class SimpleQueue<T> implements AutoCloseable {
     private CompletableFuture<Optional<byte[]>> start(Take take, Duration timeout) {
         if (timeout.isZero()) {
             reader.nextAfterSync(take, () -> take.stop(null));
-            context.onTimeout(
-                    take.result,
-                    client.operationTimeout(),
-                    () -> take.stop(Failures.deadlineExceeded(Failures.context("poll", path, client), client)));
+            context.onTimeout(take.result, client.operationTimeout(), () -> timeOut(take));
         } else {
             reader.next(take);
             reader.limitWait(take, take.result, timeout, () -> take.stop(null));
         }
         return take.result;
+    }
+
+    private void timeOut(Take take) {
+        take.stop(Failures.deadlineExceeded(Failures.context("poll", path, client), client));
     }
 
     private T decode(byte[] item) {

@@ -314,7 +314,7 @@ final class WaitingLine {
     private void create() {
         creating++;
         layout.ensureParents()
-                .thenCompose(done -> client.createAsync(nextPath(), null, TICKET))
+                .thenCompose(done -> client.createAsync(nextPath(), new byte[0], TICKET))
                 .whenComplete((created, wrapped) -> {
                     creating--;
                     if (wrapped == null) {
@@ -357,7 +357,7 @@ final class WaitingLine {
      * outcome to {@link #created} or {@link #recoverAfter}.
      */
     Transaction join(Transaction transaction) {
-        return transaction.create(nextPath(), null, TICKET);
+        return transaction.create(nextPath(), new byte[0], TICKET);
     }
 
     void created(String path) {

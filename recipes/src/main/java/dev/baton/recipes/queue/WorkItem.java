@@ -30,7 +30,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
 
 /**
  * An item that this client has claimed from a {@link WorkQueue}. Call {@link #ack()} when you have processed it, or
@@ -40,7 +39,7 @@ import org.slf4j.Logger;
  * @param <T> the type of the value
  */
 public final class WorkItem<T> implements FencedLease, AutoCloseable {
-    private static final Logger LOG = SafeLogger.of(WorkQueue.class);
+    private static final SafeLogger LOG = SafeLogger.of(WorkQueue.class);
     private static final Duration ACK_TIMEOUT = Duration.ofSeconds(60);
 
     private final WorkQueue<T> queue;
@@ -283,7 +282,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
         Transaction delaying = client.transaction();
         if (!delay.isZero()) {
             ItemNote note = new ItemNote(id(), claim.incarnation(), queue.dueMillisAfter(delay));
-            delaying = delaying.create(queue.layout.pathOf(note), null);
+            delaying = delaying.create(queue.layout.pathOf(note), new byte[0]);
         }
         return keeping(delaying, last).start();
     }

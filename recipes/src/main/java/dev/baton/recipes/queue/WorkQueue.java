@@ -341,7 +341,7 @@ public final class WorkQueue<T> implements AutoCloseable {
      */
     @CheckReturnValue
     public Optional<WorkItem<T>> poll(Duration timeout) throws InterruptedException {
-        return context.await(() -> pollAsync(timeout));
+        return context.await(timeout, () -> pollAsync(timeout));
     }
 
     /** Asynchronous version of {@link #poll(Duration)}. */

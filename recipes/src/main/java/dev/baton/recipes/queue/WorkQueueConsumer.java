@@ -19,7 +19,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Processes the items of a {@link WorkQueue} until it is closed. See {@link WorkQueue#consume}. Thread-safe.
@@ -28,7 +27,7 @@ import org.slf4j.Logger;
  * immediately, and waits for them only up to its close timeout.
  */
 public final class WorkQueueConsumer implements AutoCloseable {
-    private static final Logger LOG = SafeLogger.of(WorkQueueConsumer.class);
+    private static final SafeLogger LOG = SafeLogger.of(WorkQueueConsumer.class);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
     private static final long LEASE_CHECK_MILLIS = 20;
     private static final Duration FOREVER = Duration.ofDays(10_000);
@@ -267,7 +266,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
     public void close(Duration timeout) {
         Arguments.notNegative("timeout", timeout);
         stopTaking();
-        if (threads.contains(Thread.currentThread()) || queue.context.isCallbackThread()) {
+        if (threads.contains(Thread.currentThread()) || queue.context.blocking().isClientThread()) {
             queue.context.schedule(timeout, () -> interruptHandlers(timeout));
             return;
         }

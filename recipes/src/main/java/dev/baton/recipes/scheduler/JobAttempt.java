@@ -14,14 +14,13 @@ import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.lock.LockHandle;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
 
 /**
  * Runs a job's task once, and enforces its timeout. Each attempt has a new thread, so that an interrupt cannot reach a
  * later one, and a task that hangs does not hold up the next. Thread-safe.
  */
 final class JobAttempt {
-    private static final Logger LOG = SafeLogger.of(ScheduledJob.class);
+    private static final SafeLogger LOG = SafeLogger.of(ScheduledJob.class);
 
     final JobRun run;
 

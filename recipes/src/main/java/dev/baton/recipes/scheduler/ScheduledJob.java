@@ -38,14 +38,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * A job that a {@link DistributedScheduler} runs on this instance until it is closed. The methods of
  * {@link JobControl} apply to all instances, and still work after this object is closed. Thread-safe.
  */
 public final class ScheduledJob extends JobControl implements AutoCloseable {
-    private static final Logger LOG = SafeLogger.of(ScheduledJob.class);
+    private static final SafeLogger LOG = SafeLogger.of(ScheduledJob.class);
     private static final Duration RETRY = Duration.ofMillis(250);
 
     /** How late a run must be for {@link MisfirePolicy#SKIP} to skip it. */
@@ -231,7 +230,7 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
         Arguments.notNegative("timeout", timeout);
         stop(timeout);
         JobAttempt current = attempt;
-        if ((current != null && current.isCurrentThread()) || context.isCallbackThread()) {
+        if ((current != null && current.isCurrentThread()) || context.blocking().isClientThread()) {
             return;
         }
         boolean interrupted = Thread.interrupted();

@@ -10,11 +10,10 @@ import java.time.zone.ZoneOffsetTransition;
 import java.time.zone.ZoneRules;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /** Converts a job's local times to instants, following the rules of {@link JobSpec#of(String, Function, ZoneId)}. */
 record ZonedSchedule(String job, Function<LocalDateTime, @Nullable LocalDateTime> times, ZoneId zone) {
-    private static final Logger LOG = SafeLogger.of(ZonedSchedule.class);
+    private static final SafeLogger LOG = SafeLogger.of(ZonedSchedule.class);
 
     /** The maximum number of time zone transitions to search, which covers about 500 years of daylight saving time. */
     private static final int CHANGES_MAX = 1_000;

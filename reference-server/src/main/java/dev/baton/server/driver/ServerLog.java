@@ -11,7 +11,6 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
  * Logs server events, one line each. Lines about clients are rate-limited to keep the log readable. Lines about the
@@ -67,16 +66,15 @@ final class ServerLog implements ServerEvents {
     public void sessionEnded(long sessionId, boolean expired, int ephemeralCount, long zxid, String client) {
         // Log an expired session at INFO level. An expiry indicates a problem, and the runbook relies on these lines to
         // find its cause.
-        Level level = expired ? Level.INFO : Level.DEBUG;
-        if (LOG.isEnabledForLevel(level) && mayWrite()) {
-            LOG.atLevel(level)
-                    .log(
-                            "session ended id={} reason={} ephemerals={} zxid={} client={}",
-                            hex(sessionId),
-                            expired ? "expired" : "closed",
-                            ephemeralCount,
-                            hex(zxid),
-                            client);
+        if ((expired ? LOG.isInfoEnabled() : LOG.isDebugEnabled()) && mayWrite()) {
+            LogMethod level = expired ? LOG::info : LOG::debug;
+            level.log(
+                    "session ended id={} reason={} ephemerals={} zxid={} client={}",
+                    hex(sessionId),
+                    expired ? "expired" : "closed",
+                    ephemeralCount,
+                    hex(zxid),
+                    client);
         }
     }
 
@@ -113,7 +111,8 @@ final class ServerLog implements ServerEvents {
     @Override
     public void snapshotEnded(long zxid, boolean ok) {
         if (mayWrite()) {
-            LOG.atLevel(ok ? Level.INFO : Level.WARN).log("snapshot ended zxid={} ok={}", hex(zxid), ok);
+            LogMethod level = ok ? LOG::info : LOG::warn;
+            level.log("snapshot ended zxid={} ok={}", hex(zxid), ok);
         }
     }
 
@@ -229,16 +228,16 @@ final class ServerLog implements ServerEvents {
      */
     @Override
     public void noLeader(NoLeader state) {
-        LOG.atLevel(state.isStartup() ? Level.WARN : Level.ERROR)
-                .log(
-                        "no {} reachable={} unreachable={} clients={} seconds={}",
-                        state.quorum() ? "leader" : "quorum",
-                        state.reachable(),
-                        state.unreachable().entrySet().stream()
-                                .map(member -> member.getKey() + " " + member.getValue())
-                                .toList(),
-                        state.readOnly() ? "read-only" : "disconnected",
-                        seconds(state.millis()));
+        LogMethod level = state.isStartup() ? LOG::warn : LOG::error;
+        level.log(
+                "no {} reachable={} unreachable={} clients={} seconds={}",
+                state.quorum() ? "leader" : "quorum",
+                state.reachable(),
+                state.unreachable().entrySet().stream()
+                        .map(member -> member.getKey() + " " + member.getValue())
+                        .toList(),
+                state.readOnly() ? "read-only" : "disconnected",
+                seconds(state.millis()));
     }
 
     /** Logs at most one slow write per second, since a single disk stall delays many writes. */
@@ -350,5 +349,10 @@ final class ServerLog implements ServerEvents {
 
     private static String hex(long value) {
         return "0x" + Long.toHexString(value);
+    }
+
+    /** Stands in for {@code Logger.atLevel}, because an embedded server may run with SLF4J 1.7. */
+    private interface LogMethod {
+        void log(String format, Object... arguments);
     }
 }

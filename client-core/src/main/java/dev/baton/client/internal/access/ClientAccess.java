@@ -1,5 +1,6 @@
 package dev.baton.client.internal.access;
 
+import dev.baton.client.internal.BlockingPolicy;
 import dev.baton.client.transport.SessionDriver;
 import java.util.Map;
 import java.util.Queue;
@@ -31,6 +32,8 @@ public interface ClientAccess<C, O> {
 
     CloseSequence closing();
 
+    BlockingPolicy blocking();
+
     /** Returns the client that owns the session. */
     C owner();
 
@@ -57,6 +60,4 @@ public interface ClientAccess<C, O> {
     long leaseExpiryNanos();
 
     CompletableFuture<Void> quorumSync(String path);
-
-    void refuseOnCallbackThread();
 }

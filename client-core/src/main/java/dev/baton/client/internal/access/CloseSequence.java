@@ -11,14 +11,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
 
 /**
  * Closes a client in an order that is safe for lock holders. Closing the session hands its locks to other clients, so
  * the lease is revoked first, then the recipes stop their work, and only then is the session closed. Thread-safe.
  */
 public final class CloseSequence {
-    private static final Logger LOG = SafeLogger.of(CloseSequence.class);
+    private static final SafeLogger LOG = SafeLogger.of(CloseSequence.class);
 
     private final SessionDriver driver;
     private final Duration timeout;

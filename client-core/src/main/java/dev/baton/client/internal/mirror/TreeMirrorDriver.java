@@ -35,21 +35,18 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Runs a {@link TreeMirror} against a client. Every step holds a lock. Nearly all steps run on the client's event loop,
  * so inputs arrive in server order. Listeners run on the callback thread, without the lock.
  */
 public final class TreeMirrorDriver implements AutoCloseable {
-    private static final Logger LOG = SafeLogger.of(TreeMirrorDriver.class);
+    private static final SafeLogger LOG = SafeLogger.of(TreeMirrorDriver.class);
     private static final int READS_AT_A_TIME = 512;
     private static final ExponentialBackoff BACKOFF =
             new ExponentialBackoff(Duration.ofMillis(20), Duration.ofMillis(1_280));
@@ -84,7 +81,7 @@ public final class TreeMirrorDriver implements AutoCloseable {
     private volatile ListenerRegistration credentials = () -> {};
     private @Nullable ListenerRegistration watch;
 
-    /** Receives the items. All methods run on the callback thread, one at a time. */
+    /** Receives the items. The methods are called one at a time. */
     public interface Listener {
         /** Called once with the current state: one change per znode, followed by {@code Resynced}. */
         void begin(List<StreamItem> state);
@@ -114,11 +111,13 @@ public final class TreeMirrorDriver implements AutoCloseable {
     /** A registered listener. All fields except {@code closed} are guarded by the driver's lock. */
     private final class Subscription implements ListenerRegistration {
         final Listener listener;
+        final Executor thread;
         boolean begun;
         volatile boolean closed;
 
-        Subscription(Listener listener) {
+        Subscription(Listener listener, Executor thread) {
             this.listener = listener;
+            this.thread = thread;
         }
 
         void begin() {
@@ -139,9 +138,9 @@ public final class TreeMirrorDriver implements AutoCloseable {
             }
         }
 
-        /** Calls the listener on the callback thread, unless its registration has been closed by then. */
+        /** Calls the listener on its thread, unless its registration has been closed by then. */
         private void tell(Runnable call) {
-            context.callback(() -> {
+            thread.execute(() -> {
                 if (!closed) {
                     call.run();
                 }
@@ -202,30 +201,25 @@ public final class TreeMirrorDriver implements AutoCloseable {
 
     /** Returns whether the initial load finished within the timeout, or false if the driver is closed first. */
     public boolean awaitReady(Duration timeout) throws InterruptedException {
-        Arguments.notNegative("timeout", timeout);
-        if (context.isCallbackThread()) {
-            throw new IllegalStateException("blocking call on the client's callback thread; use ready()");
-        }
-        if (Thread.interrupted()) {
-            throw new InterruptedException();
-        }
-        start();
         try {
-            ready.get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
-            return true;
-        } catch (TimeoutException | CancellationException e) {
+            return context.awaitCompletion(this::ready, timeout);
+        } catch (CancellationException e) {
             return false;
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof RuntimeException refusal) {
-                throw refusal;
-            }
-            throw new IllegalStateException(e.getCause());
         }
     }
 
-    /** Adds a listener, which is first called when the initial load has finished. */
+    /** Adds a listener, which is first called when the initial load has finished, on the callback thread. */
     public ListenerRegistration addListener(Listener listener) {
-        Subscription added = new Subscription(listener);
+        return add(new Subscription(listener, context::callback));
+    }
+
+    /** Adds a listener that runs on the user's executor. */
+    public ListenerRegistration addListener(Listener listener, Executor executor) {
+        return add(new Subscription(listener, context.callbacksOn(executor)));
+    }
+
+    private ListenerRegistration add(Subscription added) {
+        Listener listener = added.listener;
         underLock(() -> {
             if (closed) {
                 added.tell(() -> listener.begin(List.of()));

@@ -12,6 +12,8 @@ import dev.baton.client.error.RequestInterruptedException;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ConnectionStateListener;
 import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.Arguments;
+import dev.baton.client.internal.BlockingPolicy;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.LoopTasks;
@@ -36,7 +38,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * The client facilities that recipes and caches are built on: the event loop, timers, the callback thread, worker
@@ -53,7 +54,7 @@ import org.slf4j.Logger;
  * <p>Unless noted otherwise, the methods of this class may be called from any thread.
  */
 public final class RecipeContext {
-    private static final Logger LOG = SafeLogger.of(RecipeContext.class);
+    private static final SafeLogger LOG = SafeLogger.of(RecipeContext.class);
     private static final Duration FOREVER = Duration.ofDays(10_000);
 
     /** A scheduled task. */
@@ -74,6 +75,7 @@ public final class RecipeContext {
     private final Executor loop;
     private final BooleanSupplier onLoop;
     private final Executor callbackThread;
+    private final BlockingPolicy blocking;
 
     /** Whether this recipe is nested in another recipe, in which case its futures complete on the event loop. */
     private final boolean nested;
@@ -84,12 +86,14 @@ public final class RecipeContext {
             Executor loop,
             BooleanSupplier onLoop,
             Executor callbackThread,
+            BlockingPolicy blocking,
             boolean nested) {
         this.client = client;
         this.application = application;
         this.loop = loop;
         this.onLoop = onLoop;
         this.callbackThread = callbackThread;
+        this.blocking = blocking;
         this.nested = nested;
     }
 
@@ -104,6 +108,7 @@ public final class RecipeContext {
                 driver::execute,
                 driver::isOnLoop,
                 nested ? driver::execute : driver::runCallback,
+                access.blocking(),
                 nested);
     }
 
@@ -124,7 +129,9 @@ public final class RecipeContext {
                 worker.execute(() -> tasks.run(task));
             }
         };
-        return new RecipeContext(null, application, loop, tasks::isCurrent, new SerialWorker(workers), false);
+        Executor callbacks = new SerialWorker(workers);
+        BlockingPolicy anyThread = new BlockingPolicy(() -> false, () -> false, callbacks, workers);
+        return new RecipeContext(null, application, loop, tasks::isCurrent, callbacks, anyThread, false);
     }
 
     /**
@@ -349,7 +356,8 @@ public final class RecipeContext {
         return client == null
                 ? work.get()
                 : whenRoom(client.operationTimeout(), waited -> work.get(), () -> {
-                    throw new DeadlineExceededException(callContext(), Applied.NO, false, describeBacklog());
+                    throw new DeadlineExceededException(
+                            errorContext("recipe call", null), Applied.NO, false, describeBacklog());
                 });
     }
 
@@ -372,7 +380,7 @@ public final class RecipeContext {
         Runnable start = () -> admitted.complete(true);
         if (!admission.enqueue(start)) {
             return CompletableFuture.failedFuture(new OverloadedException(
-                    callContext(),
+                    errorContext("recipe call", null),
                     CallAdmission.WAITING_MAX + " calls are already waiting to start; wait for their results"));
         }
         admitted.whenComplete((room, cancellation) -> admission.withdraw(start));
@@ -394,10 +402,6 @@ public final class RecipeContext {
         return "client " + client().state() + "; the call waited behind too many other recipe requests";
     }
 
-    private ErrorContext callContext() {
-        return new ErrorContext("recipe call", null, client().lastZxid());
-    }
-
     /** Returns a future for the user that mirrors a long-lived future. Cancelling it does not affect the original. */
     public <T> CompletableFuture<T> observe(CompletableFuture<T> shared) {
         CompletableFuture<T> copy = Futures.copyOf(shared);
@@ -406,11 +410,9 @@ public final class RecipeContext {
 
     // ---- blocking ----
 
-    /** Throws an {@link IllegalStateException} on the event loop and on the callback thread, which must not block. */
-    public void checkMayBlock() {
-        if (client != null) {
-            access().refuseOnCallbackThread();
-        }
+    /** Returns the rules for blocking on the client's own threads. The methods below apply them. */
+    public BlockingPolicy blocking() {
+        return blocking;
     }
 
     /**
@@ -434,28 +436,44 @@ public final class RecipeContext {
         }
     }
 
-    /** Returns whether the caller is the event loop or the callback thread of the client, which must not block. */
-    public boolean isCallbackThread() {
-        return client != null && access().driver().isCallbackThread();
-    }
-
     /**
      * Starts a call that may wait for other clients, such as a lock acquisition, and blocks until it completes. An
      * interrupt cancels the call. If the call has already succeeded by then, this method returns its result and leaves
      * the interrupt flag set.
      *
+     * @throws IllegalStateException on the callback thread, because a later callback may be what releases the lock
      * @throws InterruptedException if the thread is interrupted; if it was interrupted on entry, the call is not made
      */
     public <T> T await(Supplier<CompletableFuture<T>> call) throws InterruptedException {
-        checkMayBlock();
+        blocking.checkMayWait();
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
         return Futures.await(call.get());
     }
 
+    /** Blocks like {@link #await(Supplier)}. If the call's timeout is zero, callbacks may use this method too. */
+    public <T> T await(Duration timeout, Supplier<CompletableFuture<T>> call) throws InterruptedException {
+        return timeout.isZero() ? awaitReply(errorContext("recipe call", null), Applied.NO, call) : await(call);
+    }
+
     /**
-     * Blocks like {@link #await}, for a call that has no lasting effect if it is cancelled.
+     * Blocks until a call has completed or the timeout has passed, and returns whether it completed. If not, it is
+     * cancelled. Callbacks may use this method.
+     */
+    public boolean awaitCompletion(Supplier<? extends CompletableFuture<?>> call, Duration timeout)
+            throws InterruptedException {
+        Arguments.notNegative("timeout", timeout);
+        blocking.checkMayBlock();
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        return blocking.completesWithin(CallbackFuture.awaited(call.get()), timeout);
+    }
+
+    /**
+     * Blocks like {@link #await(Supplier)}, for a call that waits only for the server and has no lasting effect if it is
+     * cancelled. Callbacks may use this method.
      *
      * @throws RequestInterruptedException if the thread is interrupted; the flag stays set
      */
@@ -464,7 +482,7 @@ public final class RecipeContext {
     }
 
     /**
-     * Blocks like {@link #await} for a call that changes data.
+     * Blocks like {@link #awaitRead} for a call that changes data.
      *
      * @throws RequestInterruptedException if the thread is interrupted; the flag stays set. The outcome is unknown,
      *     unless the flag was set before, in which case the call is not made
@@ -489,21 +507,32 @@ public final class RecipeContext {
     }
 
     private <T> T awaitRequest(
-            String operation, @Nullable String path, Applied ifInterrupted, Supplier<CompletableFuture<T>> call) {
-        checkMayBlock();
-        if (Thread.interrupted()) {
-            throw interrupted(operation, path, Applied.NO);
-        }
+            String operation, @Nullable String path, Applied ifAborted, Supplier<CompletableFuture<T>> call) {
+        Applied applied = Thread.currentThread().isInterrupted() ? Applied.NO : ifAborted;
         try {
-            return Futures.await(call.get());
+            return awaitReply(errorContext(operation, path), applied, call);
         } catch (InterruptedException e) {
-            throw interrupted(operation, path, ifInterrupted);
+            throw interrupted(operation, path, applied);
         }
+    }
+
+    private <T> T awaitReply(ErrorContext request, Applied ifAborted, Supplier<CompletableFuture<T>> call)
+            throws InterruptedException {
+        blocking.checkMayBlock();
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        CompletableFuture<T> result = CallbackFuture.awaited(call.get());
+        return blocking.await(() -> Futures.await(result), () -> Futures.abandon(result, request, ifAborted));
     }
 
     /** Restores the interrupt flag, and returns the exception for an interrupted request. */
     public RequestInterruptedException interrupted(String operation, @Nullable String path, Applied applied) {
-        return Futures.interrupted(new ErrorContext(operation, path, client == null ? 0 : client.lastZxid()), applied);
+        return Futures.interrupted(errorContext(operation, path), applied);
+    }
+
+    private ErrorContext errorContext(String operation, @Nullable String path) {
+        return new ErrorContext(operation, path, client == null ? 0 : client.lastZxid());
     }
 
     // ---- off the loop ----
@@ -517,6 +546,12 @@ public final class RecipeContext {
                 LOG.warn("a listener threw an exception", e);
             }
         });
+    }
+
+    /** Returns an executor like {@link #callback} for one listener, which runs on the executor that its user chose. */
+    public Executor callbacksOn(Executor executor) {
+        Executor calls = access().driver().handOverTo(executor);
+        return call -> callback(() -> calls.execute(call));
     }
 
     /** Runs user code, or a long computation, on a worker thread. The result completes on the event loop. */

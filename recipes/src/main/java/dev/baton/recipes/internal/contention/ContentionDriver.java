@@ -43,7 +43,6 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Drives one {@link ContentionMachine}: sends its requests, and feeds it replies, watch events, session changes and
@@ -75,7 +74,7 @@ public final class ContentionDriver {
         void lost(LostReason reason);
     }
 
-    private static final Logger LOG = SafeLogger.of(ContentionDriver.class);
+    private static final SafeLogger LOG = SafeLogger.of(ContentionDriver.class);
     private static final long OWN_WATCH_DELAY_NANOS = 250_000_000;
     private static final CreateOptions SEQUENTIAL = CreateOptions.of(CreateMode.EPHEMERAL_SEQUENTIAL);
     private static final CreateOptions FIXED_NAME = CreateOptions.of(CreateMode.EPHEMERAL);

@@ -10,14 +10,13 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Runs a user's health check on worker threads, first immediately and then periodically. A check fails if it throws an
  * exception or times out. Shared by locks, elections and service discovery. Confined to the event loop.
  */
 public final class HealthChecker {
-    private static final Logger LOG = SafeLogger.of(HealthChecker.class);
+    private static final SafeLogger LOG = SafeLogger.of(HealthChecker.class);
 
     private final RecipeContext context;
     private final HealthCheck check;

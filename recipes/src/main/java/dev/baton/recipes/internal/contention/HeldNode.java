@@ -15,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * The znode of an admitted participant, with its session and state.
@@ -24,7 +23,7 @@ import org.slf4j.Logger;
  * release the znode, and a watchdog notifies the listeners before the lease expires.
  */
 public final class HeldNode {
-    private static final Logger LOG = SafeLogger.of(HeldNode.class);
+    private static final SafeLogger LOG = SafeLogger.of(HeldNode.class);
     private static final int MARGIN_DIVISOR = 16;
     private static final long MARGIN_NANOS_MAX = 250_000_000;
 
@@ -267,6 +266,9 @@ public final class HeldNode {
     private synchronized void publishState() {
         if (watchdog != null && isLostOrReleased()) {
             watchdog.cancel();
+        }
+        if (watchdog != null && state != LockState.RELEASED && state != LockState.HELD && !lease.isSufficient()) {
+            context.blocking().makeWayForWarning();
         }
         states.publish(state);
     }

@@ -19,7 +19,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Tracks the participants that one client has under one parent znode, so that they can notify each other directly when
@@ -78,7 +77,7 @@ final class LocalParticipants {
 
     private static final int NAMES_PER_READ = 64;
 
-    private static final Logger LOG = SafeLogger.of(LocalParticipants.class);
+    private static final SafeLogger LOG = SafeLogger.of(LocalParticipants.class);
 
     /** The per-client registry of participants, keyed by the server path of their parent. */
     private static final class OfClient {

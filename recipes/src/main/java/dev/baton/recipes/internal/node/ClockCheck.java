@@ -2,8 +2,8 @@ package dev.baton.recipes.internal.node;
 
 import dev.baton.client.internal.Durations;
 import dev.baton.client.internal.FailureLog;
+import dev.baton.client.internal.SafeLogger;
 import java.time.Duration;
-import org.slf4j.Logger;
 
 /**
  * Compares this instance's clock with the server's, for recipes that act on times from other instances. The protocol has
@@ -20,7 +20,7 @@ public final class ClockCheck {
      *
      * @param consequence what a wrong clock does to the recipe, for the warning
      */
-    public ClockCheck(Logger log, String path, String consequence) {
+    public ClockCheck(SafeLogger log, String path, String consequence) {
         this.warnings = new FailureLog(log, path);
         this.consequence = consequence;
     }

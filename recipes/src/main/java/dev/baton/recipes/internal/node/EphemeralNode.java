@@ -35,7 +35,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Maintains an ephemeral znode and its data across sessions by driving an {@link EphemeralNodeMachine}.
@@ -44,7 +43,7 @@ import org.slf4j.Logger;
  * Confined to the event loop, except for {@link #start} and the getters.
  */
 public final class EphemeralNode implements MaintainedNode {
-    private static final Logger LOG = SafeLogger.of(EphemeralNode.class);
+    private static final SafeLogger LOG = SafeLogger.of(EphemeralNode.class);
     private static final CreateOptions EPHEMERAL = CreateOptions.of(CreateMode.EPHEMERAL);
     private static final CreateOptions SEQUENTIAL = CreateOptions.of(CreateMode.EPHEMERAL_SEQUENTIAL);
 

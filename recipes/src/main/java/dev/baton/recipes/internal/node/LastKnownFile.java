@@ -19,7 +19,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * A file that caches the last known state of a view, as a list of byte arrays with a checksum. It is replaced
@@ -27,7 +26,7 @@ import org.slf4j.Logger;
  * only the latest state is written.
  */
 public final class LastKnownFile {
-    private static final Logger LOG = SafeLogger.of(LastKnownFile.class);
+    private static final SafeLogger LOG = SafeLogger.of(LastKnownFile.class);
     private static final int MAGIC = 0x42544c4b;
     private static final int COUNT_MAX = 1_000_000;
 

@@ -31,7 +31,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Deletes the containers that a client has created as parents of locks, once the locks are free. This is necessary
@@ -52,7 +51,7 @@ public final class NodeCleaner {
 
     static final int PENDING_MAX = 65_536;
 
-    private static final Logger LOG = SafeLogger.of(NodeCleaner.class);
+    private static final SafeLogger LOG = SafeLogger.of(NodeCleaner.class);
     private static final long IDLE_NANOS = IDLE.toNanos();
 
     /** How long the cleaner keeps checking a znode that other clients use, before it leaves it to the server. */
@@ -477,11 +476,15 @@ public final class NodeCleaner {
     private void leaveToServer(Item item) {
         if (item.neverUsed) {
             String child = ZnodePath.child(clientPath(item), "baton-cleanup");
-            client.transaction().create(child, null).delete(child).commitAsync().whenComplete((done, error) -> {
-                if (error != null) {
-                    LOG.debug("cannot mark a container as used path={}", item.path, error);
-                }
-            });
+            client.transaction()
+                    .create(child, new byte[0])
+                    .delete(child)
+                    .commitAsync()
+                    .whenComplete((done, error) -> {
+                        if (error != null) {
+                            LOG.debug("cannot mark a container as used path={}", item.path, error);
+                        }
+                    });
         }
     }
 

@@ -225,7 +225,7 @@ public final class NodeUpdate extends SessionTask {
         }
         return view.transaction()
                 .setData(path, data, 0)
-                .create(ZnodePath.child(path, KEEP), null)
+                .create(ZnodePath.child(path, KEEP), new byte[0])
                 .commitAsync()
                 .thenApply(done -> done.stat(0))
                 // An operator's ACL or quota may forbid creating the child. In that case write just the data, so that

@@ -18,7 +18,6 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Watches one znode, which need not exist: sets a persistent watch, reads, and re-reads after each change and each
@@ -36,7 +35,7 @@ import org.slf4j.Logger;
  * @param <T> the result of a read
  */
 public final class NodeWatch<T> extends SessionTask {
-    private static final Logger LOG = SafeLogger.of(NodeWatch.class);
+    private static final SafeLogger LOG = SafeLogger.of(NodeWatch.class);
 
     private enum Mode {
         /** Watches until a read meets the condition or the server rejects a read. */

@@ -9,14 +9,13 @@ import dev.baton.client.internal.recipe.RecipeContext;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
 
 /**
  * Retries the deletion of an ephemeral znode after the server has rejected it, usually for lack of permission. The znode
  * blocks other clients, and without a retry it would go on doing so after an operator has corrected the ACL.
  */
 public final class RejectedDeletion {
-    private static final Logger LOG = SafeLogger.of(RejectedDeletion.class);
+    private static final SafeLogger LOG = SafeLogger.of(RejectedDeletion.class);
     private static final ExponentialBackoff BACKOFF =
             new ExponentialBackoff(Duration.ofMillis(500), Duration.ofSeconds(30));
 

@@ -25,7 +25,6 @@ import java.util.Deque;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Maintains a TTL znode. No session owns it, so it survives for its TTL after the client has stopped.
@@ -36,7 +35,7 @@ import org.slf4j.Logger;
  * a lost reply simply starts another round.
  */
 public final class TtlNode extends SessionTask implements MaintainedNode {
-    private static final Logger LOG = SafeLogger.of(TtlNode.class);
+    private static final SafeLogger LOG = SafeLogger.of(TtlNode.class);
     private static final int CONFLICTS_AT_ONCE_MAX = 3;
     private static final byte[] NOTHING = {};
 

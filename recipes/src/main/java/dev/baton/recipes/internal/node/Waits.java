@@ -10,9 +10,6 @@ import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.recipe.RecipeContext;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -94,23 +91,6 @@ public final class Waits {
         return result;
     }
 
-    /** Blocks until a call has completed or the timeout has passed, and returns whether it completed. If not, it is cancelled. */
-    public static boolean awaitCompletion(
-            BatonClient client, Supplier<? extends CompletableFuture<?>> call, Duration timeout)
-            throws InterruptedException {
-        Arguments.positive(timeout);
-        RecipeContext.of(client).checkMayBlock();
-        if (Thread.interrupted()) {
-            throw new InterruptedException();
-        }
-        CompletableFuture<?> wait = CallbackFuture.awaited(call.get());
-        try {
-            return completes(wait, timeout);
-        } finally {
-            wait.cancel(false);
-        }
-    }
-
     /**
      * Blocks until a change is stored, up to the client's operation timeout. The client keeps trying to store the
      * change after a timeout or an interrupt.
@@ -136,17 +116,6 @@ public final class Waits {
                     Applied.UNKNOWN,
                     true,
                     "the client keeps trying in the background; " + Failures.describeState(client)));
-        }
-    }
-
-    private static boolean completes(CompletableFuture<?> future, Duration timeout) throws InterruptedException {
-        try {
-            future.get(RecipeContext.nanos(timeout), TimeUnit.NANOSECONDS);
-            return true;
-        } catch (TimeoutException e) {
-            return false;
-        } catch (ExecutionException e) {
-            throw Futures.failureOf(e);
         }
     }
 }

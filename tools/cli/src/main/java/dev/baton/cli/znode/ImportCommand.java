@@ -4,6 +4,7 @@ import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
 import dev.baton.client.BatonClient;
+import dev.baton.client.CreateOptions;
 import dev.baton.client.error.BatonException;
 import dev.baton.data.Acl;
 import dev.baton.server.backup.Difference;
@@ -197,11 +198,9 @@ public final class ImportCommand extends ZnodeCommand {
         return part;
     }
 
-    /** Creates a persistent znode and its missing parents. {@code withParents()} would create them as containers. */
     private static void createIfMissing(BatonClient client, String path) {
-        if (!path.equals(ZnodePath.ROOT) && client.exists(path).isEmpty()) {
-            createIfMissing(client, ZnodePath.parent(path));
-            client.create(path, null);
+        if (client.exists(path).isEmpty()) {
+            client.create(path, new byte[0], CreateOptions.DEFAULT.withPersistentParents());
         }
     }
 

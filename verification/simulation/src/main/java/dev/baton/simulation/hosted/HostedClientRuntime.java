@@ -137,7 +137,12 @@ final class HostedClientRuntime implements HostEnvironment {
 
     @Override
     public boolean isCallback(SimClient client) {
-        return !CooperativeScheduler.isActing() || Thread.currentThread() == laneOf(client).thread;
+        return CooperativeScheduler.isActing() && Thread.currentThread() == laneOf(client).thread;
+    }
+
+    @Override
+    public boolean isEventLoop() {
+        return !CooperativeScheduler.isActing();
     }
 
     private CallbackQueue laneOf(SimClient client) {

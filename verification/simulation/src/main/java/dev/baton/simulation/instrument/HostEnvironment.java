@@ -32,6 +32,9 @@ public interface HostEnvironment {
     /** Handles an exception from a listener. The client must still call its other listeners. */
     void listenerFailed(RuntimeException error);
 
-    /** Returns whether the caller runs on a thread on which the client's replies arrive. */
+    /** Returns whether the caller is the client's callback thread. */
     boolean isCallback(SimClient client);
+
+    /** Returns whether the caller stands in for the event loops, on which the replies arrive. */
+    boolean isEventLoop();
 }

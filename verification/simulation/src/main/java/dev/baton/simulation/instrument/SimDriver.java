@@ -6,6 +6,7 @@ import dev.baton.client.event.ConnectionStateListener;
 import dev.baton.client.event.ConnectionStateReason;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.LoopTasks;
+import dev.baton.client.internal.SerialWorker;
 import dev.baton.client.session.HostPort;
 import dev.baton.client.session.Operation;
 import dev.baton.client.transport.ApplicationThreads;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -198,6 +200,18 @@ public final class SimDriver {
 
     public boolean isCallbackThread() {
         return SimulatedJdk.host().isCallback(client);
+    }
+
+    public boolean isEventLoop() {
+        return SimulatedJdk.host().isEventLoop();
+    }
+
+    public boolean isCallbackStuck() {
+        return false;
+    }
+
+    public Executor handOverTo(Executor executor) {
+        return new SerialWorker(executor);
     }
 
     /** Returns whether this driver's process is still running. A restarted process gets a new driver. */

@@ -84,4 +84,9 @@ final class SingleThreadedHost implements HostEnvironment {
     public boolean isCallback(SimClient client) {
         return false;
     }
+
+    @Override
+    public boolean isEventLoop() {
+        return false;
+    }
 }

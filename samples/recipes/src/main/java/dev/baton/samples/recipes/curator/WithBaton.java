@@ -212,7 +212,7 @@ final class WithBaton {
 
     void nodes() {
         // tag::nodes[]
-        client.create("/shops/berlin/stock", "7".getBytes(UTF_8), CreateOptions.DEFAULT.withParents());
+        client.create("/shops/berlin/stock", "7".getBytes(UTF_8), CreateOptions.DEFAULT.withPersistentParents());
         byte[] stock = client.getData("/shops/berlin/stock").data();
         client.setData("/shops/berlin/stock", stock);
         client.delete("/shops/berlin", DeleteOptions.DEFAULT.withChildren());
