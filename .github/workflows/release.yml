@@ -22,6 +22,7 @@ jobs:
         with: { distribution: temurin, java-version: 17 }
       - run: .ci/check
       - run: .ci/extended --require-containers
+      - run: .ci/release upgrade "$GITHUB_REF_NAME"
 
   central:
     name: Build, and publish on Maven Central

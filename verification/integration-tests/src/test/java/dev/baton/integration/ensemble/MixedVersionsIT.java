@@ -5,6 +5,7 @@ import static dev.baton.testing.harness.EnsembleUnderTest.Part.BATON_OBSERVER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.data.CreateMode;
+import dev.baton.data.Stat;
 import dev.baton.integration.harness.ClientKind;
 import dev.baton.integration.harness.ClientUnderTest;
 import dev.baton.integration.harness.RawConnection;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Tests that servers of this build and of an earlier one understand each other's messages and files. The system property
  * {@code baton.earlier.jar} names the runnable jar of the earlier server. Without it, the tests are reported as skipped.
+ * {@code .ci/release upgrade} runs them with the last release.
  */
 @ExtendWith(ServerLogs.class)
 @EnabledIfSystemProperty(
@@ -39,6 +41,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("extended")
 class MixedVersionsIT {
     static final String EARLIER_JAR = "baton.earlier.jar";
+
+    private static final String EPHEMERAL = "/ephemeral-";
 
     enum Version {
         EARLIER,
@@ -89,35 +93,75 @@ class MixedVersionsIT {
     }
 
     /**
-     * During a rolling upgrade and downgrade, each member keeps its directory, one client writes, and another keeps its
-     * session.
+     * Upgrades and then downgrades an ensemble while clients write. Each member keeps its directory, so the earlier
+     * version must read what the current one has written. The upgrade replaces the leader last, as the guide does. The
+     * downgrade kills each member and begins with the leader, so that mixed versions elect the next one.
      */
     @Test
-    void aRollingUpgradeAndDowngradeLoseNothing() {
+    void aRollingUpgradeAndDowngradeUnderLoadLoseNothing() {
+        List<ClientUnderTest> owners = new ArrayList<>();
         try (EnsembleUnderTest ensemble = EnsembleUnderTest.of(
-                                List.of(BATON, BATON, BATON),
-                                settings -> Version.EARLIER.applyTo(withSnapshots(settings)))
-                        .start();
-                ClientUnderTest owner = ClientKind.BATON.connect(ensemble.connectString())) {
-            owner.create(Ledger.BASE, "");
-            owner.create("/ephemeral", new byte[0], CreateMode.EPHEMERAL);
-            try (Ledger ledger = Ledger.open(ensemble.connectString(), 1)) {
+                        List.of(BATON, BATON, BATON), settings -> Version.EARLIER.applyTo(withSnapshots(settings)))
+                .start()) {
+            try (Ledger first = Ledger.open(ensemble.connectString(), 1);
+                    Ledger second = Ledger.open(ensemble.connectString(), 2)) {
                 for (Version next : List.of(Version.CURRENT, Version.EARLIER)) {
-                    for (int id = 1; id <= ensemble.size(); id++) {
-                        ledger.awaitProgress(200);
-                        ensemble.member(id).stop();
+                    boolean upgrade = next == Version.CURRENT;
+                    for (int id : inOrder(ensemble, upgrade)) {
+                        owners.add(ownerOfEphemeral(ensemble));
+                        first.awaitProgress(200);
+                        if (upgrade) {
+                            ensemble.member(id).stop();
+                        } else {
+                            ensemble.kill(id);
+                        }
+                        second.awaitProgress(200);
                         ensemble.configure(id, next::applyTo);
                         ensemble.restart(id);
                         EnsembleChecks.writeThroughAll(ensemble, next + "-" + id);
+                        owners.forEach(MixedVersionsIT::keepsSessionAndEphemeral);
                     }
                 }
-                ledger.awaitProgress(30);
-                ledger.stop();
-                EnsembleChecks.nothingLost(ensemble, ledger.acknowledged());
+                for (Ledger ledger : List.of(first, second)) {
+                    ledger.awaitProgress(30);
+                    ledger.stop();
+                    EnsembleChecks.nothingLost(ensemble, ledger.acknowledged());
+                }
+            } finally {
+                owners.forEach(ClientUnderTest::close);
             }
-            assertThat(owner.exists("/ephemeral")).isPresent();
             EnsembleChecks.equalTrees(ensemble);
+            try (ClientUnderTest client = ClientKind.BATON.connect(ensemble.connectString())) {
+                client.sync("/");
+                assertThat(client.getChildren("/").names())
+                        .as("closing a session deletes its znode, whichever version created it")
+                        .noneMatch(name -> ("/" + name).startsWith(EPHEMERAL));
+            }
         }
+    }
+
+    private static List<Integer> inOrder(EnsembleUnderTest ensemble, boolean leaderLast) {
+        int leader = ensemble.leader().orElseThrow();
+        List<Integer> ids = new ArrayList<>(List.of(1, 2, 3));
+        ids.removeIf(id -> id == leader);
+        ids.add(leaderLast ? ids.size() : 0, leader);
+        return ids;
+    }
+
+    /** Opens a session with an ephemeral znode whose name contains the session ID. */
+    private static ClientUnderTest ownerOfEphemeral(EnsembleUnderTest ensemble) {
+        ClientUnderTest owner = ClientKind.BATON.connect(ensemble.connectString());
+        owner.create(EPHEMERAL + owner.sessionId(), new byte[0], CreateMode.EPHEMERAL);
+        return owner;
+    }
+
+    /** A client that had to open a new session would look for another name. */
+    private static void keepsSessionAndEphemeral(ClientUnderTest owner) {
+        owner.awaitConnected();
+        owner.sync("/");
+        assertThat(owner.exists(EPHEMERAL + owner.sessionId()))
+                .map(Stat::ephemeralOwner)
+                .contains(owner.sessionId());
     }
 
     /**
