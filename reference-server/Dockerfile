@@ -10,11 +10,12 @@ ARG BASE=debian:12-slim
 
 FROM ${JDK} AS java
 USER 0
-# The last modules are for remote JMX, elliptic curves in TLS, jcmd, Kerberos, and the console of the command line.
+# The last modules are for remote JMX, elliptic curves in TLS, jcmd, Kerberos, the command line's console, and agents.
 RUN mkdir -p /java/opt && if command -v jlink; then jlink --output /java/opt/java \
         --no-header-files --no-man-pages --compress=2 --add-modules \
         java.base,java.logging,java.management,java.naming,java.security.sasl,java.xml,jdk.jfr,jdk.management,\
-jdk.unsupported,jdk.management.agent,jdk.crypto.ec,jdk.jcmd,jdk.security.auth,jdk.security.jgss,jdk.httpserver; fi \
+jdk.unsupported,jdk.management.agent,jdk.crypto.ec,jdk.jcmd,jdk.security.auth,jdk.security.jgss,jdk.httpserver,\
+java.instrument; fi \
     && find /java -exec touch -h -d '2026-01-01 00:00:00' {} +
 
 FROM ${BASE} AS files

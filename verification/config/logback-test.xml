@@ -14,6 +14,7 @@
     </encoder>
   </appender>
   <logger name="dev.baton" level="${baton.test.log:-INFO}"/>
+  <logger name="org.apache.zookeeper.audit" level="INFO"/>
   <!-- The mixed-ensemble suites read this logger to learn how an Apache server synchronized with its leader. -->
   <logger name="org.apache.zookeeper.server.quorum.Learner" level="INFO"/>
   <root level="WARN">

@@ -58,8 +58,10 @@ if [ -n "$client_file${CLIENT_JVMFLAGS:-}${JVMFLAGS:-}" ]; then
     if [ "${BATON_TLS:-false}" != false ]; then
         use ssl.trustStore.location BATON_TLS_TRUST
         use_password ssl.trustStore.password BATON_TLS_TRUST_PASSWORD
-        use ssl.keyStore.location BATON_TLS_CERTIFICATE
-        use_password ssl.keyStore.password BATON_TLS_PASSWORD
+        key_store=ssl.client.keyStore
+        [ -n "$(setting zookeeper.$key_store.location)" ] || key_store=ssl.keyStore
+        use $key_store.location BATON_TLS_CERTIFICATE
+        use_password $key_store.password BATON_TLS_PASSWORD
         for name in protocol enabledProtocols ciphersuites crl ocsp context.supplier.class; do
             case $(setting "zookeeper.ssl.$name") in
                 '' | false) ;;

@@ -28,7 +28,7 @@
       <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %msg%n</pattern>
     </encoder>
   </appender>
-  <logger name="dev.baton.server.audit" additivity="false">
+  <logger name="org.apache.zookeeper.audit.Slf4jAuditLogger" additivity="false">
     <appender-ref ref="audit"/>
   </logger>
   <root level="INFO">

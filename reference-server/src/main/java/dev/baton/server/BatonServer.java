@@ -23,8 +23,6 @@ import dev.baton.server.net.peer.PeerNetwork;
 import dev.baton.server.net.peer.PeerSecurity;
 import dev.baton.server.net.peer.PeerSettings;
 import dev.baton.server.options.OptionTable;
-import dev.baton.server.options.PeerOptions;
-import dev.baton.server.options.SecurityOptions;
 import dev.baton.server.options.ServerOptions;
 import dev.baton.server.session.SessionPasswords;
 import dev.baton.server.start.AddressChangeHandler;
@@ -213,8 +211,14 @@ public final class BatonServer implements AutoCloseable {
                 completions,
                 storage::snapshotBytesPending,
                 halt -> halted(halt, served.get(), ended));
-        LocalServerInfo info =
-                new LocalServerInfo(options, storage, driver, eventLoop, tls == null ? null : tls.material(), http);
+        CertificateMonitor certificates = new CertificateMonitor(eventLoop, driver);
+        if (tls != null) {
+            certificates.add(tls.material());
+        }
+        if (http != null) {
+            http.tls().ifPresent(certificates::add);
+        }
+        LocalServerInfo info = new LocalServerInfo(options, storage, driver, eventLoop, certificates, http);
         ClientLimits limits = OptionMapper.limits(options);
         AdminCommands commands =
                 new AdminCommands(OptionMapper.fourLetterWords(options), eventLoop.executor(), server.view(), info);
@@ -238,7 +242,7 @@ public final class BatonServer implements AutoCloseable {
         });
         OwnHostName.await(OptionMapper.clientEndpoint(options));
         OwnHostName.await(OptionMapper.secureEndpoint(options));
-        PeerNetwork peers = peers(options, eventLoop, storage, driver, acceptor);
+        PeerNetwork peers = peers(options, eventLoop, storage, driver, acceptor, certificates);
         try {
             hooks.onStart(eventLoop.executor());
             serve(options, eventLoop, driver, acceptor, peers);
@@ -248,9 +252,7 @@ public final class BatonServer implements AutoCloseable {
         }
         info.serving(acceptor);
         eventLoop.executor().execute(() -> driver.sampleRegularly(info::syncMicros));
-        if (tls != null) {
-            new CertificateMonitor(tls.material(), options.get(SecurityOptions.KEY_STORE), eventLoop, driver).start();
-        }
+        certificates.start();
         if (http != null) {
             http.serve(commands, eventLoop.executor());
         }
@@ -289,7 +291,8 @@ public final class BatonServer implements AutoCloseable {
             ServerEventLoop eventLoop,
             FileStorage storage,
             ServerDriver driver,
-            ClientAcceptor clients)
+            ClientAcceptor clients,
+            CertificateMonitor certificates)
             throws IOException {
         EnsembleConfig ensemble = options.ensembleConfig().orElse(null);
         if (ensemble == null) {
@@ -309,7 +312,8 @@ public final class BatonServer implements AutoCloseable {
         addressChangeHandler.attach(peers);
         PeerSecurity.Tls tls = settings.security().tls();
         if (tls != null) {
-            new CertificateMonitor(tls.material(), options.get(PeerOptions.KEY_STORE), eventLoop, driver).start();
+            certificates.add(tls.accepting());
+            certificates.add(tls.connecting());
         }
         EnsembleMember self = ensemble.member(options.serverId());
         OwnHostName.awaitAny(OptionMapper.quorumEndpoints(options, self));

@@ -13,10 +13,12 @@ import dev.baton.server.options.InvalidOptionException;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.SecurityOptions;
 import dev.baton.server.options.ServerOptions;
+import dev.baton.server.start.ClientAuth;
 import dev.baton.wire.op.Auth;
 import dev.baton.wire.op.Create;
 import dev.baton.wire.op.Exists;
 import dev.baton.wire.op.GetData;
+import dev.baton.wire.op.Sasl;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -149,16 +151,36 @@ class AuthenticationProviderTest {
 
     @ParameterizedTest
     @CsvSource({
-        "org.example.Missing, is not on the server's class path",
         "java.lang.String, does not implement dev.baton.server.options.AuthenticationProvider",
-        "dev.baton.server.AuthenticationProviderTest$Impostor, its scheme is 'digest'",
-        "org.apache.zookeeper.server.auth.MissingProvider, is not on the server's class path"
+        "dev.baton.server.AuthenticationProviderTest$Impostor, its scheme is 'digest'"
     })
     void aWrongClassStopsTheStart(String name, String reason) {
         assertThatThrownBy(() -> BatonServer.start(options(name)))
                 .isInstanceOf(InvalidOptionException.class)
                 .hasMessageContaining("Option authProvider: the server cannot use the class " + name)
                 .hasMessageContaining(reason);
+    }
+
+    @Test
+    void aMissingClassOnlyLeavesItsSchemeOut() throws IOException {
+        try (CapturedLog log = CapturedLog.of(ClientAuth.class);
+                BatonServer server = BatonServer.start(options("org.example.Missing"));
+                RawClient client = RawClient.awaitSession(server.clientPort())) {
+            assertThat(log.messages()).anyMatch(line -> line.contains("org.example.Missing is not on the class path"));
+            assertThat(error(client, auth("any"))).isEqualTo(ErrorCode.AUTH_FAILED.code());
+        }
+    }
+
+    @Test
+    void saslWithoutUsersAdmitsNobodyIfItIsRequired() throws IOException {
+        ServerOptions required = options(SecurityOptions.SASL_PROVIDER).with(AuthOptions.SASL_REQUIRED, true);
+        try (BatonServer server = BatonServer.start(required);
+                RawClient anonymous = RawClient.awaitSession(server.clientPort());
+                RawClient trying = RawClient.awaitSession(server.clientPort())) {
+            assertThat(error(anonymous, new Exists.Request("/", false))).isNotZero();
+            trying.call(new Sasl.Request(new byte[0]));
+            assertThat(error(trying, new Exists.Request("/", false))).isNotZero();
+        }
     }
 
     @Test

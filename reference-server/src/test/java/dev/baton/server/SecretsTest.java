@@ -10,6 +10,7 @@ import ch.qos.logback.core.read.ListAppender;
 import dev.baton.data.Acl;
 import dev.baton.server.config.ConfigLoader;
 import dev.baton.server.config.LoadedConfig;
+import dev.baton.server.driver.AuditLog;
 import dev.baton.server.net.http.AllAnswers;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.ServerOption;
@@ -100,6 +101,8 @@ class SecretsTest {
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
         root.addAppender(log);
+        Logger audit = (Logger) LoggerFactory.getLogger(AuditLog.LOGGER);
+        audit.addAppender(log);
         root.setLevel(Level.ALL);
         List<String> outputs = new ArrayList<>();
         try {
@@ -115,6 +118,7 @@ class SecretsTest {
             }
         } finally {
             root.detachAppender(log);
+            audit.detachAppender(log);
             root.setLevel(before);
         }
         log.list.forEach(event -> outputs.add(event.getFormattedMessage()

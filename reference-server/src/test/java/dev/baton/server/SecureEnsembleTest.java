@@ -1,15 +1,24 @@
 package dev.baton.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import dev.baton.server.options.AdminOptions;
 import dev.baton.server.options.PeerOptions;
 import dev.baton.server.options.SecurityOptions;
 import dev.baton.server.options.ServerOptions;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -124,6 +133,52 @@ class SecureEnsembleTest {
         writers.stop();
         for (long id : ALL) {
             writers.assertNothingLost(id);
+        }
+    }
+
+    /** Each direction has its own authority, so a store that is used in the wrong direction fails the handshake. */
+    private static ServerOptions withSinglePurposes(ServerOptions options, Path clientKey) {
+        return withTls(options, "server-only.pem", true, false)
+                .with(
+                        PeerOptions.TRUST_STORE,
+                        FILES.resolve("server-authority.pem").toString())
+                .with(PeerOptions.CLIENT_KEY_STORE, clientKey.toString())
+                .with(
+                        PeerOptions.SERVER_TRUST_STORE,
+                        FILES.resolve("client-authority.pem").toString())
+                .with(AdminOptions.ENABLED, true)
+                .with(AdminOptions.PORT, 0);
+    }
+
+    @Test
+    void membersConnectWithSinglePurposeCertificatesAndReloadThem() throws IOException {
+        Path clientOnly = FILES.resolve("client-only.pem");
+        Path renewed = Files.copy(FILES.resolve("server-only.pem"), dir.resolve("renewed.pem"));
+        start(1, options -> withSinglePurposes(options, clientOnly));
+        start(2, options -> withSinglePurposes(options, clientOnly));
+        start(3, options -> withSinglePurposes(options, renewed));
+        ensemble.awaitServing(1, 2);
+        ensemble.create(1, "/before");
+        assertThat(ensemble.server(3).status().isServing()).isFalse();
+
+        Files.copy(clientOnly, renewed, StandardCopyOption.REPLACE_EXISTING);
+        ensemble.awaitServing(ALL);
+
+        assertThat(ensemble.children(3)).containsExactly("before");
+        assertThat(firstExpiry(3))
+                .as("the client certificate expires ten years before the other")
+                .isCloseTo(Instant.parse("2110-01-01T00:00:00Z"), within(1, ChronoUnit.DAYS));
+    }
+
+    private Instant firstExpiry(long id) throws IOException {
+        URI uri = URI.create("http://127.0.0.1:" + ensemble.server(id).adminPort() + "/metrics");
+        try (InputStream metrics = uri.toURL().openStream()) {
+            String line = new String(metrics.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(text -> text.startsWith("baton_certificate_expiry_seconds"))
+                    .findFirst()
+                    .orElseThrow();
+            return Instant.now().plusSeconds((long) Double.parseDouble(line.substring(line.indexOf(' '))));
         }
     }
 

@@ -4,6 +4,7 @@ import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.file.ConfigFiles;
 import dev.baton.server.file.ConfigText;
+import dev.baton.server.options.AdminOptions;
 import dev.baton.server.options.AuthOptions;
 import dev.baton.server.options.InvalidOptionException;
 import dev.baton.server.options.OptionTable;
@@ -19,8 +20,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -34,18 +37,23 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Keys in the file can have the prefix {@code zookeeper.}. A system property has the name that Apache ZooKeeper
  * reads, which usually includes the prefix. The loader reports all problems together.
+ *
+ * <p>A configuration that Apache ZooKeeper starts with is refused only if the server would be less secure or less
+ * durable than it asks for. Anything else gets a warning.
  */
 public final class ConfigLoader {
     private static final String PREFIX = "zookeeper.";
     private static final String AUTH_PROVIDER = "authProvider.";
     private static final String SUPER_USER = "superUser.";
-
-    /** The system properties that Apache ZooKeeper's scripts set for {@code logback.xml}. */
-    private static final List<String> LOG_VARIABLES = List.of("zookeeper.log.dir", "zookeeper.log.file");
+    private static final String X509_PROVIDER = AUTH_PROVIDER + "x509";
 
     private final Map<String, ServerOption<?>> byKey = new HashMap<>();
     private final List<String> warnings = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
+
+    /** The problems with single settings, by key. They count only if the server would use the setting. */
+    private final Map<String, String> unusable = new LinkedHashMap<>();
+
     private final boolean strict;
     private ServerOptions options = ServerOptions.DEFAULT;
     private final EnsembleConfig.Builder members = new EnsembleConfig.Builder();
@@ -75,6 +83,27 @@ public final class ConfigLoader {
         return new ConfigLoader(strict).run(file, system);
     }
 
+    /**
+     * Loads the system properties of this process as Apache ZooKeeper's client reads them: {@code ssl.client.keyStore}
+     * replaces {@code ssl.keyStore}.
+     */
+    public static LoadedConfig loadForClient() {
+        return loadForClient(System.getProperties());
+    }
+
+    static LoadedConfig loadForClient(Properties given) {
+        Properties system = new Properties();
+        system.putAll(given);
+        if (!system.getProperty(PREFIX + "ssl.client.keyStore.location", "").isEmpty()) {
+            for (String part : List.of("location", "type", "password", "passwordPath", "keyPath")) {
+                system.put(
+                        PREFIX + "ssl.keyStore." + part,
+                        system.getProperty(PREFIX + "ssl.client.keyStore." + part, ""));
+            }
+        }
+        return load(null, system, false);
+    }
+
     private LoadedConfig run(@Nullable Path file, Properties system) {
         if (file != null) {
             readFile(file).forEach(entry -> fileEntry(entry.key(), entry.value()));
@@ -82,12 +111,14 @@ public final class ConfigLoader {
         }
         OptionTable.rows().forEach(option -> property(option, system));
         propertiesWithoutEffect(system);
+        judgeUnusable();
         readDynamicFile();
         useMembers();
         if (options.ensembleConfig().isEmpty() && problems.isEmpty()) {
             myId(false);
         }
         if (problems.isEmpty()) {
+            skipOptionalTls();
             checkRelations();
             warnOfUnusedKeys();
             warnOfMissingAdministrator();
@@ -112,9 +143,12 @@ public final class ConfigLoader {
         } catch (IOException | IllegalArgumentException e) {
             throw new InvalidOptionException("Configuration file " + file + " cannot be read: " + e);
         }
+        List<String> servers = byOption.keySet().stream()
+                .filter(key -> key.startsWith("server.") && isMemberKey(key))
+                .toList();
         byOption.forEach((key, entries) -> {
             if (entries.size() > 1) {
-                reportRepeated(file, key, entries);
+                reportRepeated(file, key, entries, servers.equals(List.of(key)));
             }
         });
         return byOption.values().stream()
@@ -123,14 +157,15 @@ public final class ConfigLoader {
     }
 
     /**
-     * Rejects duplicate member entries, which would silently drop a member and could let a server start serving on its
-     * own.
+     * Warns about a repeated key. If different members all have the same number, each of them would serve on its own,
+     * so that is an error.
      */
-    private void reportRepeated(Path file, String key, List<ConfigText.Entry> entries) {
+    private void reportRepeated(Path file, String key, List<ConfigText.Entry> entries, boolean isOnlyServer) {
         String lines =
                 entries.stream().map(entry -> Integer.toString(entry.line())).collect(Collectors.joining(", "));
         String where = "Option " + key + ": appears on several lines of " + file + ": " + lines + ". ";
-        if (EnsembleConfig.Builder.isMemberKey(key)) {
+        if (isOnlyServer
+                && entries.stream().map(ConfigText.Entry::value).distinct().count() > 1) {
             problems.add(where + "Give each entry its own number, and remove the others.");
         } else {
             warnings.add(where + "Only the last one takes effect. Remove the others.");
@@ -142,11 +177,16 @@ public final class ConfigLoader {
         ServerOption<?> option = byKey.get(key);
         if (option != null && !key.startsWith(AUTH_PROVIDER)) {
             set(option, value);
-        } else if (EnsembleConfig.Builder.isMemberKey(key)) {
+        } else if (isMemberKey(key)) {
             addToEnsemble(key, value);
         } else {
             foreign(fileKey, key, value);
         }
+    }
+
+    /** Excludes settings such as {@code server.principal}, which only look like member entries. */
+    private static boolean isMemberKey(String key) {
+        return EnsembleConfig.Builder.isMemberKey(key) && UnsupportedKeys.note(key) == null;
     }
 
     private void addToEnsemble(String key, String value) {
@@ -192,11 +232,16 @@ public final class ConfigLoader {
                 warnings.add(reading.warning());
             }
         } catch (InvalidOptionException e) {
-            problems.add(e.getMessage());
+            unusable.put(option.key(), e.getMessage());
         }
     }
 
     private void foreign(String shown, String key, String value) {
+        if (key.equals(X509_PROVIDER) && !value.isBlank() && !value.trim().equals(ClientAuth.X509_PROVIDER)) {
+            // In Apache ZooKeeper, this class decides which client certificates are accepted.
+            unusable.put(key, "Option " + shown + ": this version does not support replacing the scheme x509.");
+            return;
+        }
         if (key.startsWith(AUTH_PROVIDER)) {
             add(SecurityOptions.AUTH_PROVIDERS, shown, value);
             return;
@@ -205,9 +250,8 @@ public final class ConfigLoader {
             add(AuthOptions.SUPER_USERS, shown, value);
             return;
         }
-        String refusal = UnsupportedKeys.refusal(key, value);
-        if (refusal != null) {
-            problems.add("Option " + shown + ": " + refusal + ".");
+        if (UnsupportedKeys.isMissingProtection(key, value)) {
+            unusable.put(key, "Option " + shown + ": this version does not support this TLS setting.");
             return;
         }
         String note = UnsupportedKeys.note(key);
@@ -238,7 +282,7 @@ public final class ConfigLoader {
     /** Reports system properties that look like Apache ZooKeeper settings but that no option reads. */
     private void propertiesWithoutEffect(Properties system) {
         for (String name : new TreeSet<>(system.stringPropertyNames())) {
-            if (LOG_VARIABLES.contains(name) && system.containsKey("logback.configurationFile")) {
+            if (UnsupportedKeys.isLogVariable(bare(name)) && system.containsKey(LoggingFiles.PROPERTY)) {
                 continue;
             }
             ServerOption<?> option = byKey.get(bare(name));
@@ -299,7 +343,7 @@ public final class ConfigLoader {
             EnsembleMember only = all.member(all.members().firstKey());
             warnings.add(
                     "Option server." + only.serverId() + ": there is no other entry, so this is a standalone server.");
-            if (fitsClientPort(only)) {
+            if (fitsClientPort(only, warnings)) {
                 options = options.withClientAddressOf(only);
             }
             return;
@@ -314,7 +358,7 @@ public final class ConfigLoader {
             problems.add(e.getMessage());
             return;
         }
-        if (fitsClientPort(all.member(self))) {
+        if (fitsClientPort(all.member(self), problems)) {
             warnOf(all, self);
         }
     }
@@ -339,15 +383,15 @@ public final class ConfigLoader {
         }
     }
 
-    /** Returns false only if the server entry and {@code clientPort} specify different ports. */
-    private boolean fitsClientPort(EnsembleMember self) {
+    /** Returns false only if the server entry and {@code clientPort} specify different ports, and reports that. */
+    private boolean fitsClientPort(EnsembleMember self, List<String> report) {
         int port = self.clientPort();
         if (port == EnsembleMember.NO_PORT
                 || !options.isSet(OptionTable.CLIENT_PORT)
                 || options.get(OptionTable.CLIENT_PORT) == port) {
             return true;
         }
-        problems.add("Options clientPort and server." + self.serverId() + ": they have different client ports, "
+        report.add("Options clientPort and server." + self.serverId() + ": they have different client ports, "
                 + options.get(OptionTable.CLIENT_PORT) + " and " + port + ". Remove one.");
         return false;
     }
@@ -382,7 +426,57 @@ public final class ConfigLoader {
         return myid.trim().lines().findFirst().orElse("").trim();
     }
 
-    /** Warns about TLS and SASL settings that have no effect because TLS or SASL is disabled. */
+    /** Returns the warning for a setting whose feature is disabled, or null if the server would use the setting. */
+    private @Nullable String unusedWarning(String key) {
+        String switches = null;
+        boolean adminTls = options.get(AdminOptions.FORCE_HTTPS) || options.get(AdminOptions.PORT_UNIFICATION);
+        if (key.startsWith("ssl.quorum.")) {
+            boolean used = options.get(PeerOptions.SSL_QUORUM) || options.get(PeerOptions.PORT_UNIFICATION) || adminTls;
+            switches = used ? null : "sslQuorum nor portUnification";
+        } else if (key.startsWith("ssl.") || key.equals(X509_PROVIDER)) {
+            switches = options.isTlsEnabled() ? null : "secureClientPort nor client.portUnification";
+        } else if (key.equals(AdminOptions.NEED_CLIENT_AUTH.key())) {
+            switches = adminTls ? null : "admin.forceHttps nor admin.portUnification";
+        }
+        return switches == null ? null : "Option " + key + ": has no effect because neither " + switches + " is set.";
+    }
+
+    private void judgeUnusable() {
+        unusable.forEach((key, problem) -> {
+            String warning = unusedWarning(key);
+            if (warning == null) {
+                problems.add(problem);
+            } else {
+                warnings.add(warning);
+            }
+        });
+    }
+
+    /**
+     * Turns off TLS that has no key store, where the configuration also accepts plaintext. Apache ZooKeeper starts with
+     * such a configuration, and fails each handshake.
+     */
+    private void skipOptionalTls() {
+        if (options.hasPlainPort()) {
+            skipWithout(SecurityOptions.KEY_STORE, SecurityOptions.SECURE_CLIENT_PORT);
+        }
+        if (!options.get(PeerOptions.SSL_QUORUM)) {
+            skipWithout(PeerOptions.KEY_STORE, PeerOptions.PORT_UNIFICATION);
+        }
+    }
+
+    private <T> void skipWithout(ServerOption<String> keyStore, ServerOption<T> tls) {
+        if (options.get(keyStore).isEmpty() && isChanged(tls)) {
+            options = options.with(tls, tls.defaultValue());
+            warnings.add("Option " + tls + ": has no effect without " + keyStore + ". Only plaintext is accepted.");
+        }
+    }
+
+    private boolean isChanged(ServerOption<?> option) {
+        return !options.get(option).equals(option.defaultValue());
+    }
+
+    /** Warns about settings that are valid, but have no effect in this configuration. */
     private void warnOfUnusedKeys() {
         if (!options.get(SecurityOptions.JAAS_CONFIG).isEmpty()
                 && options.get(SecurityOptions.AUTH_PROVIDERS).isEmpty()
@@ -391,12 +485,16 @@ public final class ConfigLoader {
                     + ": has no effect without"
                     + " authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider.");
         }
-        if (!options.isTlsEnabled()) {
-            warnOfUnusedTls(false, "secureClientPort nor client.portUnification");
+        String metrics = options.get(AdminOptions.METRICS_PROVIDER);
+        if (!metrics.isEmpty() && !metrics.startsWith("org.apache.zookeeper.") && !metrics.contains("Prometheus")) {
+            warnings.add("Option " + AdminOptions.METRICS_PROVIDER
+                    + ": the server loads no metrics provider. Scrape /metrics on the admin port instead.");
         }
-        if (!options.get(PeerOptions.SSL_QUORUM) && !options.get(PeerOptions.PORT_UNIFICATION)) {
-            warnOfUnusedTls(true, "sslQuorum nor portUnification");
-        }
+        OptionTable.rows().stream()
+                .filter(this::isChanged)
+                .map(option -> unusedWarning(option.key()))
+                .filter(Objects::nonNull)
+                .forEach(warnings::add);
     }
 
     private void warnOfMissingAdministrator() {
@@ -405,15 +503,6 @@ public final class ConfigLoader {
                     + ": it is false, but no other administrator is configured. Set " + SecurityOptions.X509_SUPER_USER
                     + " for TLS, or " + AuthOptions.SUPER_USERS + " for SASL.");
         }
-    }
-
-    private void warnOfUnusedTls(boolean ofMembers, String switches) {
-        OptionTable.rows().stream()
-                .filter(option -> option.key().startsWith("ssl.") && options.isSet(option))
-                .filter(option -> option.key().startsWith("ssl.quorum.") == ofMembers)
-                .filter(option -> !options.get(option).equals(option.defaultValue()))
-                .map(option -> "Option " + option + ": has no effect because neither " + switches + " is set.")
-                .forEach(warnings::add);
     }
 
     private void checkRelations() {

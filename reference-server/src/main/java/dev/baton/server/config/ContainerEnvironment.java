@@ -1,8 +1,10 @@
 package dev.baton.server.config;
 
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.file.ConfigText;
 import dev.baton.server.options.InvalidOptionException;
+import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.ServerOption;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,9 +26,6 @@ import java.util.regex.Pattern;
 public final class ContainerEnvironment {
     private static final String PREFIX = "ZOO_";
     private static final Pattern SPACES = Pattern.compile("\\s+");
-    private static final Pattern SERVER = Pattern.compile(
-            "server\\." + EnsembleMember.ID_FORM + "=[^;]+:\\d+:\\d+(:(?i:participant|observer))?(;([^;]+:)?\\d+)?");
-    private static final Pattern EXTRA = Pattern.compile("[^=\\s]+=\\S*");
     private static final Pattern DATA_DIR = Pattern.compile("\\s*dataDir\\s*[=:]\\s*(\\S+)\\s*");
     private static final String CLIENT_PORT = "clientPort=";
 
@@ -101,6 +100,9 @@ public final class ContainerEnvironment {
     }
 
     private void warnOfUnknown() {
+        if (!value(ContainerVariable.ZOO_LOG4J_PROP).isEmpty()) {
+            warnings.add("Variable ZOO_LOG4J_PROP has no effect. Configure logging in a logback.xml next to zoo.cfg.");
+        }
         for (String name : new TreeMap<>(environment).keySet()) {
             if (name.startsWith(PREFIX) && !ContainerVariable.names().contains(name)) {
                 String nearest = KeySuggestion.nearest(name, ContainerVariable.names());
@@ -138,18 +140,16 @@ public final class ContainerEnvironment {
                 lines.add(variable.key() + "=" + value);
             }
         }
-        List<String> servers = words(
-                ContainerVariable.ZOO_SERVERS,
-                SERVER,
-                "entries such as server.1=host:2888:3888;2181, separated by spaces");
-        List<String> extra =
-                words(ContainerVariable.ZOO_CFG_EXTRA, EXTRA, "entries such as key=value, separated by spaces");
-        boolean listsMembers = !servers.isEmpty() || has(extra, "server.") || has(extra, "dynamicConfigFile=");
+        List<String> servers = entries(ContainerVariable.ZOO_SERVERS, "server.1=host:2888:3888;2181");
+        List<String> extra = entries(ContainerVariable.ZOO_CFG_EXTRA, "key=value");
+        boolean listsMembers = has(servers, "server.") || has(extra, "server.") || has(extra, "dynamicConfigFile=");
         if (!listsMembers && value(ContainerVariable.ZOO_STANDALONE_ENABLED).equalsIgnoreCase("false")) {
             // Like the official image, run an ensemble of one, to which members can be added later.
             servers.add("server.1=localhost:2888:3888");
         }
-        boolean portGiven = servers.stream().anyMatch(server -> server.indexOf(';') >= 0) || has(extra, CLIENT_PORT);
+        boolean portGiven = servers.stream().anyMatch(server -> server.matches(".*;.+"))
+                || has(servers, CLIENT_PORT)
+                || has(extra, CLIENT_PORT);
         // In the official image, members that list only a TLS port do not accept plaintext connections.
         boolean tlsOnly = listsMembers && has(extra, "secureClientPort=");
         if (!portGiven && !tlsOnly) {
@@ -176,16 +176,34 @@ public final class ContainerEnvironment {
         }
     }
 
-    private List<String> words(ContainerVariable variable, Pattern form, String allowed) {
-        List<String> words = new ArrayList<>();
+    /** Returns the lines of the configuration file that a variable lists. */
+    private List<String> entries(ContainerVariable variable, String example) {
+        List<String> entries = new ArrayList<>();
         for (String word : SPACES.split(value(variable))) {
-            if (!word.isEmpty() && !form.matcher(word).matches()) {
-                refuse(variable, word, allowed);
+            String[] parts = word.split("[=:]", 2);
+            boolean isOption =
+                    OptionTable.rows().stream().anyMatch(row -> row.key().equals(parts[0]));
+            // Skipping a misspelled member, or an option that a space separates from its value, would lose a setting.
+            boolean isNeeded = isOption || variable == ContainerVariable.ZOO_SERVERS;
+            if (parts.length == 2 && (isOption || !isNeeded || isMemberEntry(parts[0], parts[1]))) {
+                entries.add(word);
+            } else if (isNeeded && !word.isEmpty()) {
+                refuse(variable, word, "entries such as " + example + ", separated by spaces");
             } else if (!word.isEmpty()) {
-                words.add(word);
+                // The word is not shown because it can be a part of a password.
+                warnings.add("Variable " + variable + ": a word without '=' has no effect. Values cannot have spaces.");
             }
         }
-        return words;
+        return entries;
+    }
+
+    private static boolean isMemberEntry(String key, String value) {
+        try {
+            new EnsembleConfig.Builder().add(key, value);
+            return true;
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
     }
 
     private void refuse(ContainerVariable variable, String value, String allowed) {

@@ -1,6 +1,5 @@
 package dev.baton.server.config;
 
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -13,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * For each throttling setting, the warning explains which limit applies instead.
  */
 final class UnsupportedKeys {
-    private static final String TLS = "this version does not support this TLS setting";
     private static final String NO_EFFECT = "has no effect on this server";
 
     private static final String BECAUSE = NO_EFFECT + ": ";
@@ -99,6 +97,9 @@ final class UnsupportedKeys {
 
     private static final String CLIENTS = BECAUSE + "it only applies to Apache ZooKeeper clients";
     private static final String LOGGING = BECAUSE + "it only applies to Apache ZooKeeper's logging";
+    private static final String LOG_VARIABLE = BECAUSE + "only a logback.xml can use it, as a system property";
+    private static final String REVERSE_LOOKUP =
+            BECAUSE + "the server compares a certificate only with the hosts in the server entries";
     private static final String KERBEROS =
             BECAUSE + "the server logs in to Kerberos with its keytab, and gets a new ticket when it needs one";
     private static final String HTTP = BECAUSE + "each HTTP connection serves one request within fixed limits";
@@ -135,11 +136,8 @@ final class UnsupportedKeys {
             Map.entry("client.certReload", RELOAD),
             Map.entry("jmx.log4j.disable", LOGGING),
             Map.entry("jmx.log4j.mbean", LOGGING),
-            Map.entry("log.dir", LOGGING),
-            Map.entry("log.file", LOGGING),
-            Map.entry("log.threshold", LOGGING),
-            Map.entry("root.logger", LOGGING),
-            Map.entry("console.threshold", LOGGING),
+            Map.entry("audit.impl.class", BECAUSE + "audit records go to the log, or to audit.file"),
+            Map.entry("ssl.quorum.allowReverseDnsLookup", REVERSE_LOOKUP),
             Map.entry("kerberos.canonicalizeHostNames", KERBEROS),
             Map.entry("kerberos.minReLoginTimeMs", KERBEROS),
             Map.entry("kinit", KERBEROS),
@@ -185,11 +183,20 @@ final class UnsupportedKeys {
             "ssl.hostnameVerification",
             "fips-mode");
 
-    /** TLS settings that are accepted with these values, because they match what this server always does. */
-    private static final Map<String, String> AS_IT_IS = Map.of("ssl.authProvider", "x509");
+    /** The TLS settings that decide who may connect, mapped to the value that matches what this server does. */
+    private static final Map<String, String> PROTECTIONS = Map.of(
+            "ssl.authProvider", "x509",
+            "ssl.clientHostnameVerification", "false",
+            "ssl.context.supplier.class", "",
+            "ssl.quorum.context.supplier.class", "");
+
+    /** The prefixes of the variables in Apache ZooKeeper's logging configurations. */
+    private static final List<String> LOG_VARIABLES =
+            List.of("log.", "auditlog.", "tracelog.", "root.logger", "console.threshold");
 
     private static final List<String> IGNORED_PREFIXES = List.of(
             "admin.",
+            "ssl.client.keyStore.",
             "fastleader.",
             "messageTracker.",
             "pathStats.",
@@ -205,15 +212,6 @@ final class UnsupportedKeys {
             "jvm.pause.",
             "audit.");
 
-    /**
-     * The key prefixes that fail startup, with the reason. The first match wins, so longer prefixes must come first.
-     */
-    private static final Map<String, String> REFUSED_PREFIXES = new LinkedHashMap<>();
-
-    static {
-        REFUSED_PREFIXES.put("ssl.", TLS);
-    }
-
     private UnsupportedKeys() {}
 
     /** Returns whether Apache ZooKeeper reads a system property of this name, and this server does not. */
@@ -221,22 +219,15 @@ final class UnsupportedKeys {
         return BARE_PROPERTIES.contains(name);
     }
 
-    /** Returns why this setting fails startup, or null if it does not. */
-    static @Nullable String refusal(String key, String value) {
-        String set = value.trim();
-        if (set.isEmpty()
-                || set.equalsIgnoreCase("false")
-                || set.equalsIgnoreCase(AS_IT_IS.get(key))
-                || IGNORED.contains(key)
-                || EXPLAINED.containsKey(key)) {
-            return null;
-        }
-        for (Map.Entry<String, String> refused : REFUSED_PREFIXES.entrySet()) {
-            if (key.startsWith(refused.getKey())) {
-                return refused.getValue();
-            }
-        }
-        return null;
+    /** Returns whether a logging configuration is expected to use the system property for this key. */
+    static boolean isLogVariable(String key) {
+        return LOG_VARIABLES.stream().anyMatch(key::startsWith);
+    }
+
+    /** Returns whether this setting asks for a protection that this server cannot provide. */
+    static boolean isMissingProtection(String key, String value) {
+        String provided = PROTECTIONS.get(key);
+        return provided != null && !value.isBlank() && !value.trim().equalsIgnoreCase(provided);
     }
 
     /** Returns the warning for a known setting that has no effect, or null if the setting is unknown. */
@@ -249,8 +240,11 @@ final class UnsupportedKeys {
         if (reason != null) {
             return reason;
         }
+        if (isLogVariable(key)) {
+            return LOG_VARIABLE;
+        }
         boolean known = IGNORED.contains(key)
-                || REFUSED_PREFIXES.keySet().stream().anyMatch(key::startsWith)
+                || PROTECTIONS.containsKey(key)
                 || IGNORED_PREFIXES.stream().anyMatch(key::startsWith);
         return known ? NO_EFFECT : null;
     }

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
  * passwords. The logger has a separate name, so that an operator can send these lines to another file.
  */
 public final class AuditLog implements ServerEvents {
-    /** The name of the audit logger. */
-    public static final String LOGGER = "dev.baton.server.audit";
+    /** The name of the audit logger. It is Apache ZooKeeper's, so that existing logging configurations apply. */
+    public static final String LOGGER = "org.apache.zookeeper.audit.Slf4jAuditLogger";
 
     private static final Logger LOG = LoggerFactory.getLogger(LOGGER);
     private static final JsonFactory JSON =
@@ -116,6 +116,12 @@ public final class AuditLog implements ServerEvents {
 
     /** Reports that the server has started. */
     public void started() {
+        if (!LOG.isInfoEnabled()) {
+            LoggerFactory.getLogger(AuditLog.class)
+                    .warn(
+                            "audit.enable is true, but nothing is recorded until the logger {} has the level INFO",
+                            LOGGER);
+        }
         write(ofServer("serverStart"), SUCCESS);
     }
 

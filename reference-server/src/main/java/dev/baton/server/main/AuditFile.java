@@ -1,5 +1,6 @@
 package dev.baton.server.main;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -48,6 +49,8 @@ final class AuditFile {
         appender.start();
         audit.addAppender(appender);
         audit.setAdditive(false);
+        // The level of the server log must not silence the audit file.
+        audit.setLevel(Level.INFO);
         return appender.isStarted();
     }
 

@@ -4,6 +4,7 @@ import dev.baton.server.BatonServer;
 import dev.baton.server.config.ConfigLoader;
 import dev.baton.server.config.ContainerEnvironment;
 import dev.baton.server.config.LoadedConfig;
+import dev.baton.server.config.LoggingFiles;
 import dev.baton.server.config.ProcessDefaults;
 import dev.baton.server.file.DiskFault;
 import dev.baton.server.options.InvalidOptionException;
@@ -20,6 +21,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.MDC;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -164,7 +166,12 @@ public final class BatonServerMain implements Callable<Integer> {
             out().flush();
             return OK;
         }
+        if (loaded.options().ensembleConfig().isPresent()) {
+            // The patterns in Apache ZooKeeper's logback.xml contain %X{myid}.
+            MDC.put("myid", Long.toString(loaded.options().serverId()));
+        }
         loaded.warnings().forEach(LOG::warn);
+        LoggingFiles.warnings(loaded.options().configFile().orElse(null)).forEach(LOG::warn);
         return serve(loaded);
     }
 

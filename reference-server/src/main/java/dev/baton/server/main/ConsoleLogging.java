@@ -40,6 +40,7 @@ public final class ConsoleLogging extends ContextAwareBase implements Configurat
         String found = file == null ? null : find(file);
         if (found != null) {
             System.setProperty(FILE_PROPERTY, found);
+            context.addConfigurationEventListener(new ApacheLoggers(context));
             return ExecutionStatus.INVOKE_NEXT_IF_ANY;
         }
         ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();

@@ -37,7 +37,7 @@ public final class HealthProbe {
     public static void main(String[] args) {
         Path config = args.length > 0 ? Path.of(args[0]) : ContainerEnvironment.configFile();
         boolean tls = args.length > 1 && args[1].equals("--tls");
-        Health health = check(config, tls ? () -> ConfigLoader.load(null, false).options() : null, System.out::println);
+        Health health = check(config, tls ? () -> ConfigLoader.loadForClient().options() : null, System.out::println);
         System.out.println(health.text());
         if (!health.serves()) {
             System.exit(1);

@@ -188,7 +188,7 @@ public final class OptionTable {
                     + " clients connect to the other members. Admin commands still work.");
     public static final ServerOption<Integer> OBSERVER_MASTER_PORT = row(
             "observerMasterPort",
-            OptionType.exactInts(0, 65_535, ""),
+            withDefaultBelow(0, OptionType.exactInts(0, 65_535, "")),
             0,
             "Ensembles: port on which a follower serves observers. An observer with this option"
                     + " connects to this port of a follower instead of the leader. 0 means none.");
@@ -414,7 +414,7 @@ public final class OptionTable {
             false,
             "Whether the server writes an audit log in Apache ZooKeeper's format. It records client"
                     + " writes, failed authentications, closed and expired sessions, admin commands, startup"
-                    + " and shutdown. The logger is dev.baton.server.audit.");
+                    + " and shutdown. The logger is org.apache.zookeeper.audit.Slf4jAuditLogger.");
     public static final ServerOption<String> AUDIT_FORMAT = row(
             "audit.format",
             OptionType.oneOfIgnoringCase("text", "json"),

@@ -33,11 +33,21 @@ public final class PeerOptions {
     public static final ServerOption<String> KEY_STORE_TYPE = storeType("ssl.quorum.keyStore");
     public static final ServerOption<String> KEY_STORE_PASSWORD = password("ssl.quorum.keyStore");
     public static final ServerOption<String> KEY_STORE_PASSWORD_PATH = passwordPath("ssl.quorum.keyStore");
-    public static final ServerOption<String> KEY_STORE_KEY_PATH = row(
-            "ssl.quorum.keyStore.keyPath",
+    public static final ServerOption<String> KEY_STORE_KEY_PATH = keyPath("ssl.quorum.keyStore");
+
+    public static final ServerOption<String> CLIENT_KEY_STORE = row(
+            "ssl.quorum.client.keyStore.location",
             OptionType.texts(SecurityOptions.FILE_OR_EMPTY),
             "",
-            "PEM file with the private key, if ssl.quorum.keyStore.location has only the certificates, as in a Kubernetes Secret.");
+            "Key store for the connections that this member opens, whose certificate needs only the purpose"
+                    + " clientAuth. If it is empty, ssl.quorum.keyStore serves both directions.");
+
+    public static final ServerOption<String> CLIENT_KEY_STORE_TYPE = storeType("ssl.quorum.client.keyStore");
+    public static final ServerOption<String> CLIENT_KEY_STORE_PASSWORD = password("ssl.quorum.client.keyStore");
+    public static final ServerOption<String> CLIENT_KEY_STORE_PASSWORD_PATH =
+            passwordPath("ssl.quorum.client.keyStore");
+    public static final ServerOption<String> CLIENT_KEY_STORE_KEY_PATH = keyPath("ssl.quorum.client.keyStore");
+
     public static final ServerOption<String> TRUST_STORE = row(
             "ssl.quorum.trustStore.location",
             OptionType.texts(SecurityOptions.FILE_OR_EMPTY),
@@ -47,9 +57,21 @@ public final class PeerOptions {
     public static final ServerOption<String> TRUST_STORE_TYPE = storeType("ssl.quorum.trustStore");
     public static final ServerOption<String> TRUST_STORE_PASSWORD = password("ssl.quorum.trustStore");
     public static final ServerOption<String> TRUST_STORE_PASSWORD_PATH = passwordPath("ssl.quorum.trustStore");
+
+    public static final ServerOption<String> SERVER_TRUST_STORE = row(
+            "ssl.quorum.server.trustStore.location",
+            OptionType.texts(SecurityOptions.FILE_OR_EMPTY),
+            "",
+            "Trust store for the connections that this member accepts. If it is empty, ssl.quorum.trustStore serves"
+                    + " both directions.");
+
+    public static final ServerOption<String> SERVER_TRUST_STORE_TYPE = storeType("ssl.quorum.server.trustStore");
+    public static final ServerOption<String> SERVER_TRUST_STORE_PASSWORD = password("ssl.quorum.server.trustStore");
+    public static final ServerOption<String> SERVER_TRUST_STORE_PASSWORD_PATH =
+            passwordPath("ssl.quorum.server.trustStore");
     public static final ServerOption<String> CLIENT_AUTH = row(
             "ssl.quorum.clientAuth",
-            OptionType.oneOfIgnoringCase("need", "want", "none"),
+            SecurityOptions.clientAuth(),
             "need",
             "Whether a connecting member must present a certificate (need), can present one (want), or is not asked"
                     + " (none).");
@@ -151,6 +173,15 @@ public final class PeerOptions {
                 OptionType.texts(SecurityOptions.FILE_OR_EMPTY),
                 "",
                 "File that contains the password. It overrides " + store + ".password.");
+    }
+
+    private static ServerOption<String> keyPath(String store) {
+        return row(
+                store + ".keyPath",
+                OptionType.texts(SecurityOptions.FILE_OR_EMPTY),
+                "",
+                "PEM file with the private key, if " + store
+                        + ".location has only the certificates, as in a Kubernetes Secret.");
     }
 
     private static <T> ServerOption<T> row(String key, OptionType<T> type, T defaultValue, String text) {

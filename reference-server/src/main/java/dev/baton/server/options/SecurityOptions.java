@@ -68,16 +68,34 @@ public final class SecurityOptions {
             "ssl.trustStore.location",
             OptionType.texts(FILE_OR_EMPTY),
             "",
-            "Certificates of trusted clients or of their issuers. Required unless ssl.clientAuth is"
-                    + " none. If the file changes, it is reloaded for new connections.");
+            "Certificates of trusted clients or of their issuers. Required if ssl.clientAuth is"
+                    + " need. If the file changes, it is reloaded for new connections.");
     public static final ServerOption<String> TRUST_STORE_TYPE =
             storeType("ssl.trustStore.type", "ssl.trustStore.location");
     public static final ServerOption<String> TRUST_STORE_PASSWORD =
             row("ssl.trustStore.password", OptionType.passwords(PASSWORD), "", "Password of the trust store.");
     public static final ServerOption<String> TRUST_STORE_PASSWORD_PATH = passwordPath("ssl.trustStore");
+
+    public static final ServerOption<String> SERVER_TRUST_STORE = row(
+            "ssl.server.trustStore.location",
+            OptionType.texts(FILE_OR_EMPTY),
+            "",
+            "Trust store that the server uses instead of ssl.trustStore, which then applies only to clients that"
+                    + " share these settings.");
+
+    public static final ServerOption<String> SERVER_TRUST_STORE_TYPE =
+            storeType("ssl.server.trustStore.type", "ssl.server.trustStore.location");
+
+    public static final ServerOption<String> SERVER_TRUST_STORE_PASSWORD = row(
+            "ssl.server.trustStore.password",
+            OptionType.passwords(PASSWORD),
+            "",
+            "Password of ssl.server.trustStore.location.");
+
+    public static final ServerOption<String> SERVER_TRUST_STORE_PASSWORD_PATH = passwordPath("ssl.server.trustStore");
     public static final ServerOption<String> CLIENT_AUTH = row(
             "ssl.clientAuth",
-            OptionType.oneOfIgnoringCase("need", "want", "none"),
+            clientAuth(),
             "need",
             "Whether clients must present a certificate (need), can present one (want), or are not asked"
                     + " (none). The subject of a trusted certificate is the x509 identity of the client.");
@@ -186,10 +204,14 @@ public final class SecurityOptions {
      * version.
      */
     private static @Nullable String nearestTls(@Nullable String version) {
-        if (version == null || !version.startsWith("TLS")) {
+        if (version == null || !isProtocol(version)) {
             return null;
         }
-        return version.equals("TLS") ? NEWEST_TLS : OLDEST_TLS;
+        return version.equals("TLS") || version.equals("SSL") ? NEWEST_TLS : OLDEST_TLS;
+    }
+
+    private static boolean isProtocol(String text) {
+        return text.startsWith("TLS") || text.startsWith("SSL");
     }
 
     /**
@@ -197,7 +219,7 @@ public final class SecurityOptions {
      * Returns null if an entry is not a TLS version.
      */
     private static @Nullable List<String> supportedTls(@Nullable List<String> versions) {
-        if (versions == null || !versions.stream().allMatch(version -> version.startsWith("TLS"))) {
+        if (versions == null || !versions.stream().allMatch(SecurityOptions::isProtocol)) {
             return null;
         }
         List<String> supported = versions.stream()
@@ -215,6 +237,11 @@ public final class SecurityOptions {
     /** Accepts any list that Apache ZooKeeper accepts for {@code ssl.enabledProtocols}. */
     static OptionType<List<String>> enabledTls() {
         return OptionType.wordsOf(NEWEST_TLS, OLDEST_TLS).withReplacement((parsed, standard) -> supportedTls(parsed));
+    }
+
+    /** Accepts the policies for certificates, and replaces any other text with the strictest one. */
+    static OptionType<String> clientAuth() {
+        return OptionType.oneOfIgnoringCase("need", "want", "none").withReplacement((parsed, standard) -> "need");
     }
 
     static OptionType<List<String>> cipherSuites() {

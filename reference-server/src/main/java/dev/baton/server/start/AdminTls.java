@@ -1,7 +1,6 @@
 package dev.baton.server.start;
 
 import dev.baton.server.net.http.AdminHttpServer;
-import dev.baton.server.net.tls.StoreFile;
 import dev.baton.server.net.tls.TlsMaterial;
 import dev.baton.server.net.tls.TlsSettings.ClientAuth;
 import dev.baton.server.options.AdminOptions;
@@ -30,23 +29,16 @@ final class AdminTls {
      * @throws InvalidOptionException if an option is missing, or if a file cannot be used; the message names the option
      */
     static AdminHttpServer.@Nullable Tls settings(ServerOptions options) {
-        boolean certificates = options.get(AdminOptions.NEED_CLIENT_AUTH);
         if (!isOn(options)) {
-            if (certificates) {
-                throw new InvalidOptionException("Option " + AdminOptions.NEED_CLIENT_AUTH
-                        + " has no effect without TLS. Set " + AdminOptions.FORCE_HTTPS + " to true as well.");
-            }
             return null;
         }
+        boolean certificates = options.get(AdminOptions.NEED_CLIENT_AUTH);
         require(options, PeerOptions.KEY_STORE, "a file with the server's key and certificates");
-        if (certificates) {
+        if (certificates && PeerSecurityMapper.TLS.acceptingTrust(options) == null) {
             require(options, PeerOptions.TRUST_STORE, "a file with the certificates to trust");
         }
-        boolean trusts = !options.get(PeerOptions.TRUST_STORE).isEmpty();
-        StoreFile trusted = trusts ? PeerSecurityMapper.TLS.trust().file(options) : null;
-        ClientAuth optional = trusts ? ClientAuth.WANT : ClientAuth.NONE;
         TlsMaterial material =
-                PeerSecurityMapper.TLS.material(options, trusted, certificates ? ClientAuth.NEED : optional);
+                PeerSecurityMapper.TLS.accepting(options, certificates ? ClientAuth.NEED : ClientAuth.WANT);
         return new AdminHttpServer.Tls(
                 material, !options.get(AdminOptions.FORCE_HTTPS), ClientTls.identityRule(options));
     }

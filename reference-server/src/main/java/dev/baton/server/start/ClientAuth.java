@@ -26,7 +26,9 @@ public final class ClientAuth {
     private static final String APACHE = "org.apache.zookeeper.server.auth.";
     private static final String KEY_PROVIDER = APACHE + "KeyAuthenticationProvider";
     private static final String ENSEMBLE_PROVIDER = APACHE + "EnsembleAuthenticationProvider";
-    private static final String X509_PROVIDER = APACHE + "X509AuthenticationProvider";
+
+    /** The provider of the scheme {@code x509}. */
+    public static final String X509_PROVIDER = APACHE + "X509AuthenticationProvider";
 
     /** The Apache ZooKeeper providers that are built in, so their classes are not needed. */
     private static final Set<String> BUILT_IN = Set.of(
@@ -52,6 +54,11 @@ public final class ClientAuth {
         Map<String, CredentialCheck> byScheme = new TreeMap<>();
         for (String name : providerClasses(options)) {
             AuthenticationProvider provider = create(name);
+            if (provider == null) {
+                // Apache ZooKeeper starts too. Without the scheme, its ACL entries admit nobody.
+                LOG.warn("Option authProvider: the class {} is not on the class path, so its scheme is missing.", name);
+                continue;
+            }
             String scheme = schemeOf(name, provider);
             if (byScheme.put(scheme, (client, proof) -> check(provider, scheme, client, proof)) != null) {
                 throw refused(name, "another provider already uses the scheme '" + scheme + "'");
@@ -67,7 +74,8 @@ public final class ClientAuth {
                 .toList();
     }
 
-    private static AuthenticationProvider create(String name) {
+    /** Creates a provider, or returns null if there is no such class. */
+    private static @Nullable AuthenticationProvider create(String name) {
         try {
             Class<?> type = Class.forName(name, true, loader());
             if (!AuthenticationProvider.class.isAssignableFrom(type)) {
@@ -75,7 +83,7 @@ public final class ClientAuth {
             }
             return (AuthenticationProvider) type.getConstructor().newInstance();
         } catch (ClassNotFoundException e) {
-            throw refused(name, "the class is not on the server's class path");
+            return null;
         } catch (ReflectiveOperationException | LinkageError | SecurityException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             throw refused(name, "the server cannot create an instance of the class: " + cause);

@@ -9,6 +9,7 @@ import dev.baton.server.options.SecurityOptions;
 import dev.baton.server.options.ServerOptions;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the SASL options for clients and reads the JAAS file. */
@@ -25,30 +26,34 @@ final class ClientSasl {
      * @throws InvalidOptionException if options contradict each other; the message names them
      */
     static void check(ServerOptions options) {
-        if (isOn(options) && options.get(SecurityOptions.JAAS_CONFIG).isEmpty()) {
-            throw new InvalidOptionException("Option " + SecurityOptions.JAAS_CONFIG
-                    + ": it is empty, but authProvider enables SASL. Expected a JAAS file whose section '"
-                    + options.get(SecurityOptions.SASL_SECTION) + "' lists the users.");
+        if (isOn(options)) {
+            names(options, "");
         }
-        names(options, "");
     }
 
     /**
-     * Returns the SASL mechanism for clients, or null if SASL is disabled.
+     * Returns the SASL mechanism for clients, or null if SASL is disabled or has no users.
      *
      * @throws InvalidOptionException if the server cannot use the JAAS file
      */
-    static @Nullable SaslMechanism mechanism(ServerOptions options) {
+    static @Nullable SaslMechanism mechanism(ServerOptions options, Consumer<String> warnings) {
         if (!isOn(options)) {
             return null;
         }
+        String jaas = options.get(SecurityOptions.JAAS_CONFIG);
+        String section = options.get(SecurityOptions.SASL_SECTION);
+        SaslMechanism mechanism = jaas.isEmpty() ? null : read(options, jaas, section);
+        if (mechanism == null) {
+            warnings.accept("Option " + SecurityOptions.JAAS_CONFIG + ": authProvider enables SASL, but no client can"
+                    + " log in. Expected a JAAS file whose section '" + section + "' has a principal or users.");
+        }
+        return mechanism;
+    }
+
+    private static @Nullable SaslMechanism read(ServerOptions options, String jaas, String section) {
         PrincipalNames names = names(options, PrincipalNames.defaultRealm());
         try {
-            return JaasSection.read(
-                    file(options.get(SecurityOptions.JAAS_CONFIG)),
-                    options.get(SecurityOptions.SASL_SECTION),
-                    names,
-                    options.get(AuthOptions.SUPER_PASSWORD));
+            return JaasSection.read(file(jaas), section, names, options.get(AuthOptions.SUPER_PASSWORD));
         } catch (IllegalArgumentException e) {
             throw new InvalidOptionException("Option " + SecurityOptions.JAAS_CONFIG + ": " + e.getMessage() + ".");
         }

@@ -1,12 +1,12 @@
 package dev.baton.server.start;
 
 import dev.baton.server.net.tls.IdentityRule;
-import dev.baton.server.net.tls.StoreFile;
 import dev.baton.server.net.tls.TlsMaterial;
 import dev.baton.server.net.tls.TlsSettings.ClientAuth;
 import dev.baton.server.options.InvalidOptionException;
 import dev.baton.server.options.SecurityOptions;
 import dev.baton.server.options.ServerOptions;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +24,11 @@ final class ClientTls {
                     SecurityOptions.TRUST_STORE_TYPE,
                     SecurityOptions.TRUST_STORE_PASSWORD,
                     SecurityOptions.TRUST_STORE_PASSWORD_PATH),
+            new TlsOptionGroup.Store(
+                    SecurityOptions.SERVER_TRUST_STORE,
+                    SecurityOptions.SERVER_TRUST_STORE_TYPE,
+                    SecurityOptions.SERVER_TRUST_STORE_PASSWORD,
+                    SecurityOptions.SERVER_TRUST_STORE_PASSWORD_PATH),
             SecurityOptions.CLIENT_AUTH,
             SecurityOptions.PROTOCOL,
             SecurityOptions.ENABLED_PROTOCOLS,
@@ -52,8 +57,7 @@ final class ClientTls {
             throw new InvalidOptionException("Option ssl.keyStore.location: it is empty, but secureClientPort or"
                     + " client.portUnification needs it. Expected a file with the server's key and certificates.");
         }
-        if (GROUP.clientAuth(options) != ClientAuth.NONE
-                && options.get(SecurityOptions.TRUST_STORE).isEmpty()) {
+        if (GROUP.clientAuth(options) == ClientAuth.NEED && GROUP.acceptingTrust(options) == null) {
             throw new InvalidOptionException("Option ssl.trustStore.location: it is empty, but ssl.clientAuth is '"
                     + options.get(SecurityOptions.CLIENT_AUTH)
                     + "'. Expected a file with the certificates to trust, or ssl.clientAuth=none.");
@@ -65,7 +69,6 @@ final class ClientTls {
                     + SecurityOptions.IDENTITY_PART + ": the expression has no group " + group + ".");
         }
         GROUP.key().file(options);
-        trustStore(options);
     }
 
     /**
@@ -74,8 +77,16 @@ final class ClientTls {
      *
      * @throws InvalidOptionException if a file cannot be used; the message names its option
      */
-    static @Nullable TlsMaterial material(ServerOptions options) {
-        return options.isTlsEnabled() ? GROUP.material(options, trustStore(options)) : null;
+    static @Nullable TlsMaterial material(ServerOptions options, Consumer<String> warnings) {
+        if (!options.isTlsEnabled()) {
+            return null;
+        }
+        ClientAuth auth = GROUP.clientAuth(options);
+        if (auth == ClientAuth.WANT && GROUP.acceptingTrust(options) == null) {
+            warnings.accept("Option " + SecurityOptions.CLIENT_AUTH + ": without " + SecurityOptions.TRUST_STORE
+                    + ", the server does not ask clients for certificates.");
+        }
+        return GROUP.accepting(options, auth);
     }
 
     /** Returns the rule that derives a client's identity from its certificate, or null to use the subject. */
@@ -87,11 +98,5 @@ final class ClientTls {
                         Pattern.compile(options.get(SecurityOptions.IDENTITY_NAME)),
                         Pattern.compile(options.get(SecurityOptions.IDENTITY_PART)),
                         options.get(SecurityOptions.IDENTITY_GROUP));
-    }
-
-    private static @Nullable StoreFile trustStore(ServerOptions options) {
-        return GROUP.clientAuth(options) == ClientAuth.NONE
-                ? null
-                : GROUP.trust().file(options);
     }
 }

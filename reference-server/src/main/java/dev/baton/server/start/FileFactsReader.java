@@ -2,14 +2,11 @@ package dev.baton.server.start;
 
 import dev.baton.server.file.FileStorage;
 import dev.baton.server.net.admin.FileFacts;
-import dev.baton.server.net.tls.TlsMaterial;
-import dev.baton.server.net.tls.TlsMaterialException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -26,7 +23,7 @@ final class FileFactsReader {
     private static final long UNKNOWN = -1;
 
     private final FileStorage storage;
-    private final @Nullable TlsMaterial tls;
+    private final CertificateMonitor certificates;
     private final ThreadFactory threads;
     private FileFacts latest = FileFacts.NONE;
 
@@ -35,10 +32,9 @@ final class FileFactsReader {
 
     private long begunNanos;
 
-    /** @param tls the server's TLS material, or null if it does not use TLS */
-    FileFactsReader(FileStorage storage, @Nullable TlsMaterial tls, ThreadFactory threads) {
+    FileFactsReader(FileStorage storage, CertificateMonitor certificates, ThreadFactory threads) {
         this.storage = storage;
-        this.tls = tls;
+        this.certificates = certificates;
         this.threads = threads;
     }
 
@@ -66,7 +62,7 @@ final class FileFactsReader {
                 freeBytes(storage.snapshotDir()),
                 freeBytes(storage.logDir()),
                 snapshot(storage.lastSnapshot()),
-                certificateExpires(),
+                certificates.firstExpiry(),
                 hostName(),
                 System.currentTimeMillis());
         CompletableFuture<FileFacts> done;
@@ -82,14 +78,6 @@ final class FileFactsReader {
 
     private static FileFacts.@Nullable Snapshot snapshot(FileStorage.@Nullable SnapshotFile last) {
         return last == null ? null : new FileFacts.Snapshot(last.zxid(), last.wallMillis());
-    }
-
-    private @Nullable Instant certificateExpires() {
-        try {
-            return tls == null ? null : tls.expires();
-        } catch (TlsMaterialException e) {
-            return null;
-        }
     }
 
     private static String hostName() {

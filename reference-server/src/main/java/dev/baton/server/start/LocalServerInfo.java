@@ -18,7 +18,6 @@ import dev.baton.server.net.admin.Snapshots;
 import dev.baton.server.net.admin.StoredData;
 import dev.baton.server.net.client.ClientAcceptor;
 import dev.baton.server.net.http.AdminHttpServer;
-import dev.baton.server.net.tls.TlsMaterial;
 import dev.baton.server.options.AdminOptions;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.SecurityOptions;
@@ -62,21 +61,18 @@ public final class LocalServerInfo implements ServerInfo {
     private final StoredData storedData;
     private volatile @Nullable ClientAcceptor acceptor;
 
-    /**
-     * @param tls the server's TLS material, or null if it does not use TLS
-     * @param http the admin HTTP server, or null if there is none
-     */
+    /** @param http the admin HTTP server, or null if there is none */
     public LocalServerInfo(
             ServerOptions options,
             FileStorage storage,
             ServerDriver driver,
             ServerEventLoop eventLoop,
-            @Nullable TlsMaterial tls,
+            CertificateMonitor certificates,
             @Nullable AdminHttpServer http) {
         this.options = options;
         this.storage = storage;
         this.driver = driver;
-        this.files = new FileFactsReader(storage, tls, eventLoop.workerThreads("baton-files"));
+        this.files = new FileFactsReader(storage, certificates, eventLoop.workerThreads("baton-files"));
         this.logLevels = new LogLevels(eventLoop.executor());
         this.http = http;
         driver.listen(events);

@@ -41,9 +41,12 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Converts the options into the settings of each part of the server. */
 public final class OptionMapper {
+    private static final Logger LOG = LoggerFactory.getLogger(OptionMapper.class);
     private static final long KIB = 1024;
 
     /**
@@ -234,7 +237,7 @@ public final class OptionMapper {
                 true,
                 options.get(OptionTable.TCP_KEEP_ALIVE),
                 options.get(OptionTable.MULTI_ADDRESS),
-                PeerSecurityMapper.security(options));
+                PeerSecurityMapper.security(options, LOG::warn));
     }
 
     /**
@@ -331,7 +334,7 @@ public final class OptionMapper {
      * @throws InvalidOptionException if the server cannot use a file that they need
      */
     public static ClientSecurity security(ServerOptions options) {
-        TlsMaterial material = ClientTls.material(options);
+        TlsMaterial material = ClientTls.material(options, LOG::warn);
         ClientSecurity.Tls tls = material == null
                 ? null
                 : new ClientSecurity.Tls(
@@ -342,7 +345,7 @@ public final class OptionMapper {
                         ClientTls.identityRule(options));
         Map<String, CredentialCheck> providers = ClientAuth.providers(options);
         ClientAuth.checkRequired(options, providers.keySet());
-        return new ClientSecurity(tls, ClientSasl.mechanism(options), providers);
+        return new ClientSecurity(tls, ClientSasl.mechanism(options, LOG::warn), providers);
     }
 
     /**

@@ -2,15 +2,16 @@ package dev.baton.server.start;
 
 import dev.baton.server.net.peer.PeerSecurity;
 import dev.baton.server.net.sasl.JaasSection;
-import dev.baton.server.net.sasl.KerberosInitiator;
 import dev.baton.server.net.sasl.SaslLogin;
 import dev.baton.server.net.tls.TlsMaterial;
+import dev.baton.server.net.tls.TlsSettings.ClientAuth;
 import dev.baton.server.options.InvalidOptionException;
 import dev.baton.server.options.PeerOptions;
 import dev.baton.server.options.SecurityOptions;
 import dev.baton.server.options.ServerOption;
 import dev.baton.server.options.ServerOptions;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the options for TLS and SASL between members, and converts them into transport settings. */
@@ -27,12 +28,25 @@ final class PeerSecurityMapper {
                     PeerOptions.TRUST_STORE_TYPE,
                     PeerOptions.TRUST_STORE_PASSWORD,
                     PeerOptions.TRUST_STORE_PASSWORD_PATH),
+            new TlsOptionGroup.Store(
+                    PeerOptions.SERVER_TRUST_STORE,
+                    PeerOptions.SERVER_TRUST_STORE_TYPE,
+                    PeerOptions.SERVER_TRUST_STORE_PASSWORD,
+                    PeerOptions.SERVER_TRUST_STORE_PASSWORD_PATH),
             PeerOptions.CLIENT_AUTH,
             PeerOptions.PROTOCOL,
             PeerOptions.ENABLED_PROTOCOLS,
             PeerOptions.CIPHER_SUITES,
             PeerOptions.CRL,
             PeerOptions.OCSP);
+
+    /** Replaces the key store for the connections that a member opens, if it is set. */
+    static final TlsOptionGroup.Store CLIENT_KEY = new TlsOptionGroup.Store(
+            PeerOptions.CLIENT_KEY_STORE,
+            PeerOptions.CLIENT_KEY_STORE_TYPE,
+            PeerOptions.CLIENT_KEY_STORE_PASSWORD,
+            PeerOptions.CLIENT_KEY_STORE_PASSWORD_PATH,
+            PeerOptions.CLIENT_KEY_STORE_KEY_PATH);
 
     private PeerSecurityMapper() {}
 
@@ -69,11 +83,6 @@ final class PeerSecurityMapper {
                     + options.get(PeerOptions.SERVER_SECTION) + "' and '" + options.get(PeerOptions.LEARNER_SECTION)
                     + "'.");
         }
-        String service = options.get(PeerOptions.SERVICE_PRINCIPAL);
-        if (!KerberosInitiator.isService(service)) {
-            throw new InvalidOptionException("Option " + PeerOptions.SERVICE_PRINCIPAL + ": '" + service
-                    + "' is not a principal with a host. Expected a principal like zkquorum/_HOST.");
-        }
     }
 
     private static void require(ServerOptions options, ServerOption<String> option, String allowed) {
@@ -95,16 +104,25 @@ final class PeerSecurityMapper {
      *
      * @throws InvalidOptionException if a file cannot be used; the message names its option
      */
-    static PeerSecurity security(ServerOptions options) {
+    static PeerSecurity security(ServerOptions options, Consumer<String> warnings) {
         return new PeerSecurity(
-                usesTls(options) ? tls(options) : null, options.get(PeerOptions.SASL) ? sasl(options) : null);
+                usesTls(options) ? tls(options, warnings) : null, options.get(PeerOptions.SASL) ? sasl(options) : null);
     }
 
-    private static PeerSecurity.Tls tls(ServerOptions options) {
-        TlsMaterial material = TLS.material(options, TLS.trust().file(options));
+    private static PeerSecurity.Tls tls(ServerOptions options, Consumer<String> warnings) {
+        ClientAuth auth = TLS.clientAuth(options);
+        TlsOptionGroup.Store clientKey = CLIENT_KEY.isSet(options) ? CLIENT_KEY : TLS.key();
+        TlsMaterial accepting = TLS.accepting(options, auth);
+        TlsMaterial connecting = TLS.material(options, clientKey, TLS.trust(), auth);
+        if (auth != ClientAuth.NONE && !connecting.allowsClientAuth()) {
+            warnings.accept("Option " + clientKey.location() + ": the certificate lacks the purpose clientAuth, so"
+                    + " other members will refuse connections from this one. Set " + CLIENT_KEY.location()
+                    + " to a key store whose certificate has that purpose.");
+        }
         boolean checksHosts = options.get(PeerOptions.HOSTNAME_VERIFICATION);
         return new PeerSecurity.Tls(
-                material,
+                accepting,
+                connecting,
                 options.get(PeerOptions.SSL_QUORUM),
                 options.get(PeerOptions.PORT_UNIFICATION),
                 checksHosts,

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Lets tools run the checks that a server performs after loading its options. The checks modify no files and open no
@@ -38,17 +39,18 @@ public final class StartChecks {
      * Checks the settings and files for TLS and authentication. Providers that are not built in are skipped, because
      * only the server has their classes.
      *
+     * @param warnings receives the warnings that the server would log
      * @throws InvalidOptionException if the server would refuse to start
      */
-    public static void checkSecurity(ServerOptions options) {
+    public static void checkSecurity(ServerOptions options, Consumer<String> warnings) {
         OptionMapper.http(options);
-        ClientTls.material(options);
+        ClientTls.material(options, warnings);
         if (ClientAuth.providerClasses(options).isEmpty()) {
             ClientAuth.checkRequired(options, Set.of());
         }
-        ClientSasl.mechanism(options);
+        ClientSasl.mechanism(options, warnings);
         if (options.ensembleConfig().isPresent()) {
-            PeerSecurityMapper.security(options);
+            PeerSecurityMapper.security(options, warnings);
         }
     }
 

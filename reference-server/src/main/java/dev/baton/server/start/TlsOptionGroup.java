@@ -18,10 +18,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The options for TLS with one kind of peer: clients or other members. Both kinds have the same options under different
  * names.
+ *
+ * @param serverTrust replaces {@code trust} for accepted connections, if it is set
  */
 record TlsOptionGroup(
         Store key,
         Store trust,
+        Store serverTrust,
         ServerOption<String> clientAuth,
         ServerOption<String> protocol,
         ServerOption<List<String>> enabledProtocols,
@@ -46,6 +49,10 @@ record TlsOptionGroup(
                 ServerOption<String> password,
                 ServerOption<String> passwordPath) {
             this(location, type, password, passwordPath, null);
+        }
+
+        boolean isSet(ServerOptions options) {
+            return !options.get(location).isEmpty();
         }
 
         /**
@@ -96,25 +103,47 @@ record TlsOptionGroup(
         return options.get(crl) ? Revocation.LISTS : Revocation.UNCHECKED;
     }
 
+    /** Returns the trust store for accepted connections, or null if none is configured. */
+    @Nullable
+    Store acceptingTrust(ServerOptions options) {
+        if (serverTrust.isSet(options)) {
+            return serverTrust;
+        }
+        return trust.isSet(options) ? trust : null;
+    }
+
     /**
-     * Returns the keys and certificates. This method reads each file once to check it.
+     * Returns the keys and certificates for accepted connections. Without a trust store, an optional certificate is
+     * not requested.
+     *
+     * @throws InvalidOptionException as {@link #material} does
+     */
+    TlsMaterial accepting(ServerOptions options, ClientAuth auth) {
+        Store trusted = auth == ClientAuth.NONE ? null : acceptingTrust(options);
+        return material(options, key, trusted, trusted == null && auth == ClientAuth.WANT ? ClientAuth.NONE : auth);
+    }
+
+    /**
+     * Returns the keys and certificates in the given stores. This method reads each file once to check it.
      *
      * @param trusted the trusted certificates, or null to trust none
      * @throws InvalidOptionException if a file cannot be used; the message names its option
      */
-    TlsMaterial material(ServerOptions options, @Nullable StoreFile trusted) {
-        return material(options, trusted, clientAuth(options));
-    }
-
-    /** Like {@link #material(ServerOptions, StoreFile)}, but with a different client certificate policy. */
-    TlsMaterial material(ServerOptions options, @Nullable StoreFile trusted, ClientAuth auth) {
+    TlsMaterial material(ServerOptions options, Store own, @Nullable Store trusted, ClientAuth auth) {
         TlsMaterial material = new TlsMaterial(new TlsSettings(
-                key.file(options), trusted, auth, protocols(options), options.get(cipherSuites), revocation(options)));
-        ServerOption<?> asked = key.location();
+                own.file(options),
+                trusted == null ? null : trusted.file(options),
+                auth,
+                protocols(options),
+                options.get(cipherSuites),
+                revocation(options)));
+        ServerOption<?> asked = own.location();
         try {
             material.checkKey();
-            asked = trust.location();
-            material.checkTrust();
+            if (trusted != null) {
+                asked = trusted.location();
+                material.checkTrust();
+            }
             asked = cipherSuites;
             material.engine();
         } catch (TlsMaterialException e) {

@@ -17,7 +17,8 @@ public final class TlsStores {
      * @throws InvalidOptionException if the type of a store is not known
      */
     public static SortedMap<String, KeyFiles> keyStores(ServerOptions options) {
-        return configured(options, List.of(ClientTls.GROUP.key(), PeerSecurityMapper.TLS.key()));
+        return configured(
+                options, List.of(ClientTls.GROUP.key(), PeerSecurityMapper.TLS.key(), PeerSecurityMapper.CLIENT_KEY));
     }
 
     /**
@@ -26,13 +27,19 @@ public final class TlsStores {
      * @throws InvalidOptionException if the type of a store is not known
      */
     public static SortedMap<String, KeyFiles> trustStores(ServerOptions options) {
-        return configured(options, List.of(ClientTls.GROUP.trust(), PeerSecurityMapper.TLS.trust()));
+        return configured(
+                options,
+                List.of(
+                        ClientTls.GROUP.trust(),
+                        ClientTls.GROUP.serverTrust(),
+                        PeerSecurityMapper.TLS.trust(),
+                        PeerSecurityMapper.TLS.serverTrust()));
     }
 
     private static SortedMap<String, KeyFiles> configured(ServerOptions options, List<TlsOptionGroup.Store> stores) {
         SortedMap<String, KeyFiles> found = new TreeMap<>();
         for (TlsOptionGroup.Store store : stores) {
-            if (!options.get(store.location()).isEmpty()) {
+            if (store.isSet(options)) {
                 found.put(store.location().key(), store.file(options).files());
             }
         }

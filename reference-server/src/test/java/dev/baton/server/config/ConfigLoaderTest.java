@@ -127,7 +127,8 @@ class ConfigLoaderTest {
 
     @Test
     void allProblemsAreReportedTogether() {
-        assertThatThrownBy(() -> load("tickTime=0", "syncLimit=x", "ssl.context.supplier.class=x"))
+        assertThatThrownBy(() ->
+                        load("tickTime=0", "syncLimit=x", "secureClientPort=2281", "ssl.context.supplier.class=x"))
                 .hasMessageContaining("Option tickTime")
                 .hasMessageContaining("Option syncLimit")
                 .hasMessageContaining("Option ssl.context.supplier.class: this version does not support");
@@ -174,8 +175,7 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void rejectsUnsupportedTlsAndAuthentication() throws IOException {
-        assertThatThrownBy(() -> load("ssl.context.supplier.class=x")).hasMessageContaining("does not support");
+    void warnsOfASettingWithoutEffect() throws IOException {
         assertThat(load("multiAddress.reachabilityCheckEnabled=false").warnings())
                 .containsExactly("Option multiAddress.reachabilityCheckEnabled: has no effect on this server.");
     }
@@ -241,6 +241,20 @@ class ConfigLoaderTest {
                 .isEqualTo(2);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"logback.xml", "log4j.properties"})
+    void namesALoggingConfigurationThatIsNotInUse(String name) throws IOException {
+        Path config = dir.resolve("zoo.cfg");
+        assertThat(LoggingFiles.warnings(config, system)).isEmpty();
+        Path logging = Files.createFile(dir.resolve(name));
+        assertThat(LoggingFiles.warnings(config, system))
+                .singleElement()
+                .asString()
+                .contains("ignores " + logging);
+        system.setProperty("logback.configurationFile", "/conf/logback.xml");
+        assertThat(LoggingFiles.warnings(config, system)).isEmpty();
+    }
+
     @Test
     void warnsIfAPropertyContradictsTheFile() throws IOException {
         system.setProperty("zookeeper.skipACL", "yes");
@@ -252,9 +266,11 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void aLoggingConfigurationCanUseTheLogDirectory() throws IOException {
+    void aLoggingConfigurationCanUseApachesVariables() throws IOException {
         system.setProperty("zookeeper.log.dir", "/logs");
-        assertThat(load().warnings()).hasSize(1);
+        system.setProperty("zookeeper.log.maxfilesize", "1GB");
+        system.setProperty("zookeeper.console.threshold", "WARN");
+        assertThat(load().warnings()).hasSize(3).allMatch(warning -> warning.contains("only a logback.xml"));
         system.setProperty("logback.configurationFile", "/conf/logback.xml");
         assertThat(load().warnings()).isEmpty();
     }

@@ -96,6 +96,24 @@ class ContainerEnvironmentTest {
     }
 
     @Test
+    void acceptsWhatTheOfficialImageAccepts() {
+        variables.put(
+                "ZOO_SERVERS",
+                "server.1=a:2888:3888; server.2=b:2888:3888 server.3=c:2888:3888 group.1=1:2:3 clientPort=2182");
+        variables.put("ZOO_CFG_EXTRA", "4lw.commands.whitelist=mntr, ruok snapCount:500");
+        variables.put("ZOO_LOG4J_PROP", "INFO,ROLLINGFILE");
+
+        assertThat(ContainerEnvironment.prepare(variables).warnings())
+                .satisfiesExactly(
+                        warning -> assertThat(warning).startsWith("Variable ZOO_LOG4J_PROP has no effect"),
+                        warning -> assertThat(warning).startsWith("Variable ZOO_CFG_EXTRA: a word without '='"));
+        ServerOptions options = loaded();
+        assertThat(options.ensembleConfig().orElseThrow().groups()).hasSize(1);
+        assertThat(options.clientPort()).isEqualTo(2182);
+        assertThat(options.get(OptionTable.SNAP_COUNT)).isEqualTo(500);
+    }
+
+    @Test
     void membersCanHaveLargeNumbers() throws IOException {
         variables.put("ZOO_MY_ID", "1002");
         variables.put("ZOO_SERVERS", "server.1001=a:2888:3888;2181 server.1002=b:2888:3888;2181");

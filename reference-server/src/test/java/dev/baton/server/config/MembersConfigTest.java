@@ -236,7 +236,7 @@ class MembersConfigTest {
                 "a:1:2;b:c:3~" + FORM,
                 "a:1:x~" + FORM + " with ports from 0 to 65535",
                 "a:70000:2~" + FORM + " with ports from 0 to 65535",
-                "a:1:2;~" + FORM + " with ports from 0 to 65535"
+                "a:1:2;x~" + FORM + " with ports from 0 to 65535"
             })
     void rejectsWrongEntriesWithTheAllowedForm(String value, String allowed) {
         assertRefused(
@@ -336,7 +336,7 @@ class MembersConfigTest {
             value = {
                 "Option ssl.quorum.keyStore.location: it is empty, but sslQuorum or portUnification"
                         + " needs it. Expected a file with the key and the certificates of this"
-                        + " member.|portUnification=true",
+                        + " member.|sslQuorum=true",
                 "Option ssl.quorum.trustStore.location: it is empty, but sslQuorum or portUnification"
                         + " needs it. Expected a file with the certificates to"
                         + " trust.|sslQuorum=true,ssl.quorum.keyStore.location=/k.p12",
@@ -348,11 +348,7 @@ class MembersConfigTest {
                         + "|quorum.auth.enableSasl=true,quorum.auth.serverRequireSasl=true",
                 "Option java.security.auth.login.config: it is empty, but quorum.auth.enableSasl needs"
                         + " it. Expected a JAAS file with the sections 'QuorumServer' and"
-                        + " 'QuorumLearner'.|quorum.auth.enableSasl=true",
-                "Option quorum.auth.kerberos.servicePrincipal: 'zkquorum' is not a principal with a"
-                        + " host. Expected a principal like"
-                        + " zkquorum/_HOST.|quorum.auth.enableSasl=true,java.security.auth.login.config=/jaas.conf,quorum.auth.kerberos.servicePrincipal=zkquoru"
-                        + "m"
+                        + " 'QuorumLearner'.|quorum.auth.enableSasl=true"
             })
     void rejectsIncompleteSecurityBetweenMembers(String message, String lines) {
         List<String> all = new ArrayList<>(List.of("server.1=a:1:2", "server.2=b:1:2", "server.3=c:1:2"));

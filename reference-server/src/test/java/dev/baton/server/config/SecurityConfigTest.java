@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the effect of each setting for TLS and SASL: an option, an error with the allowed values, or a warning. */
 class SecurityConfigTest {
@@ -97,6 +96,20 @@ class SecurityConfigTest {
     }
 
     @Test
+    void aClientPrefersItsOwnKeyStore() {
+        system.setProperty("zookeeper.ssl.keyStore.location", "/keys/server.p12");
+        system.setProperty("zookeeper.ssl.keyStore.password", "of the server");
+        assertThat(ConfigLoader.loadForClient(system).options().get(SecurityOptions.KEY_STORE))
+                .isEqualTo("/keys/server.p12");
+
+        system.setProperty("zookeeper.ssl.client.keyStore.location", "/keys/client.pem");
+        ServerOptions client = ConfigLoader.loadForClient(system).options();
+
+        assertThat(client.get(SecurityOptions.KEY_STORE)).isEqualTo("/keys/client.pem");
+        assertThat(client.get(SecurityOptions.KEY_STORE_PASSWORD)).isEmpty();
+    }
+
+    @Test
     void superUsersCanHaveSeveralKeys() throws IOException {
         assertThat(load("superUser=a@R", "superUser.2=b@R").options().get(AuthOptions.SUPER_USERS))
                 .containsExactly("a@R", "b@R");
@@ -123,12 +136,14 @@ class SecurityConfigTest {
                 "secureClientPort=70000|an integer from -1 to 65535. Default: -1.",
                 "ssl.keyStore.type=BCFKS|one of (empty), JKS, PKCS12, PEM. Default: empty.",
                 "ssl.trustStore.type=bks|one of (empty), JKS, PKCS12, PEM. Default: empty.",
-                "ssl.clientAuth=maybe|one of need, want, none. Default: need.",
-                "ssl.protocol=SSLv3|one of TLSv1.3, TLSv1.2. Default: TLSv1.3."
+                "ssl.protocol=newest|one of TLSv1.3, TLSv1.2. Default: TLSv1.3."
             })
     void aWrongValueIsReportedWithKeyAndAllowedValues(String line, String allowed) {
         String[] parts = line.split("=");
-        assertRefused("Option " + parts[0] + ": value '" + parts[1] + "' is invalid. Expected " + allowed, line);
+        assertRefused(
+                "Option " + parts[0] + ": value '" + parts[1] + "' is invalid. Expected " + allowed,
+                "client.portUnification=true",
+                line);
     }
 
     @Test
@@ -169,25 +184,8 @@ class SecurityConfigTest {
         assertRefused(
                 "Option security.auth_to_local: the rule 'RULE:x' is invalid. Expected DEFAULT or rules"
                         + " such as RULE:[1:$1@$0](.*@EXAMPLE.COM)s/@.*//.",
-                "security.auth_to_local=RULE:x");
-        assertRefused(
-                "Option java.security.auth.login.config: it is empty, but authProvider enables SASL."
-                        + " Expected a JAAS file whose section 'Server' lists the users.",
+                "security.auth_to_local=RULE:x",
                 "authProvider.1=" + SASL);
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "ssl.clientHostnameVerification=true",
-                "ssl.context.supplier.class=org.example.Any",
-                "ssl.authProvider=other"
-            })
-    void rejectsUnsupportedSettings(String line) {
-        assertThatThrownBy(() -> load(line))
-                .isInstanceOf(InvalidOptionException.class)
-                .hasMessageStartingWith("Option " + line.split("=")[0] + ": ")
-                .hasMessageContaining("does not support");
     }
 
     @Test
@@ -240,11 +238,5 @@ class SecurityConfigTest {
                 "client.portUnification=true",
                 "ssl.clientAuth=none",
                 "ssl.keyStore.location=" + missing);
-        Path jaas = Files.writeString(dir.resolve("jaas.conf"), "Other { org.example.Any required; };");
-        assertNotStarted(
-                "Option java.security.auth.login.config: there is no section 'Mine' in " + jaas + ".",
-                "authProvider.1=" + SASL,
-                "java.security.auth.login.config=" + jaas,
-                "sasl.serverconfig=Mine");
     }
 }

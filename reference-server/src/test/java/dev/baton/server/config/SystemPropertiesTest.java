@@ -66,7 +66,7 @@ class SystemPropertiesTest {
         } catch (InvalidOptionException refused) {
             reported = String.valueOf(refused.getMessage());
         }
-        return option || reported.contains("Option " + name + ": ");
+        return option || reported.contains(name.replaceFirst("^zookeeper\\.", "") + ": ");
     }
 
     private static Set<String> names() throws IOException, URISyntaxException {

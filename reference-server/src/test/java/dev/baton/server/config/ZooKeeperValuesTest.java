@@ -7,13 +7,16 @@ import dev.baton.server.options.InvalidOptionException;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.SecurityOptions;
 import dev.baton.server.options.ServerOption;
+import dev.baton.server.start.StartChecks;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,6 +83,11 @@ class ZooKeeperValuesTest {
         "znode.container.checkIntervalMs, 0, 60000",
         "snapshot.compression.method, snappy, gz",
         "ssl.protocol, TLSv1.1, TLSv1.2",
+        "ssl.protocol, SSL, TLSv1.3",
+        "ssl.clientAuth, required, need",
+        "ssl.quorum.clientAuth, '', need",
+        "observerMasterPort, -1, 0",
+        "'ssl.enabledProtocols', 'TLSv1.3,SSLv2Hello', TLSv1.3",
         "'ssl.enabledProtocols', 'TLSv1.2,TLSv1.1', TLSv1.2"
     })
     void usesTheNearestSensibleValueWithAWarning(String key, String value, String used) throws IOException {
@@ -113,11 +121,101 @@ class ZooKeeperValuesTest {
                 "clientPort=70000",
                 "electionAlg=1",
                 "maxSessionTimeout=0",
-                "ssl.clientAuth=maybe",
                 "DigestAuthenticationProvider.digestAlg=ROT13"
             })
     void refusesWhatWouldBreakAPromise(String line) {
         assertThatThrownBy(() -> load(line)).isInstanceOf(InvalidOptionException.class);
+    }
+
+    /**
+     * Returns the warnings of a server that would start.
+     *
+     * @param settings the lines of zoo.cfg, separated by spaces; words in capitals stand for common settings
+     */
+    private List<String> warningsOfStart(String settings, @Nullable String jaas) throws IOException {
+        Files.writeString(dir.resolve("myid"), "1");
+        if (jaas != null) {
+            system.setProperty(
+                    "java.security.auth.login.config",
+                    Files.writeString(dir.resolve("jaas.conf"), jaas).toString());
+        }
+        String lines = settings.replace("SASL", "authProvider.1=" + SecurityOptions.SASL_PROVIDER)
+                .replace("CLIENT_TLS", "secureClientPort=2281 ssl.keyStore.location=DIR/member.pem")
+                .replace("MEMBER_TLS", "MEMBERS sslQuorum=true ssl.quorum.trustStore.location=DIR/member.pem")
+                .replace("MEMBERS", "server.1=a:1:2 server.2=b:1:2 server.3=c:1:2")
+                .replace("DIR", "src/test/resources/tls");
+        LoadedConfig loaded = load("dataDir=" + dir.toString().replace('\\', '/'), lines.replace(' ', '\n'));
+        List<String> warnings = new ArrayList<>(loaded.warnings());
+        StartChecks.checkSecurity(loaded.options(), warnings::add);
+        return warnings;
+    }
+
+    /** Apache ZooKeeper starts with these, and no protection is missing. The second column is a part of the warning. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+                SASL | no client can log in |
+                SASL | no client can log in | Client { a.Module required; };
+                SASL | no client can log in | Server { a.Module required; };
+                SASL | | Server { a.Module required user_bob="secret"; };
+                security.auth_to_local=RULE:x | |
+                ssl.keyStore.type=BCFKS | has no effect because neither secureClientPort |
+                ssl.context.supplier.class=a.Supplier | has no effect because neither secureClientPort |
+                authProvider.x509=a.Provider | has no effect because neither secureClientPort |
+                MEMBERS ssl.quorum.keyStore.type=BCFKS | has no effect because neither sslQuorum |
+                admin.needClientAuth=true | has no effect because neither admin.forceHttps |
+                admin.forceHttps=true ssl.quorum.keyStore.location=DIR/member.pem | |
+                clientPort=2181 secureClientPort=2281 | has no effect without ssl.keyStore.location |
+                MEMBERS portUnification=true | has no effect without ssl.quorum.keyStore.location |
+                CLIENT_TLS ssl.clientAuth=want | does not ask clients for certificates |
+                CLIENT_TLS ssl.clientAuth=none ssl.client.enable=true | ssl.client.enable is not known |
+                CLIENT_TLS ssl.clientAuth=none ssl.client.keyStore.location=c.p12 | has no effect on this server |
+                CLIENT_TLS ssl.server.trustStore.location=DIR/client-authority.pem | |
+                MEMBER_TLS ssl.quorum.keyStore.location=DIR/member.pem ssl.quorum.allowReverseDnsLookup=true | only with the hosts |
+                MEMBER_TLS ssl.quorum.keyStore.location=DIR/server-only.pem | lacks the purpose clientAuth |
+                MEMBER_TLS ssl.quorum.keyStore.location=DIR/server-only.pem ssl.quorum.client.keyStore.location=DIR/client-only.pem | |
+                MEMBERS server.1=0.0.0.0:1:2 | Only the last one takes effect |
+                server.1=a:1:2; server.2=b:1:2: server.3=c:1:2:;2181 group.1=1:2:3: | |
+                zookeeper.server.principal=zookeeper/a | only applies to Apache ZooKeeper clients |
+                metricsProvider.className=a.Provider | loads no metrics provider |
+                MEMBERS quorum.auth.enableSasl=true quorum.auth.kerberos.servicePrincipal=zk | | QuorumServer { a.Module required user_a="b"; };
+                """)
+    void startsWhereApacheZooKeeperDoes(String settings, @Nullable String warning, @Nullable String jaas)
+            throws IOException {
+        List<String> warnings = warningsOfStart(settings, jaas);
+        if (warning == null) {
+            assertThat(warnings).isEmpty();
+        } else {
+            assertThat(warnings).singleElement().asString().contains(warning);
+        }
+    }
+
+    @Test
+    void aStandaloneServerPrefersClientPortToItsEntry() throws IOException {
+        LoadedConfig loaded = load("clientPort=2181", "server.1=a:1:2;2182");
+
+        assertThat(loaded.options().clientPort()).isEqualTo(2181);
+        assertThat(loaded.warnings()).anyMatch(warning -> warning.contains("different client ports"));
+    }
+
+    /** With these, the server would be less secure or less durable than the operator has asked for. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+                CLIENT_TLS ssl.clientHostnameVerification=true | does not support
+                CLIENT_TLS ssl.authProvider=other | does not support
+                CLIENT_TLS authProvider.x509=a.Provider | does not support
+                CLIENT_TLS | ssl.trustStore.location: it is empty
+                CLIENT_TLS ssl.server.trustStore.location=missing.pem | Option ssl.server.trustStore.location
+                clientPort=2181 secureClientPort=2281 ssl.context.supplier.class=a.Supplier | does not support
+                secureClientPort=2281 | ssl.keyStore.location: it is empty
+                MEMBERS portUnification=true ssl.quorum.context.supplier.class=a.Supplier | does not support
+                MEMBER_TLS portUnification=true | ssl.quorum.keyStore.location: it is empty
+                MEMBER_TLS ssl.quorum.keyStore.location=DIR/member.pem ssl.quorum.client.keyStore.location=missing.pem | Option ssl.quorum.client.keyStore.location
+                server.1=a:1:2 server.1=b:1:2 server.1=c:1:2 | Give each entry its own number
+                """)
+    void refusesToStartWithoutAProtection(String settings, String problem) {
+        assertThatThrownBy(() -> warningsOfStart(settings, null))
+                .isInstanceOf(InvalidOptionException.class)
+                .hasMessageContaining(problem);
     }
 
     @Test

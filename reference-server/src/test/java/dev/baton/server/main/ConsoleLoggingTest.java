@@ -5,12 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.joran.JoranConfigurator;
 import ch.qos.logback.classic.spi.Configurator.ExecutionStatus;
+import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
+import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.joran.spi.JoranException;
+import ch.qos.logback.core.read.ListAppender;
+import dev.baton.server.driver.AuditLog;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -44,6 +53,48 @@ class ConsoleLoggingTest {
                 .contains("a.B - failed")
                 .contains("java.lang.IllegalStateException: why")
                 .contains("at " + ConsoleLoggingTest.class.getName());
+    }
+
+    /** Reads a logging configuration whose appenders "main" and "audit" collect their events. */
+    private void configure(String rules) throws JoranException {
+        context.reset();
+        JoranConfigurator configurator = new JoranConfigurator();
+        configurator.setContext(context);
+        String appender = "<appender name='%s' class='" + ListAppender.class.getName() + "'/>";
+        String text = "<configuration>" + appender.formatted("main") + appender.formatted("audit") + rules
+                + "</configuration>";
+        configurator.doConfigure(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private List<String> messages(String logger, String appender) {
+        ListAppender<ILoggingEvent> events =
+                (ListAppender<ILoggingEvent>) context.getLogger(logger).getAppender(appender);
+        return events.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+    }
+
+    @Test
+    void theRulesForApachesLoggersApplyAlsoAfterAReload() throws JoranException {
+        context.setMDCAdapter(new LogbackMDCAdapter());
+        context.addConfigurationEventListener(new ApacheLoggers(context));
+        configure("<logger name='org.apache.zookeeper' level='OFF'/>");
+        configure("""
+                <logger name="org.apache.zookeeper" level="INFO"><appender-ref ref="main"/></logger>
+                <logger name="org.apache.zookeeper.server.quorum" level="DEBUG"/>
+                <logger name="org.apache.zookeeper.audit.Slf4jAuditLogger" additivity="false">
+                  <appender-ref ref="audit"/>
+                </logger>
+                <root level="OFF"/>
+                """);
+
+        context.getLogger("dev.baton.server.BatonServer").info("listening");
+        context.getLogger(AuditLog.LOGGER).info("operation=create");
+
+        assertThat(messages("org.apache.zookeeper", "main"))
+                .satisfiesExactly(
+                        warning -> assertThat(warning).endsWith("loggers=[org.apache.zookeeper.server.quorum]"),
+                        line -> assertThat(line).isEqualTo("listening"));
+        assertThat(messages("org.apache.zookeeper.audit.Slf4jAuditLogger", "audit"))
+                .containsExactly("operation=create");
     }
 
     @Test

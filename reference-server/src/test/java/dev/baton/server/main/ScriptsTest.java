@@ -403,6 +403,10 @@ class ScriptsTest {
                 .contains("BATON_TLS=true", "BATON_TLS_CERTIFICATE=file.p12", "BATON_TLS_PASSWORD=secret")
                 .anyMatch(line -> line.contains("does not support SASL"))
                 .anyMatch(line -> line.contains("ignores zookeeper.ssl.crl"));
+        Files.writeString(dir.resolve("client.cfg"), "zookeeper.ssl.client.keyStore.location=client-only.pem\n");
+        assertThat(succeed("zkCli.sh", "-client-configuration", "client.cfg", "ls", "/"))
+                .contains("BATON_TLS_CERTIFICATE=client-only.pem")
+                .doesNotContain("secret");
         assertThat(fail("zkCli.sh", "-client-configuration", "missing.cfg", "ls", "/"))
                 .contains("missing.cfg");
     }

@@ -143,7 +143,7 @@ public record EnsembleConfig(
 
     private static SortedSet<Long> ids(String key, String value) {
         SortedSet<Long> ids = new TreeSet<>();
-        for (String part : value.split(":", -1)) {
+        for (String part : value.split(":", 0)) {
             ids.add(number(key, part, "server IDs, separated by colons"));
         }
         return ids;

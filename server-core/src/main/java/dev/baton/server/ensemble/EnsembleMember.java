@@ -164,8 +164,8 @@ public record EnsembleMember(long serverId, List<Address> addresses, boolean vot
         if (votes.size() > 1) {
             throw refused(serverId, value, "Give the member only one role");
         }
-        List<String> client =
-                semicolon < 0 ? List.of() : split(value.substring(semicolon + 1).trim());
+        String forClients = semicolon < 0 ? "" : value.substring(semicolon + 1).trim();
+        List<String> client = forClients.isEmpty() ? List.of() : split(forClients);
         if (client.size() > 2 || client.stream().anyMatch(part -> part.contains("|"))) {
             throw refused(serverId, value, "Expected " + FORM);
         }
@@ -190,7 +190,8 @@ public record EnsembleMember(long serverId, List<Address> addresses, boolean vot
             }
             rest = rest.substring(1);
         }
-        for (String part : rest.split(":", -1)) {
+        // Like Apache ZooKeeper, ignore a trailing colon, which a template leaves behind for an empty role.
+        for (String part : rest.split(":", 0)) {
             parts.add(part.trim());
         }
         return parts;

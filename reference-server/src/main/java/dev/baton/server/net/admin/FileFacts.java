@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param snapshotDirFreeBytes the free space on the snapshot disk, or negative if unknown
  * @param logDirFreeBytes the free space on the log disk, or negative if unknown
  * @param lastSnapshot the newest snapshot, or null if there is none
- * @param certificateExpires when the TLS certificate expires, or null if there is none
+ * @param certificateExpires when the first TLS certificate expires, or null if there is none
  * @param hostName the name of this machine
  * @param readMillis when the values were read, in milliseconds since the Unix epoch
  */

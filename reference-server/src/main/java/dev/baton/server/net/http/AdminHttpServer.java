@@ -19,6 +19,7 @@ import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -270,6 +271,11 @@ public final class AdminHttpServer implements AutoCloseable {
     /** Returns the port for commands, or 0 if there is none. This method waits until the port is bound. */
     public int port() {
         return port.join();
+    }
+
+    /** Returns the keys and certificates of the admin port, if it accepts TLS. */
+    public Optional<TlsMaterial> tls() {
+        return Optional.ofNullable(settings.tls()).map(Tls::material);
     }
 
     /** Returns the metrics-only port, or 0 if there is none. Like {@link #port()}, it waits until the port is bound. */

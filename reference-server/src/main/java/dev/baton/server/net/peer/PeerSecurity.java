@@ -18,7 +18,8 @@ public record PeerSecurity(@Nullable Tls tls, @Nullable Sasl sasl) {
     /**
      * The TLS settings.
      *
-     * @param material creates the SSL engines
+     * @param accepting creates the SSL engines for the connections that this member accepts
+     * @param connecting creates the SSL engines for the connections that it opens
      * @param connects whether this member uses TLS for the connections that it opens
      * @param admitsPlain whether it also accepts connections without TLS
      * @param checksHost whether the certificate must contain the host to which this member connects
@@ -28,7 +29,8 @@ public record PeerSecurity(@Nullable Tls tls, @Nullable Sasl sasl) {
      * @param detectionMillis the timeout for the first byte of a connection
      */
     public record Tls(
-            TlsMaterial material,
+            TlsMaterial accepting,
+            TlsMaterial connecting,
             boolean connects,
             boolean admitsPlain,
             boolean checksHost,

@@ -35,7 +35,7 @@ final class PeerTls {
         this.network = network;
         // Handshakes need no limit of their own, because each port already limits its anonymous connections.
         this.handshakes =
-                new TlsHandshakeLimiter(settings.material(), 0, network.eventLoop.workerThreads("baton-peer-tls"));
+                new TlsHandshakeLimiter(settings.accepting(), 0, network.eventLoop.workerThreads("baton-peer-tls"));
     }
 
     /**
@@ -102,6 +102,7 @@ final class PeerTls {
             return;
         }
         handshakes.connecting(
+                settings.connecting(),
                 channel.eventLoop(),
                 host,
                 channel.remoteAddress().getPort(),

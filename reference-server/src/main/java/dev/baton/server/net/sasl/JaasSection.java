@@ -14,12 +14,11 @@ import javax.security.auth.login.Configuration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the authentication settings for clients or members from a section of a JAAS file. With Apache ZooKeeper's
- * digest module, whose class need not exist, the section lists users and passwords. With the JDK's Kerberos module, it
- * names this server's principal.
+ * Reads the authentication settings for clients or members from a section of a JAAS file. With the JDK's Kerberos
+ * module, the section names this server's principal. With any other module, whose class need not exist, it lists users
+ * and passwords, as it does for Apache ZooKeeper.
  */
 public final class JaasSection {
-    private static final String DIGEST_MODULE = "org.apache.zookeeper.server.auth.DigestLoginModule";
     private static final String KERBEROS_MODULE = "com.sun.security.auth.module.Krb5LoginModule";
     private static final String USER_PREFIX = "user_";
     private static final String SUPER_USER = "super";
@@ -32,27 +31,33 @@ public final class JaasSection {
      *
      * @param names maps Kerberos principals to user names
      * @param superPassword replaces the password of the user {@code super}, unless it is empty
-     * @throws IllegalArgumentException if the file cannot be read or lacks a suitable section
+     * @return the mechanism, or null if the section is missing or has neither a principal nor users
+     * @throws IllegalArgumentException if the file cannot be read, or the Kerberos login fails
      */
-    public static SaslMechanism read(Path file, String section, PrincipalNames names, String superPassword) {
+    public static @Nullable SaslMechanism read(Path file, String section, PrincipalNames names, String superPassword) {
         return read(file, section, SaslService.CLIENTS, names, superPassword);
     }
 
     /**
      * Reads the mechanism that authenticates other members. With Kerberos, the user name is the whole principal.
      *
-     * @throws IllegalArgumentException as {@link #read} does
+     * @throws IllegalArgumentException as {@link #read} does, and if nobody could log in
      */
     public static SaslMechanism members(Path file, String section) {
-        return read(file, section, SaslService.MEMBERS, PrincipalNames.WHOLE, "");
+        SaslMechanism mechanism = read(file, section, SaslService.MEMBERS, PrincipalNames.WHOLE, "");
+        if (mechanism == null) {
+            throw new IllegalArgumentException(
+                    where(file, section) + " is missing or has no user. Expected options such as user_bob=\"secret\"");
+        }
+        return mechanism;
     }
 
-    private static SaslMechanism read(
+    private static @Nullable SaslMechanism read(
             Path file, String section, SaslService accepted, PrincipalNames names, String superPassword) {
         String where = where(file, section);
         Map<String, String> users = new TreeMap<>();
         for (AppConfigurationEntry entry : entries(file, section)) {
-            if (usesKerberos(entry, where)) {
+            if (entry.getLoginModuleName().equals(KERBEROS_MODULE)) {
                 return KerberosAcceptor.of(entry, where, accepted, names);
             }
             addUsers(entry.getOptions(), users);
@@ -60,10 +65,7 @@ public final class JaasSection {
         if (!superPassword.isEmpty()) {
             users.put(SUPER_USER, superPassword);
         }
-        if (users.isEmpty()) {
-            throw new IllegalArgumentException(where + " has no user. Expected options such as user_bob=\"secret\"");
-        }
-        return SaslUsers.of(users, accepted);
+        return users.isEmpty() ? null : SaslUsers.of(users, accepted);
     }
 
     /**
@@ -75,7 +77,7 @@ public final class JaasSection {
     public static SaslLogin login(Path file, String section, String servicePrincipal) {
         String where = where(file, section);
         for (AppConfigurationEntry entry : entries(file, section)) {
-            if (usesKerberos(entry, where)) {
+            if (entry.getLoginModuleName().equals(KERBEROS_MODULE)) {
                 return KerberosInitiator.of(entry, where, servicePrincipal);
             }
             Object user = entry.getOptions().get("username");
@@ -85,20 +87,11 @@ public final class JaasSection {
             }
         }
         throw new IllegalArgumentException(
-                where + " has no login. Expected the options username=\"...\" and password=\"...\"");
+                where + " is missing or has no login. Expected the options username=\"...\" and password=\"...\"");
     }
 
     private static String where(Path file, String section) {
         return "section '" + section + "' of " + file;
-    }
-
-    private static boolean usesKerberos(AppConfigurationEntry entry, String where) {
-        String module = entry.getLoginModuleName();
-        if (!module.equals(KERBEROS_MODULE) && !module.equals(DIGEST_MODULE)) {
-            throw new IllegalArgumentException(
-                    where + " names the module '" + module + "'. Expected " + DIGEST_MODULE + " or " + KERBEROS_MODULE);
-        }
-        return module.equals(KERBEROS_MODULE);
     }
 
     private static void addUsers(Map<String, ?> options, Map<String, String> users) {
@@ -135,9 +128,6 @@ public final class JaasSection {
         } catch (NoSuchAlgorithmException | SecurityException e) {
             throw new IllegalArgumentException("the file " + file + " has a syntax error" + placeOf(e));
         }
-        if (entries == null || entries.length == 0) {
-            throw new IllegalArgumentException("there is no section '" + section + "' in " + file);
-        }
-        return entries;
+        return entries == null ? new AppConfigurationEntry[0] : entries;
     }
 }

@@ -55,11 +55,6 @@ public final class KerberosInitiator implements SaslLogin {
         this.serviceHost = service.group(2);
     }
 
-    /** Returns whether a string is a valid service principal for the members, such as {@code zkquorum/_HOST}. */
-    public static boolean isService(String principal) {
-        return SERVICE.matcher(principal).matches();
-    }
-
     /**
      * Creates a login from the options of a JAAS entry. This checks the keytab, but gets no ticket, so a member can
      * start before the KDC.
@@ -72,7 +67,9 @@ public final class KerberosInitiator implements SaslLogin {
     static KerberosInitiator of(AppConfigurationEntry entry, String where, String servicePrincipal) {
         Matcher service = SERVICE.matcher(servicePrincipal);
         if (!service.matches()) {
-            throw new IllegalArgumentException("the principal " + servicePrincipal + " of other members has no host");
+            throw new IllegalArgumentException(
+                    "the principal " + servicePrincipal
+                            + " of other members has no host. Set quorum.auth.kerberos.servicePrincipal to one like zkquorum/_HOST");
         }
         Subject keys = KerberosAcceptor.login(entry, where, SaslService.MEMBERS);
         Map<String, Object> options = new HashMap<>(entry.getOptions());

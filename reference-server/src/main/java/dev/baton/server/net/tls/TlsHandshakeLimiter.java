@@ -81,11 +81,17 @@ public final class TlsHandshakeLimiter {
     /**
      * Like {@link #accepting}, but for a connection that this server opens.
      *
+     * @param client the keys and certificates for the client's role
      * @param checksHost whether the peer's certificate must contain this host
      */
     public void connecting(
-            EventLoop loop, String host, int port, boolean checksHost, Consumer<@Nullable SSLEngine> made) {
-        create(loop, () -> material.engineTo(host, port, checksHost), made);
+            TlsMaterial client,
+            EventLoop loop,
+            String host,
+            int port,
+            boolean checksHost,
+            Consumer<@Nullable SSLEngine> made) {
+        create(loop, () -> client.engineTo(host, port, checksHost), made);
     }
 
     private void create(EventLoop loop, EngineSource source, Consumer<@Nullable SSLEngine> made) {

@@ -5,6 +5,7 @@ import dev.baton.server.net.tls.TlsSettings.Revocation;
 import dev.baton.wire.certificate.KeyFileException;
 import dev.baton.wire.certificate.KeyFiles;
 import dev.baton.wire.certificate.Reloader;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertPathBuilder;
@@ -14,8 +15,10 @@ import java.security.cert.PKIXBuilderParameters;
 import java.security.cert.PKIXRevocationChecker;
 import java.security.cert.PKIXRevocationChecker.Option;
 import java.security.cert.X509CertSelector;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Set;
 import javax.net.ssl.CertPathTrustManagerParameters;
 import javax.net.ssl.KeyManager;
@@ -34,6 +37,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class TlsMaterial {
     private static final Logger LOG = LoggerFactory.getLogger(TlsMaterial.class);
+
+    /** The object identifiers of the extended key usages clientAuth and anyExtendedKeyUsage. */
+    private static final Set<String> CLIENT_PURPOSES = Set.of("1.3.6.1.5.5.7.3.2", "2.5.29.37.0");
 
     private final TlsSettings settings;
     private final Reloader<Loaded> reloader;
@@ -64,6 +70,27 @@ public final class TlsMaterial {
         } catch (KeyFileException e) {
             throw new TlsMaterialException(e);
         }
+    }
+
+    /** Returns false if the extended key usage of each own certificate excludes the client's role. */
+    public boolean allowsClientAuth() {
+        try {
+            for (List<X509Certificate> chain : settings.key().files().identity().chains()) {
+                List<String> purposes = chain.get(0).getExtendedKeyUsage();
+                if (purposes == null || purposes.stream().anyMatch(CLIENT_PURPOSES::contains)) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (GeneralSecurityException e) {
+            // checkKey() reports an unusable file.
+            return true;
+        }
+    }
+
+    /** Returns the file with the server's own certificate. */
+    public Path keyFile() {
+        return settings.key().file();
     }
 
     /**

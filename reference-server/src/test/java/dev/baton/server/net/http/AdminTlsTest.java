@@ -92,6 +92,18 @@ class AdminTlsTest {
     }
 
     @Test
+    void theServerTrustStoreDecidesWhichOperatorsAreTrusted() throws IOException {
+        ServerOptions separate = options()
+                .with(AdminOptions.FORCE_HTTPS, true)
+                .with(AdminOptions.NEED_CLIENT_AUTH, true)
+                .with(PeerOptions.SERVER_TRUST_STORE, "src/test/resources/tls/client-authority.pem");
+        try (BatonServer server = BatonServer.start(separate)) {
+            assertThat(status(server, "GET /metrics", "client-only.pem")).isEqualTo(200);
+            assertThatThrownBy(() -> status(server, "GET /metrics", KEY)).isInstanceOf(IOException.class);
+        }
+    }
+
+    @Test
     void needClientAuthRefusesOperatorsWithoutATrustedCertificate() throws IOException {
         ServerOptions strict = options().with(AdminOptions.FORCE_HTTPS, true).with(AdminOptions.NEED_CLIENT_AUTH, true);
         try (BatonServer server = BatonServer.start(strict)) {
@@ -143,8 +155,5 @@ class AdminTlsTest {
         assertThatThrownBy(() -> BatonServer.start(forced.with(PeerOptions.KEY_STORE, "")))
                 .isInstanceOf(InvalidOptionException.class)
                 .hasMessageContaining("ssl.quorum.keyStore.location");
-        assertThatThrownBy(() -> BatonServer.start(options().with(AdminOptions.NEED_CLIENT_AUTH, true)))
-                .isInstanceOf(InvalidOptionException.class)
-                .hasMessageContaining("admin.forceHttps");
     }
 }

@@ -60,7 +60,8 @@ class SecureConnectionsTest extends PeerSuite {
 
     private static PeerSecurity.Tls tls(String key, boolean connects, boolean admitsPlain, boolean checksHost) {
         TlsMaterial material = material(key, "trusted.pem", Revocation.UNCHECKED);
-        return new PeerSecurity.Tls(material, connects, admitsPlain, checksHost, checksHost, false, HANDSHAKE_MILLIS);
+        return new PeerSecurity.Tls(
+                material, material, connects, admitsPlain, checksHost, checksHost, false, HANDSHAKE_MILLIS);
     }
 
     private static PeerSecurity withTls(String key) {
@@ -208,7 +209,8 @@ class SecureConnectionsTest extends PeerSuite {
 
     private static PeerSecurity withRevocationList(String key) {
         TlsMaterial material = material(key, "authority.pem", Revocation.LISTS);
-        return new PeerSecurity(new PeerSecurity.Tls(material, true, false, true, true, false, HANDSHAKE_MILLIS), null);
+        return new PeerSecurity(
+                new PeerSecurity.Tls(material, material, true, false, true, true, false, HANDSHAKE_MILLIS), null);
     }
 
     @Test
@@ -245,8 +247,8 @@ class SecureConnectionsTest extends PeerSuite {
     void withASharedCertificateAnUnlistedMemberNeedsThatCertificate(String key) throws IOException {
         SortedMap<Long, EnsembleMember> listed = new TreeMap<>(members.tailMap(2L));
         TlsMaterial material = material("member.pem", "trusted.pem", Revocation.UNCHECKED);
-        PeerSecurity shared =
-                new PeerSecurity(new PeerSecurity.Tls(material, true, false, true, true, true, HANDSHAKE_MILLIS), null);
+        PeerSecurity shared = new PeerSecurity(
+                new PeerSecurity.Tls(material, material, true, false, true, true, true, HANDSHAKE_MILLIS), null);
         TestPeer leader = kept(new TestPeer(new PeerSettings(
                         3,
                         listed,

@@ -135,6 +135,14 @@ class SaslExchangeTest {
                 .evaluateChallenge(exchange.step(null).token()));
     }
 
+    /** Guides for Kafka put its own module into the section, and Apache ZooKeeper reads the users all the same. */
+    @Test
+    void anyModuleCanListUsers() throws IOException {
+        SaslMechanism users = users("Server { org.example.PlainLoginModule required user_bob=\"secret\"; };", "Server");
+        assertThat(proved(new SaslExchange(users), "bob", "secret").user()).isEqualTo("bob");
+        assertThat(proved(new SaslExchange(users), "bob", "guess").failed()).isTrue();
+    }
+
     @Test
     void anOptionReplacesThePasswordOfTheSuperUser() throws IOException {
         Path file = Files.writeString(
@@ -153,12 +161,7 @@ class SaslExchangeTest {
     }
 
     @Test
-    void whatIsNoSuchSectionIsRefused() {
-        assertRefused("there is no section 'Server'", "Other { com.example.Any required; };");
-        assertRefused(
-                "has no user. Expected options such as user_bob=\"secret\"",
-                "Server { org.apache.zookeeper.server.auth.DigestLoginModule required; };");
-        assertRefused("names the module 'com.example.Any'", "Server { com.example.Any required; };");
+    void anUnusableFileIsRefused() {
         assertRefused(
                 "Server",
                 "Server { com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true"

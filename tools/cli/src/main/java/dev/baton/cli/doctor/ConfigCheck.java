@@ -131,7 +131,7 @@ final class ConfigCheck {
                 .forEach(name -> findings.add(
                         Finding.skipped("authProvider", "Only the server can load the class " + name + ".")));
         try {
-            StartChecks.checkSecurity(loaded);
+            StartChecks.checkSecurity(loaded, warning -> findings.add(Finding.warn("options", warning)));
         } catch (InvalidOptionException e) {
             String problem = String.valueOf(e.getMessage());
             // An unusable store already has a finding of its own.

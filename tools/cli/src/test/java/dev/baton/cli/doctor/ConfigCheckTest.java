@@ -183,7 +183,13 @@ class ConfigCheckTest {
         assertThat(errorsOf(options)).singleElement().asString().contains("openssl pkcs8 -topk8");
         Files.writeString(store, certificate);
         assertThat(errorsOf(options)).singleElement().asString().contains("contains no private key");
-        assertThat(errorsOf("ssl.quorum.trustStore.location=" + dir.resolve("missing.pem")))
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"quorum.trustStore", "quorum.client.keyStore", "quorum.server.trustStore", "server.trustStore"})
+    void checksEachStore(String store) throws IOException {
+        assertThat(errorsOf("ssl." + store + ".location=" + dir.resolve("missing.pem")))
                 .singleElement()
                 .asString()
                 .contains("missing.pem cannot be read");
