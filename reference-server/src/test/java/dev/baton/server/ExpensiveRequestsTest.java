@@ -301,6 +301,8 @@ class ExpensiveRequestsTest {
                 send(watcher, encode(watcher, List.of(new Exists.Request("/\u20ac" + i + MEGABYTE, true))), false);
             }
             assertHarmless(new Attack(listOf(6, i -> multiRead(64 >> i, new GetData.Request("/wide", false))), MANY));
+            assertHarmless(attackWith(OpCode.SET_DATA));
+            assertHarmless(attackWith(OpCode.MULTI));
             owner.call(new CloseSession.Request());
         } finally {
             for (RawClient watcher : watchers) {

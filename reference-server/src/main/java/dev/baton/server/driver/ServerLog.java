@@ -328,6 +328,11 @@ final class ServerLog implements ServerEvents {
     }
 
     @Override
+    public void heapTooSmall(String advice) {
+        LOG.warn("heap too small advice={} Increase the heap (-Xmx) of all members, or delete znodes.", advice);
+    }
+
+    @Override
     public void requestFailed(long sessionId, RuntimeException cause) {
         if (mayWrite()) {
             LOG.error("request refused reason=defect session={}", hex(sessionId), cause);

@@ -1,6 +1,6 @@
 package dev.baton.server.options;
 
-import dev.baton.server.statemachine.ServerLimits;
+import dev.baton.server.statemachine.MemoryBudget;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -257,10 +257,9 @@ public final class OptionTable {
             "treeHeapPercent",
             "baton.treeHeapPercent",
             OptionType.exactInts(1, 100, "percent"),
-            ServerLimits.TREE_HEAP_PERCENT,
+            MemoryBudget.Share.TREE.percent(),
             "Share of the heap that znodes may use. Beyond it, the leader refuses writes that add"
-                    + " data. Above the default, a member may run out of memory when it loads a snapshot from"
-                    + " the leader.");
+                    + " data. Above the default, the shares no longer fit in the heap, and clients can exhaust it.");
     public static final ServerOption<Boolean> EXTENDED_TYPES = row(
             "extendedTypesEnabled",
             OptionType.propertyFlags(),

@@ -21,6 +21,8 @@ import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.SecurityOptions;
 import dev.baton.server.options.ServerOptions;
 import dev.baton.server.session.SessionPasswords;
+import dev.baton.server.statemachine.MemoryBudget;
+import dev.baton.server.statemachine.MemoryBudget.Share;
 import dev.baton.server.statemachine.ReaperPolicy;
 import dev.baton.server.statemachine.ServerConfig;
 import dev.baton.server.statemachine.ServerLimits;
@@ -46,23 +48,8 @@ import org.jspecify.annotations.Nullable;
 public final class OptionMapper {
     private static final long KIB = 1024;
 
-    /**
-     * The recent proposals that a member keeps in memory may use 1/16 of the heap. Large entries can occupy twice their
-     * size.
-     */
-    private static final int HEAP_PER_WINDOW = 16;
-
-    /**
-     * The preferred minimum memory for recent proposals. On a small heap, proposals may use up to twice their usual
-     * share in order to reach this minimum, so that writers are throttled before a lagging voter has to be dropped.
-     */
-    private static final long SMALL_WINDOW_BYTES = 16 << 20;
-
     // Room for transactions that are larger than any request, such as closing a session with many ephemeral znodes.
     private static final int PACKET_BYTES = 64 << 20;
-
-    /** The copies of changed znodes that running snapshots keep may use at most one eighth of the heap. */
-    private static final int HEAP_PER_OLD_STATE = 8;
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -155,8 +142,7 @@ public final class OptionMapper {
                         options.get(OptionTable.SNAP_COUNT),
                         options.get(OptionTable.SNAP_SIZE_LIMIT) * KIB,
                         options.get(OptionTable.PURGE_RETAIN_COUNT),
-                        TimeUnit.HOURS.toMillis(options.get(OptionTable.PURGE_INTERVAL)),
-                        Runtime.getRuntime().maxMemory() / HEAP_PER_OLD_STATE))
+                        TimeUnit.HOURS.toMillis(options.get(OptionTable.PURGE_INTERVAL))))
                 .withFeatures(new ServerConfig.Features(
                         options.get(OptionTable.EXTENDED_TYPES),
                         options.get(OptionTable.ENFORCE_QUOTA),
@@ -180,11 +166,15 @@ public final class OptionMapper {
     }
 
     private static ServerLimits limitsOfNode(ServerOptions options) {
-        long heapBytes = Runtime.getRuntime().maxMemory();
-        ServerLimits limits = ServerLimits.of(
-                heapBytes, options.get(OptionTable.FRAME_BYTES_MAX), options.get(OptionTable.GLOBAL_OUTSTANDING_LIMIT));
-        long treeBytesMax = heapBytes / 100 * options.get(OptionTable.TREE_HEAP_PERCENT);
-        return limits.withMemory(limits.memory().withTreeBytesMax(treeBytesMax));
+        return ServerLimits.of(
+                memory(options),
+                options.get(OptionTable.FRAME_BYTES_MAX),
+                options.get(OptionTable.GLOBAL_OUTSTANDING_LIMIT));
+    }
+
+    private static MemoryBudget memory(ServerOptions options) {
+        return MemoryBudget.of(Runtime.getRuntime().maxMemory())
+                .withTreePercent(options.get(OptionTable.TREE_HEAP_PERCENT));
     }
 
     /**
@@ -200,8 +190,7 @@ public final class OptionMapper {
                         options.get(OptionTable.SYNC_LIMIT))
                 .withObserverMasterPort(options.get(OptionTable.OBSERVER_MASTER_PORT));
         ZabConfig.WindowLimits window = config.window();
-        long share = Runtime.getRuntime().maxMemory() / HEAP_PER_WINDOW;
-        long windowBytes = Math.min(window.bytesMax(), Math.max(share, Math.min(2 * share, SMALL_WINDOW_BYTES)));
+        long windowBytes = memory(options).max(Share.RECENT_ENTRIES);
         config =
                 config.withWindow(new ZabConfig.WindowLimits(window.entriesMax(), windowBytes, window.logEntriesMax()));
         int silence = options.get(OptionTable.SILENCE_LIMIT);
@@ -230,7 +219,7 @@ public final class OptionMapper {
                 (int) Math.min(connectMillis, Integer.MAX_VALUE),
                 options.get(OptionTable.HANDSHAKE_TIMEOUT),
                 options.get(OptionTable.TICK_TIME) / 2,
-                packetBytesMax(Runtime.getRuntime().maxMemory(), options.get(OptionTable.FRAME_BYTES_MAX)),
+                packetBytesMax(limitsOfNode(options), options.get(OptionTable.FRAME_BYTES_MAX)),
                 true,
                 options.get(OptionTable.TCP_KEEP_ALIVE),
                 options.get(OptionTable.MULTI_ADDRESS),
@@ -240,10 +229,10 @@ public final class OptionMapper {
     /**
      * Returns the size of the largest packet that this member accepts from another. This is far more than a leader
      * proposes: the history can contain a larger transaction from an earlier version, and a member that refused it
-     * could never rejoin.
+     * could never rejoin. A member that is catching up has no clients, so the packet takes the place of a reply.
      */
-    static int packetBytesMax(long heapBytes, int requestBytesMax) {
-        return (int) Math.max(Math.max(PACKET_BYTES, 3L * requestBytesMax), Math.min(heapBytes / 4, 1 << 30));
+    static int packetBytesMax(ServerLimits limits, int requestBytesMax) {
+        return (int) Math.max(Math.max(PACKET_BYTES, 3L * requestBytesMax), limits.replyBytesMax());
     }
 
     /** Returns the four-letter words that the server answers. Like Apache ZooKeeper, it adds some to the whitelist. */
@@ -322,7 +311,8 @@ public final class OptionMapper {
                 options.get(OptionTable.MAX_CLIENT_CNXNS),
                 options.get(OptionTable.MAX_CNXNS),
                 options.get(OptionTable.HANDSHAKE_TIMEOUT),
-                options.get(OptionTable.LISTEN_BACKLOG));
+                options.get(OptionTable.LISTEN_BACKLOG),
+                memory(options).max(Share.LARGE_REQUESTS));
     }
 
     /**

@@ -3,6 +3,8 @@ package dev.baton.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.server.GeneratedPart;
+import dev.baton.server.statemachine.MemoryBudget;
+import dev.baton.server.statemachine.MemoryBudget.Share;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +23,57 @@ class LimitsPageTest {
     @Test
     void listsEveryLimitWithoutEffect() throws IOException {
         GeneratedPart.holds("server-limits.md", "limits", LimitsPageTest.class, table());
+    }
+
+    @Test
+    void showsTheMemoryBudget() throws IOException {
+        MemoryBudget budget = MemoryBudget.of(1L << 30);
+        StringBuilder table = new StringBuilder(
+                "\n| Use | Share | Floor | Of 1 GiB | When it is used up |\n|---|---:|---:|---:|---|\n");
+        for (Share share : Share.values()) {
+            List<String> texts = textsOf(share, budget);
+            String floor = share.floorPercent() == share.percent() ? "" : share.floorPercent() + "% ";
+            table.append("| %s | %d%% | %s| %d MiB | %s |\n"
+                    .formatted(texts.get(0), share.percent(), floor, budget.max(share) >> 20, texts.get(1)));
+        }
+        GeneratedPart.holds("server-limits.md", "memory", LimitsPageTest.class, table + "\n");
+    }
+
+    /** Returns what a share is for, and what happens at its limit. */
+    private static List<String> textsOf(Share share, MemoryBudget budget) {
+        return switch (share) {
+            case WORK ->
+                List.of(
+                        "the JVM, connections, and closing a session",
+                        "Closing one session may take %d MiB of 1 GiB, at 512 bytes and the path for each ephemeral znode. Further ones fail with `QUOTAEXCEEDED`."
+                                .formatted(budget.transactionBytesMax() >> 20));
+            case RECENT_ENTRIES ->
+                List.of(
+                        "recent log entries, at most 64 MiB",
+                        "The leader drops the oldest. A learner that needs them reconnects and is synchronized.");
+            case PROPOSALS ->
+                List.of(
+                        "uncommitted or forwarded writes, at most 16 MiB",
+                        "Writes and new sessions [wait](#overload).");
+            case LARGE_REQUESTS ->
+                List.of(
+                        "requests of 64 KiB or more that the server is receiving or holding",
+                        "Further large requests wait, and client addresses take turns. Meanwhile, the server closes connections that take more than 2 s to complete theirs.");
+            case SESSIONS ->
+                List.of(
+                        "sessions, about %d,000 for 1 GiB".formatted(budget.sessionsMax() / 1_000),
+                        "The server closes the connection of a new session. Existing sessions can resume.");
+            case TREE ->
+                List.of("znodes and their ACLs (`treeHeapPercent`)", "Writes that add data fail with `QUOTAEXCEEDED`.");
+            case RESERVE ->
+                List.of("the reserve of [a full server](#a-full-server)", "Locks and small updates fail too.");
+            case WATCHES -> List.of("watches", "The server closes the connection with the most watches.");
+            case SNAPSHOTS ->
+                List.of(
+                        "old state that running snapshots keep",
+                        "The server cancels the newest snapshot. It retries after 10 s, or when the learner reconnects.");
+            case REPLIES -> List.of("replies and watch events, at most 1.5 GiB", "See below.");
+        };
     }
 
     private static String table() {

@@ -6,9 +6,11 @@ import static org.awaitility.Awaitility.await;
 import dev.baton.data.Acl;
 import dev.baton.server.session.SessionPasswords;
 import dev.baton.server.statemachine.CloseReason;
+import dev.baton.server.statemachine.MemoryBudget.Share;
 import dev.baton.server.statemachine.RemoteClient;
 import dev.baton.server.statemachine.Server;
 import dev.baton.server.statemachine.ServerConfig;
+import dev.baton.server.statemachine.ServerLimits;
 import dev.baton.server.statemachine.SnapshotPolicy;
 import dev.baton.server.storage.LogCursor;
 import dev.baton.server.storage.RecoveredState;
@@ -51,7 +53,9 @@ class ServerDriverTest {
     private int xid;
     private final Server server = new Server(
             ServerConfig.standalone(SessionPasswords.apacheCompatible())
-                    .withSnapshots(new SnapshotPolicy(SNAPSHOT_EVERY, 0, 3, 0, OLD_STATE_BYTES_MAX)),
+                    .withSnapshots(new SnapshotPolicy(SNAPSHOT_EVERY, 0, 3, 0))
+                    .withLimits(ServerLimits.DEFAULTS.withMemory(
+                            ServerLimits.DEFAULTS.memory().with(Share.SNAPSHOTS, OLD_STATE_BYTES_MAX))),
             new RecoveredState(new DataTree(), 0, 0, 0, 0, 0));
     private final ServerDriver driver = new ServerDriver(executor, server, storage, completions, () -> 0, halts::add);
 

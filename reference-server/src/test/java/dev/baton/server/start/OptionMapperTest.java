@@ -8,6 +8,7 @@ import dev.baton.server.file.FileStorageOptions;
 import dev.baton.server.net.Endpoint;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.ServerOptions;
+import dev.baton.server.statemachine.ServerLimits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -77,6 +78,6 @@ class OptionMapperTest {
 
     @Test
     void aMemberAcceptsTheOversizedTransactionThatAnEarlierVersionCouldLogWithTheSameHeap() {
-        assertThat(OptionMapper.packetBytesMax(1L << 30, 0xFFFFF)).isGreaterThan(200_000_000);
+        assertThat(OptionMapper.packetBytesMax(ServerLimits.DEFAULTS, 0xFFFFF)).isGreaterThan(200_000_000);
     }
 }

@@ -7,7 +7,6 @@ import dev.baton.data.CreateMode;
 import dev.baton.data.ErrorCode;
 import dev.baton.data.Perms;
 import dev.baton.server.auth.AccessControl;
-import dev.baton.server.tree.Quotas;
 import dev.baton.server.tree.SequenceCounter;
 import dev.baton.server.tree.StoredStat;
 import dev.baton.server.tree.ZnodeLifetime;
@@ -85,11 +84,24 @@ final class CreatePreparer {
                             + " bytes. Use more sessions or shorter paths, or increase the heap");
             refused = ErrorCode.QUOTA_EXCEEDED;
         }
-        boolean mayUseReserve = mode.isEphemeral() || mode == CreateMode.CONTAINER || path.startsWith(Quotas.ROOT);
-        if (refused == null && treeLimit.refuses(mayUseReserve, context)) {
+        long owner = ownerOf(request, mode, context);
+        int dataLength = request.data() == null ? 0 : request.data().length;
+        if (refused == null && treeLimit.refusesCreate(path, ZnodeLifetime.of(owner), dataLength, acl, context)) {
             refused = ErrorCode.QUOTA_EXCEEDED;
         }
-        return refused != null ? error(refused) : create(path, request, mode, acl, parent, context);
+        return refused != null ? error(refused) : create(path, request, owner, acl, parent, context);
+    }
+
+    /**
+     * Returns the owner field of the new znode. The operation code, not the create mode, determines its lifetime: a
+     * plain create request with the container flag creates an ordinary persistent znode.
+     */
+    private static long ownerOf(CreateRequest request, CreateMode mode, TxnContext context) {
+        return switch (request.op()) {
+            case CREATE_CONTAINER -> ZnodeLifetime.CONTAINER_OWNER;
+            case CREATE_TTL -> ZnodeLifetime.ttlOwner(request.ttlMillis());
+            default -> mode.isEphemeral() ? context.sessionId() : 0;
+        };
     }
 
     /** Returns the error code if the create mode is invalid for the operation, or null if it is valid. */
@@ -123,12 +135,7 @@ final class CreatePreparer {
     }
 
     private Txn create(
-            String path,
-            CreateRequest request,
-            CreateMode mode,
-            List<Acl> acl,
-            PendingZnode parent,
-            TxnContext context) {
+            String path, CreateRequest request, long owner, List<Acl> acl, PendingZnode parent, TxnContext context) {
         StoredStat before = parent.live();
         int parentCversion = before.cversion() + 1;
         int requested = SequenceCounter.requestedBy(path);
@@ -139,18 +146,12 @@ final class CreatePreparer {
             parentCversion = requested;
         }
         Txn txn;
-        long owner;
-        // The operation code, not the create mode, determines the kind of znode: a plain create request with the
-        // container flag creates an ordinary persistent znode.
         if (request.op() == OpCode.CREATE_CONTAINER) {
-            owner = ZnodeLifetime.CONTAINER_OWNER;
             txn = new CreateContainerTxn(path, request.data(), acl, parentCversion);
         } else if (request.op() == OpCode.CREATE_TTL) {
-            owner = ZnodeLifetime.ttlOwner(request.ttlMillis());
             txn = new CreateTtlTxn(path, request.data(), acl, parentCversion, request.ttlMillis());
         } else {
-            owner = mode.isEphemeral() ? context.sessionId() : 0;
-            txn = new CreateTxn(path, request.data(), acl, mode.isEphemeral(), parentCversion);
+            txn = new CreateTxn(path, request.data(), acl, owner != 0, parentCversion);
         }
         long zxid = context.zxid();
         long now = context.wallMillis();

@@ -21,8 +21,6 @@ import org.jspecify.annotations.Nullable;
  * digest of the whole tree. A rollback undoes all changes of the transaction being prepared.
  */
 final class PendingChanges {
-    private static final int CLOSING_BYTES_PER_EPHEMERAL = 512;
-
     private final DataTree tree;
     private final ZnodeDigest digests = new ZnodeDigest();
     /**
@@ -173,7 +171,7 @@ final class PendingChanges {
     long closingBytesOf(long sessionId) {
         long count = tree.ephemeralCountOf(sessionId)
                 + (long) ephemerals.getOrDefault(sessionId, Set.of()).size();
-        return count * CLOSING_BYTES_PER_EPHEMERAL + tree.ephemeralPathBytesOf(sessionId);
+        return DataTree.closingBytesOf(count, tree.ephemeralPathBytesOf(sessionId));
     }
 
     /**

@@ -12,6 +12,7 @@ package dev.baton.server.prepare;
  * @param txnBytesMax the size of the largest transaction that every member accepts
  * @param ephemeralBytesMax the maximum heap that closing one session may need
  * @param treeBytesMax the heap that the tree may use before writes that grow it are rejected
+ * @param reserveBytes the further heap for the writes that keep a full server usable
  */
 public record PrepareOptions(
         boolean extendedTypes,
@@ -22,4 +23,5 @@ public record PrepareOptions(
         boolean multiAddress,
         int txnBytesMax,
         long ephemeralBytesMax,
-        long treeBytesMax) {}
+        long treeBytesMax,
+        long reserveBytes) {}

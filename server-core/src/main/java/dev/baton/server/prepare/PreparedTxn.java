@@ -8,8 +8,10 @@ public final class PreparedTxn {
     private final PendingChanges.Sealed changes;
     private final long extraHeapBytes;
     private final long work;
+    private final long treeGrowthBytes;
 
-    PreparedTxn(TxnEntry entry, PendingChanges.Sealed changes, long extraHeapBytes, long work) {
+    PreparedTxn(TxnEntry entry, PendingChanges.Sealed changes, long extraHeapBytes, long work, long treeGrowthBytes) {
+        this.treeGrowthBytes = treeGrowthBytes;
         this.work = work;
         this.extraHeapBytes = extraHeapBytes;
         this.entry = entry;
@@ -34,6 +36,10 @@ public final class PreparedTxn {
      */
     public long work() {
         return work;
+    }
+
+    long treeGrowthBytes() {
+        return treeGrowthBytes;
     }
 
     PendingChanges.Sealed changes() {

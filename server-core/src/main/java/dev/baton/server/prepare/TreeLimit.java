@@ -1,46 +1,110 @@
 package dev.baton.server.prepare;
 
+import dev.baton.data.Acl;
 import dev.baton.server.tree.DataTree;
+import dev.baton.server.tree.Quotas;
+import dev.baton.server.tree.ZnodeKind;
+import dev.baton.server.tree.ZnodeLifetime;
+import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
  * Rejects writes that would grow the tree once it has reached its share of the heap. Every member holds the same tree,
  * so running out of memory would stop all of them, and again on every restart.
  *
- * <p>Only applied transactions count. Proposals in flight have their own limit.
+ * <p>A reserve of three equal parts keeps a full server usable. Slightly longer data may exceed the ceiling by one
+ * part, and what locks or an operator's cleanup need, by two. A tree from Apache ZooKeeper can be larger still, so
+ * small and transient znodes are also accepted as long as their own kind takes less than one part. In any order, these
+ * rules add no more than the reserve to the ceiling, and only two parts to a tree that arrived above both.
  */
 final class TreeLimit {
-    /**
-     * The divisor that gives the reserve for essential writes, which may exceed the tree's size limit by one eighth.
-     */
-    private static final int LIMIT_PER_RESERVE = 8;
+    private static final int RESERVE_PARTS = 3;
+    private static final int SLIGHT_GROWTH_BYTES = 1 << 10;
 
     private final DataTree tree;
-    private final long bytesMax;
+    private final long ceiling;
+    private final long part;
     private final BiConsumer<TxnContext, String> onLimit;
 
-    TreeLimit(DataTree tree, long bytesMax, BiConsumer<TxnContext, String> onLimit) {
+    /** The growth that has been accepted but not applied, so that a burst of writes cannot use up the reserve. */
+    private long pendingBytes;
+
+    /** The part of {@link #pendingBytes} that belongs to the transaction being prepared. */
+    private long unsealedBytes;
+
+    TreeLimit(DataTree tree, PrepareOptions options, BiConsumer<TxnContext, String> onLimit) {
         this.tree = tree;
-        this.bytesMax = bytesMax;
+        this.ceiling = options.treeBytesMax();
+        this.part = options.reserveBytes() / RESERVE_PARTS;
         this.onLimit = onLimit;
     }
 
-    /**
-     * Returns whether a write that grows the tree must be rejected, and reports the rejection if so.
-     *
-     * @param mayUseReserve whether the write may exceed the limit by a small reserve, because locks, elections or an
-     *     operator's cleanup depend on this kind of write
-     */
-    boolean refuses(boolean mayUseReserve, TxnContext context) {
-        long beyond = tree.heapBytes() - bytesMax;
-        if (beyond < (mayUseReserve ? bytesMax / LIMIT_PER_RESERVE : 0)) {
-            return false;
+    /** Returns whether a new znode must be rejected, and reports the rejection if so. */
+    boolean refusesCreate(String path, ZnodeLifetime lifetime, int dataLength, List<Acl> acl, TxnContext context) {
+        long bytes = DataTree.heapBytesOf(path, dataLength);
+        long aclBytes = tree.acls().growthFor(acl);
+        ZnodeKind kind = ZnodeKind.of(lifetime, bytes);
+        // A new ACL can be far larger than its znode, so all ACLs then count as part of the znode's kind.
+        boolean accepted = isBelow(isEssential(kind, path) ? 2 : 0)
+                || hasOwnRoom(kind, aclBytes == 0 ? 0 : tree.acls().heapBytes());
+        return refusesUnless(accepted, bytes + aclBytes, context);
+    }
+
+    /** Returns whether longer data for a znode must be rejected, and reports the rejection if so. */
+    boolean refusesGrowth(String path, ZnodeLifetime lifetime, int oldLength, int newLength, TxnContext context) {
+        long bytes = DataTree.heapBytesOf(path, newLength);
+        ZnodeKind kind = ZnodeKind.of(lifetime, bytes);
+        int parts = isEssential(kind, path) ? 2 : newLength - oldLength <= SLIGHT_GROWTH_BYTES ? 1 : 0;
+        return refusesUnless(
+                isBelow(parts) || hasOwnRoom(kind, 0), bytes - DataTree.heapBytesOf(path, oldLength), context);
+    }
+
+    /** Returns whether a different ACL for a znode must be rejected, and reports the rejection if so. */
+    boolean refusesAcl(List<Acl> acl, TxnContext context) {
+        long bytes = tree.acls().growthFor(acl);
+        return refusesUnless(bytes == 0 || isBelow(2), bytes, context);
+    }
+
+    private static boolean isEssential(ZnodeKind kind, String path) {
+        return kind == ZnodeKind.TRANSIENT || path.startsWith(Quotas.ROOT);
+    }
+
+    private boolean isBelow(int reserveParts) {
+        return tree.heapBytes() + pendingBytes < ceiling + reserveParts * part;
+    }
+
+    private boolean hasOwnRoom(ZnodeKind kind, long otherBytes) {
+        return kind != ZnodeKind.LARGE && tree.heapBytesOf(kind) + otherBytes + pendingBytes < part;
+    }
+
+    private boolean refusesUnless(boolean accepted, long bytes, TxnContext context) {
+        if (accepted) {
+            pendingBytes += bytes;
+            unsealedBytes += bytes;
+        } else {
+            onLimit.accept(
+                    context,
+                    "refusing a write: the znodes have reached their limit of " + ceiling
+                            + " bytes of heap. Delete znodes ('baton du /' shows the largest subtrees),"
+                            + " or increase the heap of all members");
         }
-        onLimit.accept(
-                context,
-                "refusing a write: the znodes have reached their limit of " + bytesMax
-                        + " bytes of heap. Delete znodes ('baton du /' shows the largest subtrees),"
-                        + " or increase the heap of all members");
-        return true;
+        return !accepted;
+    }
+
+    /** Ends a transaction, and returns the growth that was accepted for it. */
+    long seal() {
+        long bytes = unsealedBytes;
+        unsealedBytes = 0;
+        return bytes;
+    }
+
+    /** Stops counting the growth of a transaction, which the tree now includes. */
+    void applied(long sealedBytes) {
+        pendingBytes -= sealedBytes;
+    }
+
+    /** Forgets all transactions that were not applied. */
+    void restart() {
+        pendingBytes = 0;
     }
 }

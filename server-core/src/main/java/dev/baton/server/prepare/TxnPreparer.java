@@ -101,7 +101,7 @@ public final class TxnPreparer {
         this.pending = new PendingChanges(tree, options.enforceQuota());
         this.access = access;
         this.quotas = new QuotaChecker(pending.quotas(), options.enforceQuota(), quotaListener);
-        this.treeLimit = new TreeLimit(tree, options.treeBytesMax(), onLimit);
+        this.treeLimit = new TreeLimit(tree, options, onLimit);
         this.creates = new CreatePreparer(pending, access, quotas, treeLimit, options, onLimit);
         this.reconfigurations = new ReconfigPreparer(pending, access, options, ensemble);
         this.onInternalError = onInternalError;
@@ -217,6 +217,7 @@ public final class TxnPreparer {
     /** Discards everything that was prepared but not applied, and starts over from the current tree. */
     public void restart() {
         pending.restart();
+        treeLimit.restart();
     }
 
     /**
@@ -225,6 +226,7 @@ public final class TxnPreparer {
      */
     public void applied(PreparedTxn txn) {
         pending.applied(txn.changes());
+        treeLimit.applied(txn.treeGrowthBytes());
     }
 
     /** Returns the digest that the tree will have once all prepared transactions are applied. */
@@ -247,12 +249,19 @@ public final class TxnPreparer {
         TxnDigest digest = type == TxnType.ERROR ? null : new TxnDigest(TxnDigest.VERSION, pending.digest());
         long extraHeapBytes = size.extraHeapBytes();
         size.reset();
-        return new PreparedTxn(new TxnEntry(header, txn, digest), pending.seal(context.zxid()), extraHeapBytes, work);
+        return new PreparedTxn(
+                new TxnEntry(header, txn, digest),
+                pending.seal(context.zxid()),
+                extraHeapBytes,
+                work,
+                treeLimit.seal());
     }
 
     private Txn multi(Multi.Request request, TxnContext context) {
         List<OpRequest> ops = request.ops();
         if (ops.size() > options.multiOpsMax()) {
+            onLimit.accept(
+                    context, "refusing a multi: it has more than " + options.multiOpsMax() + " operations. Split it");
             return error(ErrorCode.BAD_ARGUMENTS);
         }
         if (recountsOf(request) > STATISTICS_WRITES_MAX) {
@@ -388,15 +397,18 @@ public final class TxnPreparer {
             return error(ErrorCode.NO_AUTH);
         }
         byte[] data = request.data();
-        int moreBytes = (data == null ? 0 : data.length) - node.content().length();
-        if (quotas.refuses(path, 0, moreBytes)) {
+        int oldLength = node.content().length();
+        int newLength = data == null ? 0 : data.length;
+        if (quotas.refuses(path, 0, newLength - oldLength)) {
             return error(ErrorCode.QUOTA_EXCEEDED);
         }
         StoredStat stat = node.live();
         if (!matches(request.version(), stat.version())) {
             return error(ErrorCode.BAD_VERSION);
         }
-        if (moreBytes > 0 && treeLimit.refuses(node.isEphemeral() || path.startsWith(Quotas.ROOT), context)) {
+        if (newLength > oldLength
+                && treeLimit.refusesGrowth(
+                        path, ZnodeLifetime.of(stat.ephemeralOwner()), oldLength, newLength, context)) {
             return error(ErrorCode.QUOTA_EXCEEDED);
         }
         int version = stat.version() + 1;
@@ -425,9 +437,7 @@ public final class TxnPreparer {
         if (!matches(request.version(), aversion)) {
             return error(ErrorCode.BAD_VERSION);
         }
-        // Always allow setting the open ACL. It takes no memory, and an operator may need to set it in order to delete
-        // znodes from a full tree.
-        if (!acl.equals(Acl.OPEN) && treeLimit.refuses(true, context)) {
+        if (treeLimit.refusesAcl(acl, context)) {
             return error(ErrorCode.QUOTA_EXCEEDED);
         }
         pending.setAcl(context.zxid(), node, StatChanges.withAcl(node.live(), aversion + 1), acl);

@@ -6,6 +6,8 @@ import dev.baton.server.op.Handlers;
 import dev.baton.server.prepare.PrepareOptions;
 import dev.baton.server.prepare.PreparedTxn;
 import dev.baton.server.prepare.TxnPreparer;
+import dev.baton.server.statemachine.MemoryBudget.Demand;
+import dev.baton.server.statemachine.MemoryBudget.Share;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.tree.ApplyResult;
 import dev.baton.server.tree.DataTree;
@@ -51,6 +53,9 @@ final class ClientService {
     /** Whether the digest in the last transaction differed from the tree's. */
     private boolean mismatchInLog;
 
+    /** Whether the server has warned of a small heap since it last began serving. */
+    private boolean heapWarned;
+
     ClientService(ServerContext context, RecoveredState state, MemberMonitor monitor) {
         this.context = context;
         tree = context.tree;
@@ -69,9 +74,10 @@ final class ClientService {
                         features.votersMin(),
                         context.limits.multiOpsMax(),
                         features.multiAddress(),
-                        context.limits.memory().txnBytesMax(),
-                        context.limits.memory().ephemeralBytesMax(),
-                        context.limits.memory().treeBytesMax()),
+                        context.limits.txnBytesMax(),
+                        context.limits.memory().transactionBytesMax(),
+                        context.limits.memory().max(Share.TREE),
+                        context.limits.memory().max(Share.RESERVE)),
                 (quotaPath, hard) -> context.out.report(events -> events.quotaExceeded(quotaPath, hard)),
                 context.isStandalone() ? null : context,
                 (txn, cause) -> context.out.report(events -> events.requestFailed(txn.sessionId(), cause)),
@@ -95,9 +101,14 @@ final class ClientService {
         sessionManager = new SessionManager(context, replies, proposer);
         expirer = new SessionExpirer(context, proposer, preparer, locals);
         reaper = new Reaper(context, proposer, preparer);
-        snapshots = new SnapshotScheduler(context, state);
+        snapshots = new SnapshotScheduler(context, state, this::oldStateBytesMax);
         configZnode = new ConfigZnode(context, watches);
         entries = new EntryValidator(features.reconfig());
+    }
+
+    /** Returns the memory that running snapshots may currently use for the old state of changed znodes. */
+    long oldStateBytesMax() {
+        return context.limits.memory().allowed(Share.SNAPSHOTS, tree.heapBytes() + watches.sizeBytes());
     }
 
     /** Returns the data of the znode used by the {@code key} authentication scheme. */
@@ -123,6 +134,20 @@ final class ClientService {
             sessionManager.beginLearning();
         }
         sessionManager.continueDelayedHandshakes().forEach(requests::admitDeferred);
+        checkHeap();
+    }
+
+    /**
+     * Warns if the heap is too small for the data. A learner does so too, because its leader may be Apache ZooKeeper,
+     * which has no such limits, and the operator must learn of them before this member becomes the leader.
+     */
+    private void checkHeap() {
+        MemoryBudget budget = context.limits.memory();
+        Demand demand = Demand.of(tree);
+        heapWarned = budget.isTight(demand);
+        if (heapWarned) {
+            context.out.report(events -> events.heapTooSmall(budget.advice(demand) + " " + budget.capacity()));
+        }
     }
 
     /**
@@ -284,6 +309,11 @@ final class ClientService {
             requests.applied(write, result, entry.zxid());
         }
         reads.limitMemory();
+        if (!heapWarned
+                && context.isServing()
+                && tree.heapBytes() > context.limits.memory().comfortableTreeBytes()) {
+            checkHeap();
+        }
     }
 
     /** Records how long ago the leader proposed the transaction. The clocks of the two members can differ. */

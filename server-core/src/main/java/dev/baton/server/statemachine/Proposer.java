@@ -328,7 +328,7 @@ final class Proposer {
         if (!context.isLeading()) {
             PeerMessage.Request message = messageOf(session.id(), cxid, request, pending.who.ids());
             long work = preparer.recountWork(request);
-            if (sizeOf(message) <= context.limits.memory().txnBytesMax()) {
+            if (sizeOf(message) <= context.limits.txnBytesMax()) {
                 forward(message, work + pending.heapBytes - pending.bytes, connection, pending);
             } else {
                 // The re-encoded request is too large. Only strings with invalid UTF-8 grow this much.
@@ -455,7 +455,7 @@ final class Proposer {
             return;
         }
         Learner waiting = learners.computeIfAbsent(learner, Learner::new);
-        if (waiting.bytes >= context.limits.memory().learnerBytesMax()) {
+        if (waiting.bytes >= context.limits.learnerBytesMax()) {
             context.zab.disconnect(learner, TransitionReason.TOO_MANY_WRITES);
             return;
         }

@@ -3,6 +3,7 @@ package dev.baton.server.statemachine;
 import dev.baton.server.auth.AccessControl;
 import dev.baton.server.auth.Identities;
 import dev.baton.server.op.ReplyBuilder;
+import dev.baton.server.statemachine.MemoryBudget.Share;
 import dev.baton.server.watch.WatchManager;
 import dev.baton.wire.op.OpRequest;
 import java.util.Collections;
@@ -125,7 +126,7 @@ final class ReadScheduler {
      * whichever client happens to come next.
      */
     private void limitWatches() {
-        long max = context.limits.memory().watchBytesAllowed(context.tree.heapBytes());
+        long max = context.limits.memory().allowed(Share.WATCHES, context.tree.heapBytes());
         while (watches.sizeBytes() > max) {
             ClientConnection most =
                     Collections.max(context.connections.all(), Comparator.comparingLong(ClientConnection::watchBytes));

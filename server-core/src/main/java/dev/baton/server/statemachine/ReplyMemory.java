@@ -1,5 +1,6 @@
 package dev.baton.server.statemachine;
 
+import dev.baton.server.statemachine.MemoryBudget.Share;
 import dev.baton.server.watch.WatchManager;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The child list cache takes a quarter of the memory for large replies. A reply that shares a cached list still
  * counts at its full size, because the list can be evicted at any time and the reply then keeps it in memory.
  *
- * <p>The memory for large replies shrinks when the tree and the watches need it.
+ * <p>Both pools shrink when the tree, the watches or snapshots need the memory.
  */
 final class ReplyMemory {
     /** Every connection may have this many bytes waiting, so that a client with small requests never waits for memory. */
@@ -77,24 +78,25 @@ final class ReplyMemory {
     ReplyMemory(ServerContext context, WatchManager watches) {
         this.context = context;
         this.watches = watches;
-        ordinary.max = context.limits.memory().replyBytesMax() / 4;
         resize();
     }
 
     /** Returns the size of the largest reply that the heap currently allows. */
     long replyBytesMax() {
-        return context.limits.memory().replyBytesAllowed(context.tree.heapBytes() + watches.sizeBytes());
+        long earlierBytes = context.tree.heapBytes() + watches.sizeBytes() + context.tree.oldStateBytes();
+        return context.limits.replyBytesOf(context.limits.memory().allowed(Share.REPLIES, earlierBytes));
     }
 
     /**
-     * Resizes the pool for large replies to make room for the tree and the watches, and closes connections that hold
-     * too much.
+     * Resizes the pools to make room for the tree, the watches and snapshots, and closes connections that hold too much.
      */
     void resize() {
         long bytesMax = replyBytesMax();
         if (bytesMax == large.max + cacheBytesMax) {
             return;
         }
+        // Even the smallest pool must hold the replies that one client may leave unread.
+        ordinary.max = Math.max(bytesMax / 4, context.limits.outboundBytesSoft());
         // Give the child list cache a fixed share. If it competed with replies for memory, a list would be evicted just
         // when many clients are reading it.
         cacheBytesMax = bytesMax / 4;

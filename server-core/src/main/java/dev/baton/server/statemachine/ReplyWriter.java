@@ -40,7 +40,7 @@ final class ReplyWriter implements ClientConnection.EventWriter {
         this.context = context;
         this.handlers = handlers;
         this.memory = memory;
-        this.reply = new ReplyBuilder(context.limits.memory().replyBytesMax(), this::reserve);
+        this.reply = new ReplyBuilder(context.limits.replyBytesMax(), this::reserve);
     }
 
     long work() {

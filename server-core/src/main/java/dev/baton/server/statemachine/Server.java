@@ -92,8 +92,7 @@ public final class Server implements PeerListener {
         trends = new Trends(context);
         monitor = new MemberMonitor(context, trends);
         service = new ClientService(context, state, monitor);
-        treeSender =
-                new TreeSender(context.out, context.tree, config.snapshots().oldStateBytesMax());
+        treeSender = new TreeSender(context.out, context.tree, service::oldStateBytesMax);
         view = new ServerView(context, service, monitor, trends);
         publishedConfig = context.zabConfig.ensembleConfig();
     }

@@ -282,6 +282,13 @@ public interface ServerEvents {
      */
     default void limitReached(long sessionId, @Nullable ClientChannel channel, String problem) {}
 
+    /**
+     * The data is close to a limit that depends on the heap, or beyond it.
+     *
+     * @param advice which heap the data needs, and what the current one allows
+     */
+    default void heapTooSmall(String advice) {}
+
     /** A client's request failed with an internal error. The server rejected it without changing its state. */
     default void requestFailed(long sessionId, RuntimeException cause) {}
 

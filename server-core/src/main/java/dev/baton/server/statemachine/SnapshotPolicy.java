@@ -17,33 +17,18 @@ import dev.baton.server.zab.StorageOp;
  * @param logBytes the maximum total size of these transactions; 0 means no limit
  * @param retainCount the number of snapshots that a purge keeps
  * @param purgeIntervalMillis the time between purges; 0 disables them
- * @param oldStateBytesMax the maximum bytes of old state that all running snapshots, to disk and to learners, may
- *     retain in memory together
  * @param treeCostMin the minimum cost assumed for a tree, so that a small tree is not snapshotted constantly
  */
-public record SnapshotPolicy(
-        int txnCount,
-        long logBytes,
-        int retainCount,
-        long purgeIntervalMillis,
-        long oldStateBytesMax,
-        long treeCostMin) {
-    private static final long OLD_STATE_BYTES_MAX = 64L << 20;
+public record SnapshotPolicy(int txnCount, long logBytes, int retainCount, long purgeIntervalMillis, long treeCostMin) {
     private static final long TREE_COST_MIN = 256L << 20;
     private static final long TXN_COST = 1024;
     private static final long ZNODE_COST = 512;
 
     public static final SnapshotPolicy DEFAULTS = new SnapshotPolicy(0, 0, 3, 0);
 
-    /** Creates settings suitable for a 512 MB heap. */
-    public SnapshotPolicy(int txnCount, long logBytes, int retainCount, long purgeIntervalMillis) {
-        this(txnCount, logBytes, retainCount, purgeIntervalMillis, OLD_STATE_BYTES_MAX);
-    }
-
     /** Creates settings with the default minimum tree cost. */
-    public SnapshotPolicy(
-            int txnCount, long logBytes, int retainCount, long purgeIntervalMillis, long oldStateBytesMax) {
-        this(txnCount, logBytes, retainCount, purgeIntervalMillis, oldStateBytesMax, TREE_COST_MIN);
+    public SnapshotPolicy(int txnCount, long logBytes, int retainCount, long purgeIntervalMillis) {
+        this(txnCount, logBytes, retainCount, purgeIntervalMillis, TREE_COST_MIN);
     }
 
     public SnapshotPolicy {
@@ -51,7 +36,6 @@ public record SnapshotPolicy(
                 || logBytes < 0
                 || retainCount < StorageOp.Purge.SNAPSHOTS_KEPT_MIN
                 || purgeIntervalMillis < 0
-                || oldStateBytesMax < 0
                 || treeCostMin < 0) {
             throw new IllegalArgumentException(
                     "invalid snapshot policy: a threshold is negative, or too few snapshots are retained");

@@ -1,10 +1,12 @@
 package dev.baton.server.statemachine;
 
+import dev.baton.server.statemachine.MemoryBudget.Share;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.tree.TreeSnapshotter;
 import dev.baton.server.verify.Verify;
 import dev.baton.server.zab.StorageOp;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +23,7 @@ final class SnapshotScheduler {
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final SnapshotPolicy policy;
+    private final LongSupplier oldStateBytesMax;
     private final ServerContext context;
     private long seed;
     private long txnsSince;
@@ -46,7 +49,8 @@ final class SnapshotScheduler {
     private long retryNanos = NEVER;
     private long nextPurgeNanos = NEVER;
 
-    SnapshotScheduler(ServerContext context, RecoveredState state) {
+    SnapshotScheduler(ServerContext context, RecoveredState state, LongSupplier oldStateBytesMax) {
+        this.oldStateBytesMax = oldStateBytesMax;
         this.context = context;
         this.policy = context.config.snapshots();
         this.seed = context.config.seed();
@@ -102,7 +106,7 @@ final class SnapshotScheduler {
         if (txnsSince > 0) {
             context.out.add(new StorageOp.Roll());
         }
-        TreeSnapshotter snapshotter = context.tree.beginSnapshot(policy.oldStateBytesMax());
+        TreeSnapshotter snapshotter = context.tree.beginSnapshot(oldStateBytesMax);
         running = snapshotter;
         begunNanos = context.nowNanos;
         open = true;
@@ -184,11 +188,8 @@ final class SnapshotScheduler {
     /** Throws if the running snapshots keep more copies of modified znodes in memory than the limit allows. */
     void verify() {
         long bytes = context.tree.oldStateBytes();
-        Verify.that(
-                bytes <= policy.oldStateBytesMax(),
-                "the memory retained for a snapshot must stay within its limit",
-                bytes,
-                policy.oldStateBytesMax());
+        long max = context.limits.memory().max(Share.SNAPSHOTS);
+        Verify.that(bytes <= max, "the memory retained for a snapshot must stay within its limit", bytes, max);
     }
 
     /** Picks a random fraction of the thresholds for the next snapshot, from 0.5 (inclusive) to 1 (exclusive). */

@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class TreeSender {
     private final ServerOutbox out;
     private final DataTree tree;
-    private final long oldStateBytesMax;
+    private final LongSupplier oldStateBytesMax;
     private final SortedSet<Long> wanted = new TreeSet<>();
     private final SortedSet<Long> congested = new TreeSet<>();
     private final SortedMap<Long, TreeSnapshotter> running = new TreeMap<>();
@@ -27,9 +28,9 @@ final class TreeSender {
 
     /**
      * @param oldStateBytesMax the maximum memory that running snapshots may use for copies of znodes that have since
-     *     changed; see {@link SnapshotPolicy}
+     *     changed
      */
-    TreeSender(ServerOutbox out, DataTree tree, long oldStateBytesMax) {
+    TreeSender(ServerOutbox out, DataTree tree, LongSupplier oldStateBytesMax) {
         this.out = out;
         this.tree = tree;
         this.oldStateBytesMax = oldStateBytesMax;

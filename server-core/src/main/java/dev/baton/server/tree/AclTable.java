@@ -155,8 +155,16 @@ public final class AclTable {
     }
 
     /** Estimates the heap used by the interned ACLs. */
-    long heapBytes() {
+    public long heapBytes() {
         return heapBytes;
+    }
+
+    /**
+     * Estimates the heap that giving a znode this ACL would add. The open ACL is always free, because an operator may
+     * need to set it in order to delete znodes from a full tree.
+     */
+    public long growthFor(List<Acl> acl) {
+        return acl.equals(Acl.OPEN) || references.containsKey(acl) ? 0 : heapBytesOf(acl);
     }
 
     private static long heapBytesOf(List<Acl> acl) {

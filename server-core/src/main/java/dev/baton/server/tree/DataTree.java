@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,8 @@ public final class DataTree {
      * path.
      */
     public static final int REAPABLE_CHARS_MAX = 4 << 20;
+
+    private static final int CLOSING_BYTES_PER_EPHEMERAL = 512;
 
     private static final int CONFIG_DATA_VERSION = -1;
 
@@ -126,6 +129,23 @@ public final class DataTree {
     /** Estimates the heap that the znodes and their ACLs take. Equal trees have equal estimates. */
     public long heapBytes() {
         return store.heapBytes();
+    }
+
+    /** Estimates the heap that the znodes of one kind take, without their ACLs. */
+    public long heapBytesOf(ZnodeKind kind) {
+        return store.heapBytesOf(kind);
+    }
+
+    /** Returns an upper bound for the heap that a tree counts for a znode, without its ACL. */
+    public static long heapBytesOf(String path, long dataLength) {
+        // A character takes up to three bytes in UTF-8. Counting the slash covers the field for the name's length.
+        long nameBytes = 3L * (path.length() - path.lastIndexOf('/') + 1);
+        return TreeStore.heapBytesOf(nameBytes + dataLength, true);
+    }
+
+    /** Estimates the heap needed to close a session with this many ephemeral znodes and bytes in their paths. */
+    public static long closingBytesOf(long ephemeralCount, long pathBytes) {
+        return ephemeralCount * CLOSING_BYTES_PER_EPHEMERAL + pathBytes;
     }
 
     public AclTable acls() {
@@ -268,7 +288,7 @@ public final class DataTree {
      * the tree will not change meanwhile, or if there is enough memory.
      */
     public TreeSnapshotter beginSnapshot() {
-        return beginSnapshot(Long.MAX_VALUE);
+        return beginSnapshot(() -> Long.MAX_VALUE);
     }
 
     /**
@@ -278,7 +298,7 @@ public final class DataTree {
      * @param oldStateBytesMax the maximum memory that all running snapshots together may use for copies of znodes that
      *     have since changed. Beyond that, the newest snapshot is canceled
      */
-    public TreeSnapshotter beginSnapshot(long oldStateBytesMax) {
+    public TreeSnapshotter beginSnapshot(LongSupplier oldStateBytesMax) {
         return store.beginSnapshot(oldStateBytesMax);
     }
 

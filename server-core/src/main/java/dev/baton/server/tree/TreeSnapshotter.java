@@ -4,6 +4,7 @@ import dev.baton.wire.io.WireWriter;
 import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * Writes the body of a snapshot in slices, between transactions. The result is the tree exactly as it was at
@@ -40,7 +41,7 @@ public final class TreeSnapshotter {
     private final TreeStore store;
     private final long zxid;
     private final long digest;
-    private final long oldStateBytesMax;
+    private final LongSupplier oldStateBytesMax;
 
     /** Full slices of znodes that were encoded early because they were about to change, waiting to be emitted. */
     private final ArrayDeque<byte[]> ahead = new ArrayDeque<>();
@@ -71,7 +72,7 @@ public final class TreeSnapshotter {
     private long nodesWritten;
     private boolean ended;
 
-    TreeSnapshotter(TreeStore store, long oldStateBytesMax) {
+    TreeSnapshotter(TreeStore store, LongSupplier oldStateBytesMax) {
         this.store = store;
         this.oldStateBytesMax = oldStateBytesMax;
         zxid = store.lastZxid;
@@ -219,7 +220,7 @@ public final class TreeSnapshotter {
 
     private void keep(long bytes) {
         oldStateBytes += bytes;
-        store.keepOldState(bytes, oldStateBytesMax);
+        store.keepOldState(bytes, oldStateBytesMax.getAsLong());
     }
 
     private void release(long bytes) {

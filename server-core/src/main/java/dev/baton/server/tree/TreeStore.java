@@ -2,6 +2,7 @@ package dev.baton.server.tree;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,9 @@ final class TreeStore {
     private long dataSizeBytes;
     private long znodeHeapBytes;
 
+    /** The heap that the znodes of each {@link ZnodeKind} take, by ordinal. */
+    private final long[] heapBytesByKind = new long[ZnodeKind.values().length];
+
     /** Creates a store that contains only the root, whose ACL reference must already be counted. */
     TreeStore(NameHash hashing, SessionTable sessions, AclTable acls, Znode root) {
         this.hashing = hashing;
@@ -52,7 +56,7 @@ final class TreeStore {
         root.digest = digests.of(new byte[0], 0, root);
         digest = root.digest();
         dataSizeBytes = root.dataLength();
-        znodeHeapBytes = heapBytesOf(root);
+        countHeap(root, 1);
     }
 
     long digest() {
@@ -67,8 +71,22 @@ final class TreeStore {
         return znodeHeapBytes + acls.heapBytes();
     }
 
+    long heapBytesOf(ZnodeKind kind) {
+        return heapBytesByKind[kind.ordinal()];
+    }
+
+    private void countHeap(Znode node, int sign) {
+        long bytes = heapBytesOf(node);
+        znodeHeapBytes += sign * bytes;
+        heapBytesByKind[ZnodeKind.of(node.lifetime(), bytes).ordinal()] += sign * bytes;
+    }
+
     static long heapBytesOf(Znode node) {
-        long bytes = ZNODE_HEAP_BYTES + (node.owner == 0 ? 0 : INDEX_HEAP_BYTES) + (long) node.content.length;
+        return heapBytesOf(node.content.length, node.owner != 0);
+    }
+
+    static long heapBytesOf(long contentBytes, boolean indexed) {
+        long bytes = ZNODE_HEAP_BYTES + (indexed ? INDEX_HEAP_BYTES : 0) + contentBytes;
         if (bytes < REGION_BYTES / 16) {
             return bytes;
         }
@@ -138,7 +156,7 @@ final class TreeStore {
         node.digest = nodeDigest;
         digest += node.digest();
         dataSizeBytes += length + node.dataLength();
-        znodeHeapBytes += heapBytesOf(node);
+        countHeap(node, 1);
         if (node.owner != 0) {
             if (node.lifetime() == ZnodeLifetime.EPHEMERAL) {
                 ephemerals.add(node, length);
@@ -180,7 +198,7 @@ final class TreeStore {
         znodes.remove(node);
         digest -= node.digest();
         dataSizeBytes -= length + node.dataLength();
-        znodeHeapBytes -= heapBytesOf(node);
+        countHeap(node, -1);
         acls.release(node.aclRef);
         if (node.owner != 0) {
             if (node.lifetime() == ZnodeLifetime.EPHEMERAL) {
@@ -231,10 +249,10 @@ final class TreeStore {
         byte[] old = node.content;
         byte[] content = ZnodeContent.of(old, ZnodeContent.nameOffset(old), ZnodeContent.nameLength(old), data);
         reaping.remove(node);
-        znodeHeapBytes -= heapBytesOf(node);
+        countHeap(node, -1);
         node.content = content;
         node.mtime = mtime;
-        znodeHeapBytes += heapBytesOf(node);
+        countHeap(node, 1);
         reaping.add(node);
         int growth = content.length - old.length;
         dataSizeBytes += growth;
@@ -248,7 +266,7 @@ final class TreeStore {
         acls.release(old);
     }
 
-    TreeSnapshotter beginSnapshot(long oldStateBytesMax) {
+    TreeSnapshotter beginSnapshot(LongSupplier oldStateBytesMax) {
         TreeSnapshotter started = new TreeSnapshotter(this, oldStateBytesMax);
         snapshotters.add(started);
         started.begin(snapshotters.size() == 1);

@@ -27,7 +27,7 @@ class FailedPreparationTest {
     private final TxnPreparer preparer = new TxnPreparer(
             tree,
             new AccessControl(AuthPolicy.DEFAULTS),
-            new PrepareOptions(false, true, false, 2, 100, false, 1 << 20, 1 << 20, 1 << 20),
+            new PrepareOptions(false, true, false, 2, 100, false, 1 << 20, 1 << 20, 1 << 20, 0),
             (path, refused) -> {
                 throw new IllegalStateException("defect at " + path);
             },

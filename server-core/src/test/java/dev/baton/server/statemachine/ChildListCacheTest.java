@@ -7,6 +7,7 @@ import dev.baton.data.AclId;
 import dev.baton.data.CreateMode;
 import dev.baton.data.ErrorCode;
 import dev.baton.data.Perms;
+import dev.baton.server.statemachine.MemoryBudget.Share;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.tree.TreeListener;
 import dev.baton.wire.op.Create;
@@ -38,8 +39,7 @@ class ChildListCacheTest {
             .withReaper(new ReaperPolicy(1_000, 0, 0))
             .withLimits(new ServerLimits(100, SOFT, 200_000, 100, 1 << 20, 8, 100)
                     .withCachedChildrenMin(2)
-                    .withMemory(new ServerLimits.Memory(
-                            REPLY_BYTES, 1 << 20, 1 << 20, 1 << 20, 1 << 20, 1 << 30, 1_000, 1 << 30)));
+                    .withMemory(ServerLimits.DEFAULTS.memory().with(Share.REPLIES, REPLY_BYTES * 3 / 2)));
 
     private TestServer server = new TestServer(SMALL);
     private TestClient client = server.connect(40_000);

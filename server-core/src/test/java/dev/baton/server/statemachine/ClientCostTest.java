@@ -7,6 +7,7 @@ import dev.baton.data.AclId;
 import dev.baton.data.CreateMode;
 import dev.baton.data.ErrorCode;
 import dev.baton.data.Perms;
+import dev.baton.server.statemachine.MemoryBudget.Share;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.tree.TreeListener;
 import dev.baton.server.txn.CloseSessionTxn;
@@ -45,9 +46,11 @@ class ClientCostTest {
     private TestServer server = new TestServer();
     private TestClient client = server.connect(40_000);
 
-    private void restartWith(long watchBytesMax, long ephemeralBytesMax) {
-        ServerLimits.Memory memory = new ServerLimits.Memory(
-                64 << 20, watchBytesMax, ephemeralBytesMax, TXN_BYTES_MAX, 1 << 20, 1 << 30, 100, 1 << 30);
+    private void restartWith(long watchBytesMax, long workBytes) {
+        MemoryBudget memory = ServerLimits.DEFAULTS
+                .memory()
+                .with(Share.WATCHES, watchBytesMax)
+                .with(Share.WORK, workBytes);
         server = new TestServer(TestServer.config().withLimits(ServerLimits.DEFAULTS.withMemory(memory)));
         client = server.connect(40_000);
     }
@@ -238,7 +241,7 @@ class ClientCostTest {
 
     @Test
     void aSessionCannotOwnMoreThanTheLeaderCanDelete() {
-        restartWith(1 << 20, 50_000);
+        restartWith(1 << 20, 65_000);
         String parent = client.create("/" + "x".repeat(10_000));
         for (int i = 0; i < 4; i++) {
             client.create(parent + "/" + i, EPHEMERAL);

@@ -7,8 +7,18 @@ import dev.baton.data.AclId;
 import dev.baton.data.CreateMode;
 import dev.baton.data.ErrorCode;
 import dev.baton.data.Perms;
+import dev.baton.server.statemachine.MemoryBudget.Share;
+import dev.baton.server.storage.RecoveredState;
+import dev.baton.server.tree.DataTree;
+import dev.baton.server.tree.TreeListener;
+import dev.baton.server.txn.CreateTxn;
+import dev.baton.server.txn.TxnHeader;
+import dev.baton.server.txn.TxnType;
 import dev.baton.wire.op.Create;
+import dev.baton.wire.op.CreateContainer;
+import dev.baton.wire.op.Delete;
 import dev.baton.wire.op.GetData;
+import dev.baton.wire.op.Multi;
 import dev.baton.wire.op.OpRequest;
 import dev.baton.wire.op.SetAcl;
 import dev.baton.wire.op.SetData;
@@ -31,10 +41,36 @@ class FullServerTest {
     private static final int SESSIONS_MAX = 5;
     private static final int ATTEMPTS = 1_000;
 
-    private final TestServer server = new TestServer(TestServer.config()
-            .withLimits(ServerLimits.DEFAULTS.withMemory(new ServerLimits.Memory(
-                    1 << 20, 1 << 20, 1 << 20, 1 << 20, 1 << 20, TREE_BYTES_MAX, SESSIONS_MAX, 1 << 30))));
-    private final TestClient client = server.connect(40_000);
+    private static final int RESERVE_BYTES = 24_000;
+    private static final ServerConfig CONFIG = TestServer.config()
+            .withLimits(ServerLimits.DEFAULTS.withMemory(MemoryBudget.of(1L << 30)
+                    .with(Share.TREE, TREE_BYTES_MAX)
+                    .with(Share.RESERVE, RESERVE_BYTES)
+                    .with(Share.SESSIONS, SESSIONS_MAX * 384)));
+
+    private DataTree tree = new DataTree();
+    private TestServer server;
+    private TestClient client;
+
+    FullServerTest() {
+        restart();
+    }
+
+    private void restart() {
+        tree.closeAllSessions(tree.lastZxid());
+        server = new TestServer(CONFIG, new RecoveredState(tree, tree.lastZxid(), 0, 0, 0, 0));
+        client = server.connect(40_000);
+    }
+
+    /** Restarts the server with znodes of 5,000 bytes that were created without a limit, as by Apache ZooKeeper. */
+    private void migrate(int percentOfCeiling) {
+        tree = new DataTree();
+        for (int i = 0; tree.heapBytes() < TREE_BYTES_MAX / 100 * percentOfCeiling; i++) {
+            CreateTxn create = new CreateTxn("/old" + i, new byte[5_000], Acl.OPEN, false, i + 1);
+            tree.apply(new TxnHeader(0, 0, i + 1, 0, TxnType.CREATE), create, TreeListener.NONE);
+        }
+        restart();
+    }
 
     /** Sends requests until one is refused, and returns the number of accepted ones. */
     private int fill(IntFunction<OpRequest> request) {
@@ -89,6 +125,73 @@ class FullServerTest {
         IntStream.range(0, accepted).forEach(i -> client.delete("/n" + i));
 
         assertThat(fill(i -> create(i, 1_000, CreateMode.PERSISTENT))).isEqualTo(accepted);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {80, 100, 150})
+    void aMigratedTreeCausesAWarningAndStillServesRecipes(int percentOfCeiling) {
+        migrate(percentOfCeiling);
+        assertThat(server.events.startingWith("heapTooSmall")).hasSize(1);
+
+        client.ok(new CreateContainer.Request("/locks", null, Acl.OPEN, CreateMode.CONTAINER.flag()));
+        client.create("/locks/lock-", CreateMode.EPHEMERAL_SEQUENTIAL.flag());
+        client.create("/queue");
+        client.ok(new Create.Request("/queue/item", new byte[200], Acl.OPEN, 0));
+        client.set("/queue", "9");
+        client.ok(new Multi.Request(List.of(
+                new Delete.Request("/queue/item", -1),
+                new SetData.Request("/queue", new byte[2], -1),
+                new SetData.Request("/old0", new byte[5_000], -1))));
+        assertThat(server.events.startingWith("heapTooSmall")).hasSize(1);
+    }
+
+    @Test
+    void aGrowingTreeCausesOneWarningBeforeItIsFull() {
+        migrate(60);
+        assertThat(server.events.startingWith("heapTooSmall")).isEmpty();
+
+        IntStream.range(0, 6).forEach(i -> client.ok(create(i, 5_000, CreateMode.PERSISTENT)));
+
+        assertThat(server.events.startingWith("heapTooSmall")).hasSize(1);
+    }
+
+    @Test
+    void aBurstOfCreatesLeavesTheReserveForLocksAndUpdates() {
+        server.autoPersist = false;
+        IntStream.range(0, 100).forEach(i -> client.send(create(i, 3_000, CreateMode.PERSISTENT)));
+        server.autoPersist = true;
+        server.persist();
+
+        TestClient other = server.connect();
+        other.ok(new SetData.Request("/n0", new byte[3_100], -1));
+        other.create("/lock", CreateMode.EPHEMERAL.flag());
+    }
+
+    /** Takes every kind of write to its limit, in the order that uses most of the reserve. */
+    private void fillWithEverything() {
+        String prefix = "/" + tree.lastZxid() + "-";
+        fill(i -> new Create.Request(prefix + "large" + i, new byte[3_000], Acl.OPEN, 0));
+        fill(i -> new SetData.Request("/old0", new byte[tree.find("/old0").dataLength() + 100], -1));
+        fill(i -> new CreateContainer.Request(prefix + "acl" + i, null, distinctAcl(i), CreateMode.CONTAINER.flag()));
+        fill(i -> new CreateContainer.Request(prefix + "container" + i, null, Acl.OPEN, CreateMode.CONTAINER.flag()));
+        fill(i -> TestClient.createRequest(prefix + "plain" + i, CreateMode.CONTAINER.flag()));
+        fill(i -> TestClient.createRequest(prefix + "\u20ac".repeat(700) + i, 0));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, 150})
+    void theReserveIsBoundedAndARestartDoesNotRenewIt(int percentOfCeiling) {
+        migrate(percentOfCeiling);
+        long start = Math.max(TREE_BYTES_MAX, tree.heapBytes());
+
+        fillWithEverything();
+        long full = tree.heapBytes();
+        restart();
+        fillWithEverything();
+
+        // The last write that is accepted may cross the limit, and one with a new ACL takes 9,000 bytes.
+        assertThat(full).isLessThan(start + RESERVE_BYTES + 9_000);
+        assertThat(tree.heapBytes()).isEqualTo(full);
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.data.Acl;
 import dev.baton.data.ErrorCode;
+import dev.baton.server.statemachine.MemoryBudget.Share;
 import dev.baton.server.txn.TxnEntry;
 import dev.baton.server.txn.TxnType;
 import dev.baton.wire.op.CreateContainer;
@@ -273,7 +274,7 @@ class ReaperTest {
     void expiredZnodesDoNotFillTheTreeBetweenTwoIntervals() {
         ServerLimits limits = ServerLimits.DEFAULTS;
         server = new TestServer(
-                TestServer.config().withLimits(limits.withMemory(limits.memory().withTreeBytesMax(10 << 20))));
+                TestServer.config().withLimits(limits.withMemory(limits.memory().with(Share.TREE, 10 << 20))));
         client = server.connect(40_000);
 
         for (int i = 0; i < 500; i++) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.data.Acl;
 import dev.baton.data.ErrorCode;
+import dev.baton.server.statemachine.MemoryBudget.Share;
 import dev.baton.wire.op.AddWatch;
 import dev.baton.wire.op.Create;
 import dev.baton.wire.op.Exists;
@@ -30,8 +31,7 @@ class ReplyMemoryTest {
 
     private final TestServer server = new TestServer(TestServer.config()
             .withLimits(new ServerLimits(100, SOFT, HARD, 100, 1 << 20, 8, 100)
-                    .withMemory(new ServerLimits.Memory(
-                            LARGE_POOL, 1 << 20, 1 << 20, 1 << 20, 1 << 20, 1 << 30, 1_000, 1 << 30))));
+                    .withMemory(ServerLimits.DEFAULTS.memory().with(Share.REPLIES, LARGE_POOL * 3 / 2))));
     private final TestClient client = server.connect(40_000);
 
     @BeforeEach

@@ -3,6 +3,7 @@ package dev.baton.server.statemachine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.data.Acl;
+import dev.baton.server.statemachine.MemoryBudget.Share;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.tree.TreeListener;
@@ -60,7 +61,7 @@ class SnapshotTest {
 
     @Test
     void aSmallTreeGetsASnapshotAfterTheSmallestCostOfLog() {
-        TestServer server = withSnapshot(new SnapshotPolicy(0, 0, 3, 0, 1 << 20, 110_000));
+        TestServer server = withSnapshot(new SnapshotPolicy(0, 0, 3, 0, 110_000));
         assertThat(untilSnapshot(server, server.connect())).isBetween(48, 102);
     }
 
@@ -81,7 +82,7 @@ class SnapshotTest {
             tree.apply(new TxnHeader(0, 0, 0, 0, TxnType.CREATE), create, TreeListener.NONE);
         }
         TestServer server = new TestServer(
-                TestServer.config().withSnapshots(new SnapshotPolicy(0, 0, 3, 0, 1 << 20, 110_000)),
+                TestServer.config().withSnapshots(new SnapshotPolicy(0, 0, 3, 0, 110_000)),
                 new RecoveredState(tree, 0, 0, 0, 0, 0));
         return untilSnapshot(server, server.connect());
     }
@@ -121,8 +122,9 @@ class SnapshotTest {
     void aMultiThatChangesMoreThanTheServerCanKeepEndsTheSnapshotAndNotTheServer() {
         TestServer server = new TestServer(
                 TestServer.config()
-                        .withSnapshots(new SnapshotPolicy(70_000, 0, 3, 0, 2_000_000))
-                        .withLimits(ServerLimits.of(1L << 30, 16 << 20, 1_000)),
+                        .withSnapshots(new SnapshotPolicy(70_000, 0, 3, 0))
+                        .withLimits(ServerLimits.of(
+                                MemoryBudget.of(1L << 30).with(Share.SNAPSHOTS, 2_000_000), 16 << 20, 1_000)),
                 new RecoveredState(new DataTree(), 0, 0, 0, 0, 0));
         TestClient client = server.connect(1_000_000);
         int count = ServerLimits.DEFAULTS.multiOpsMax();

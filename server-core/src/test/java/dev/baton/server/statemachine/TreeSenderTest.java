@@ -21,7 +21,7 @@ class TreeSenderTest {
 
     private final ServerOutbox out = new ServerOutbox();
     private final DataTree tree = new DataTree();
-    private final TreeSender sender = new TreeSender(out, tree, OLD_STATE_BYTES_MAX);
+    private final TreeSender sender = new TreeSender(out, tree, () -> OLD_STATE_BYTES_MAX);
 
     @BeforeEach
     void fill() {

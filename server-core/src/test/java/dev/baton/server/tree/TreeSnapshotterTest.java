@@ -161,8 +161,8 @@ class TreeSnapshotterTest {
         for (int i = 1; i <= count; i++) {
             create(tree, i, new byte[100]);
         }
-        TreeSnapshotter first = tree.beginSnapshot(max);
-        TreeSnapshotter second = tree.beginSnapshot(max);
+        TreeSnapshotter first = tree.beginSnapshot(() -> max);
+        TreeSnapshotter second = tree.beginSnapshot(() -> max);
         List<SubTxn> changes = IntStream.rangeClosed(1, count)
                 .mapToObj(i -> new SubTxn(TxnType.SET_DATA, new SetDataTxn("/n" + i, new byte[0], 1)))
                 .toList();
@@ -192,7 +192,7 @@ class TreeSnapshotterTest {
             create(tree, i, new byte[10_000]);
         }
         long digest = tree.digest();
-        TreeSnapshotter snapshotter = tree.beginSnapshot(max);
+        TreeSnapshotter snapshotter = tree.beginSnapshot(() -> max);
         WireWriter body = new WireWriter();
         int changed = 0;
         do {
@@ -239,8 +239,8 @@ class TreeSnapshotterTest {
                     new CreateSessionTxn(1_000),
                     TreeListener.NONE);
         }
-        TreeSnapshotter first = tree.beginSnapshot(500);
-        assertThat(tree.beginSnapshot(500).hasEnded()).isTrue();
+        TreeSnapshotter first = tree.beginSnapshot(() -> 500);
+        assertThat(tree.beginSnapshot(() -> 500).hasEnded()).isTrue();
         assertThat(first.hasEnded()).isFalse();
         WireWriter body = new WireWriter();
         assertThat(first.emitSlice(100, body)).isFalse();

@@ -20,21 +20,22 @@ public record ClientLimits(
         long stalledMillis,
         long largeFramesBytesMax) {
     private static final long DEFAULT_STALLED_MILLIS = 60_000;
-    private static final int HEAP_PER_LARGE_FRAMES = 16;
 
+    /** Creates limits with the default time for a client that reads nothing. */
     public ClientLimits(
-            int frameBytesMax, int perAddressMax, int totalMax, long handshakeMillis, int backlog, long stalledMillis) {
+            int frameBytesMax,
+            int perAddressMax,
+            int totalMax,
+            long handshakeMillis,
+            int backlog,
+            long largeFramesBytesMax) {
         this(
                 frameBytesMax,
                 perAddressMax,
                 totalMax,
                 handshakeMillis,
                 backlog,
-                stalledMillis,
-                Runtime.getRuntime().maxMemory() / HEAP_PER_LARGE_FRAMES);
-    }
-
-    public ClientLimits(int frameBytesMax, int perAddressMax, int totalMax, long handshakeMillis, int backlog) {
-        this(frameBytesMax, perAddressMax, totalMax, handshakeMillis, backlog, DEFAULT_STALLED_MILLIS);
+                DEFAULT_STALLED_MILLIS,
+                largeFramesBytesMax);
     }
 }

@@ -14,6 +14,7 @@ import dev.baton.server.start.ClientAuth;
 import dev.baton.server.start.OptionMapper;
 import dev.baton.server.start.OwnHostName;
 import dev.baton.server.start.StartChecks;
+import dev.baton.server.statemachine.MemoryBudget.Demand;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.storage.StorageException;
 import java.io.IOException;
@@ -82,7 +83,7 @@ final class ConfigCheck {
                                         + " Run this command in the server's working directory."
                                 : ", the working directory of server process " + server.pid() + ".")));
         if (server.pid() == 0) {
-            List.of("zookeeper-env.sh", "java.env", "jvm.options").forEach(this::warnOfProperties);
+            ServerProcess.FLAG_FILES.forEach(this::warnOfProperties);
         }
         ServerOptions loaded = load();
         if (loaded != null) {
@@ -206,6 +207,8 @@ final class ConfigCheck {
                             : Finding.ok(
                                     "data",
                                     state.tree().nodeCount() + " znodes at 0x" + Long.toHexString(state.lastZxid())));
+            findings.add(HeapCheck.of(
+                    Demand.of(state.tree()), server.heapBytes(file), loaded.get(OptionTable.TREE_HEAP_PERCENT)));
             findings.add(RootAclCheck.of(state.tree().aclOf(state.tree().root())));
         } catch (StorageException e) {
             findings.add(Finding.error("data", String.valueOf(e.getMessage())));
@@ -218,7 +221,7 @@ final class ConfigCheck {
         } catch (OutOfMemoryError e) {
             findings.add(Finding.skipped(
                     "data",
-                    "Not enough memory to load the znodes. Set -Xmx in"
+                    "Not enough memory to load the znodes, so the heap that they need is unknown. Set -Xmx in"
                             + " BATON_JAVA_OPTS to the server's heap size."));
         }
     }

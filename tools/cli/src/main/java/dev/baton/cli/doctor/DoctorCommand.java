@@ -24,6 +24,7 @@ import picocli.CommandLine.Parameters;
             "Checks an ensemble or a zoo.cfg for common mistakes.",
             "With a configuration file, runs the server's startup checks on options, snapshots and logs, and checks this machine's host names, ports, disk, certificates and limits.",
             "Without a file, compares the running members' member lists, server IDs, clocks and versions.",
+            "Both report the heap that Baton needs for the data, also for Apache ZooKeeper's files or servers.",
             "With --for apache, lists the znodes that Apache ZooKeeper would delete with this configuration."
         },
         footer = {
@@ -70,6 +71,7 @@ public final class DoctorCommand implements Callable<Integer> {
         } else if (config == null) {
             EnsembleState ensemble = EnsembleProbe.require(baton);
             findings.addAll(new EnsembleCheck(ensemble).findings());
+            findings.add(HeapCheck.of(baton, ensemble.members()));
             findings.add(RootAclCheck.of(baton, sessionServers(ensemble)));
         } else {
             baton.progress().begin("Checking", 0, () -> 0);

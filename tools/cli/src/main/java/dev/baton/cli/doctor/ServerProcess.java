@@ -1,9 +1,11 @@
 package dev.baton.cli.doctor;
 
+import com.sun.management.OperatingSystemMXBean;
 import dev.baton.server.file.ConfigText;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.ServerOption;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -11,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
@@ -28,6 +31,12 @@ import org.jspecify.annotations.Nullable;
  * @param pid the process ID of the running server, or 0 if the values are those of this command
  */
 record ServerProcess(Path directory, Map<String, String> properties, long pid) {
+    /** The files next to zoo.cfg from which the startup scripts take JVM options. */
+    static final List<String> FLAG_FILES = List.of("zookeeper-env.sh", "java.env", "jvm.options");
+
+    private static final Pattern HEAP =
+            Pattern.compile("(?:-Xmx|-XX:MaxHeapSize=|(ZK_SERVER_HEAP=[\"']?))(\\d{1,12})([kKmMgG]?)");
+    private static final Pattern HEAP_PERCENT = Pattern.compile("-XX:MaxRAMPercentage=(\\d{1,3})");
     private static final Pattern SERVER =
             Pattern.compile(".*(baton-server.*\\.jar|(BatonServer|QuorumPeer|ZooKeeperServer)Main)");
     private static final Pattern PROPERTY = Pattern.compile("-D([^=]+)=(.*)");
@@ -100,6 +109,36 @@ record ServerProcess(Path directory, Map<String, String> properties, long pid) {
             }
         }
         return expanded;
+    }
+
+    /** Returns the maximum heap that the server's command line or the scripts' files set, or 0 if they set none. */
+    long heapBytes(Path config) {
+        List<Path> sources =
+                new ArrayList<>(FLAG_FILES.stream().map(config::resolveSibling).toList());
+        // The last setting wins, and zkServer.sh passes jvm.options after all other flags.
+        sources.add(sources.size() - 1, Path.of("/proc", Long.toString(pid), "cmdline"));
+        long fixed = 0;
+        long relative = 0;
+        for (Path source : sources) {
+            String flags;
+            try {
+                flags = ConfigText.read(source).replaceAll("(#|CLIENT_JVMFLAGS=).*", "");
+            } catch (IOException e) {
+                // The files are optional, and the server may not be running.
+                continue;
+            }
+            for (Matcher heap = HEAP.matcher(flags); heap.find(); ) {
+                String unit = heap.group(1) == null ? heap.group(3).toLowerCase(Locale.ROOT) : "m";
+                fixed = Long.parseLong(heap.group(2))
+                        << (10 * List.of("", "k", "m", "g").indexOf(unit));
+            }
+            for (Matcher percent = HEAP_PERCENT.matcher(flags); percent.find(); ) {
+                long memory = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class)
+                        .getTotalMemorySize();
+                relative = memory / 100 * Integer.parseInt(percent.group(1));
+            }
+        }
+        return fixed > 0 ? fixed : relative;
     }
 
     /**

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.baton.server.BatonServer;
 import dev.baton.server.config.ConfigLoader;
+import dev.baton.server.statemachine.MemoryBudget.Demand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,6 +41,25 @@ class ConfigCheckTest {
         Files.writeString(dir.resolve("myid"), "1\n");
         assertThat(errorsOf("server.1=127.0.0.1:1:2", "server.2=127.0.0.1:3:4", "server.3=127.0.0.1:5:6"))
                 .isEmpty();
+    }
+
+    @Test
+    void namesTheHeapThatTheDataNeeds() throws IOException {
+        Demand demand = new Demand(123 << 20, 0, 0, 0);
+        Map<String, Finding.Level> levels = Map.of(
+                "ZK_SERVER_HEAP=200", Finding.Level.ERROR,
+                "JVMFLAGS='-Xmx1g -Xmx256m'", Finding.Level.WARN,
+                "# -Xmx1g", Finding.Level.WARN,
+                "SERVER_JVMFLAGS=-Xmx1G # not -Xmx64m", Finding.Level.OK);
+        for (Map.Entry<String, Finding.Level> expected : levels.entrySet()) {
+            Files.writeString(dir.resolve("java.env"), expected.getKey());
+            long heapBytes = new ServerProcess(dir, Map.of(), 0).heapBytes(dir.resolve("zoo.cfg"));
+
+            Finding finding = HeapCheck.of(demand, heapBytes, 55);
+
+            assertThat(finding.level()).as(expected.getKey()).isEqualTo(expected.getValue());
+            assertThat(finding.detail()).contains("at least 320 MiB");
+        }
     }
 
     @Test

@@ -35,7 +35,6 @@ class SnapshotMemoryIT {
     void aSnapshotOfLargeZnodesNeedsLittleMemory() {
         ServerSettings settings = ServerSettings.forSuites()
                 .withHeapMegabytes(HEAP_MEGABYTES)
-                .withConfig("treeHeapPercent", "60") // lets the tree grow too large to be copied
                 .withConfig("snapCount", String.valueOf(SNAP_COUNT));
         try (ServerUnderTest server = ServerProduct.BATON.server(settings).start()) {
             int snapshots = snapshots(server);

@@ -12,8 +12,10 @@ import dev.baton.server.net.client.ClientSecurity;
 import dev.baton.server.net.peer.PeerNetwork;
 import dev.baton.server.net.peer.PeerSecurity;
 import dev.baton.server.net.peer.PeerSettings;
+import dev.baton.server.statemachine.MemoryBudget.Share;
 import dev.baton.server.statemachine.Server;
 import dev.baton.server.statemachine.ServerConfig;
+import dev.baton.server.statemachine.ServerLimits;
 import dev.baton.server.statemachine.SideMessage;
 import dev.baton.server.zab.ZabConfig;
 import dev.baton.simulation.context.SeededRandom;
@@ -37,7 +39,13 @@ final class ServerProcess {
     private static final int HANDSHAKE_MILLIS = 10_000;
     private static final int CONNECT_MILLIS = 5_000;
     private static final int SNAPSHOT_SLICE_ONE_IN = 30;
-    private static final ClientLimits LIMITS = new ClientLimits(FRAME_BYTES_MAX, 0, 0, HANDSHAKE_MILLIS, -1);
+    private static final ClientLimits LIMITS = new ClientLimits(
+            FRAME_BYTES_MAX,
+            0,
+            0,
+            HANDSHAKE_MILLIS,
+            -1,
+            ServerLimits.DEFAULTS.memory().max(Share.LARGE_REQUESTS));
 
     private final SimServer server;
     final SimEventLoop loop;

@@ -258,7 +258,7 @@ final class CatchUpPhase {
                     create(PATH + "-1", LARGE_BYTES, CreateMode.PERSISTENT),
                     create(PATH + "-2", LARGE_BYTES, CreateMode.PERSISTENT));
         }
-        int pathLength = ServerLimits.DEFAULTS.memory().txnBytesMax() / 3 + random.between(-50, 10);
+        int pathLength = ServerLimits.DEFAULTS.txnBytesMax() / 3 + random.between(-50, 10);
         return Stream.of("a", "b", "c")
                 .map(letter -> create(PATH + letter.repeat(pathLength - PATH.length()), 0, CreateMode.EPHEMERAL))
                 .toList();

@@ -6,6 +6,7 @@ import dev.baton.client.session.SessionConfig;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.session.SessionPasswords;
+import dev.baton.server.statemachine.MemoryBudget.Share;
 import dev.baton.server.statemachine.ServerConfig;
 import dev.baton.server.statemachine.ServerLimits;
 import dev.baton.server.statemachine.SessionPolicy;
@@ -310,7 +311,7 @@ public record SimOptions(
      */
     private static SnapshotPolicy snapshots(int every, long purgeMillis) {
         int txnCount = every % 2 == 0 ? every : 0;
-        return new SnapshotPolicy(txnCount, 0, 3, purgeMillis, 20L * every, 1200L * every);
+        return new SnapshotPolicy(txnCount, 0, 3, purgeMillis, 1200L * every);
     }
 
     private static List<ServerConfig> nodes(SeededRandom random, EnsembleConfig ensembleConfig, int count, long tick) {
@@ -321,7 +322,8 @@ public record SimOptions(
         long counterMax = random.oneIn(4) ? random.between(100, 600) : Zxid.COUNTER_MAX - 1;
         int snapshotEvery = random.oneIn(3) ? 100_000 : random.between(20, 200);
         long purge = tick * random.between(20, 100);
-        ServerLimits limits = limits(random);
+        ServerLimits limits =
+                limits(random).withMemory(ServerLimits.DEFAULTS.memory().with(Share.SNAPSHOTS, 20L * snapshotEvery));
         List<ServerConfig> nodes = new ArrayList<>();
         for (long sid = 1; sid <= count; sid++) {
             int features = random.oneIn(4) ? FEWEST_FEATURES : PeerFeatures.ALL;
