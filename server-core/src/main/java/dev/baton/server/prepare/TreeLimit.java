@@ -41,7 +41,7 @@ final class TreeLimit {
 
     /** Returns whether a new znode must be rejected, and reports the rejection if so. */
     boolean refusesCreate(String path, ZnodeLifetime lifetime, int dataLength, List<Acl> acl, TxnContext context) {
-        long bytes = DataTree.heapBytesOf(path, dataLength);
+        long bytes = DataTree.heapBytesOf(path, lifetime, dataLength);
         long aclBytes = tree.acls().growthFor(acl);
         ZnodeKind kind = ZnodeKind.of(lifetime, bytes);
         // A new ACL can be far larger than its znode, so all ACLs then count as part of the znode's kind.
@@ -52,11 +52,11 @@ final class TreeLimit {
 
     /** Returns whether longer data for a znode must be rejected, and reports the rejection if so. */
     boolean refusesGrowth(String path, ZnodeLifetime lifetime, int oldLength, int newLength, TxnContext context) {
-        long bytes = DataTree.heapBytesOf(path, newLength);
+        long bytes = DataTree.heapBytesOf(path, lifetime, newLength);
+        long growth = bytes - DataTree.heapBytesOf(path, lifetime, oldLength);
         ZnodeKind kind = ZnodeKind.of(lifetime, bytes);
         int parts = isEssential(kind, path) ? 2 : newLength - oldLength <= SLIGHT_GROWTH_BYTES ? 1 : 0;
-        return refusesUnless(
-                isBelow(parts) || hasOwnRoom(kind, 0), bytes - DataTree.heapBytesOf(path, oldLength), context);
+        return refusesUnless(growth == 0 || isBelow(parts) || hasOwnRoom(kind, 0), growth, context);
     }
 
     /** Returns whether a different ACL for a znode must be rejected, and reports the rejection if so. */

@@ -136,11 +136,11 @@ public final class DataTree {
         return store.heapBytesOf(kind);
     }
 
-    /** Returns an upper bound for the heap that a tree counts for a znode, without its ACL. */
-    public static long heapBytesOf(String path, long dataLength) {
-        // A character takes up to three bytes in UTF-8. Counting the slash covers the field for the name's length.
-        long nameBytes = 3L * (path.length() - path.lastIndexOf('/') + 1);
-        return TreeStore.heapBytesOf(nameBytes + dataLength, true);
+    /** Returns the heap that a tree counts for a znode, without its ACL. */
+    public static long heapBytesOf(String path, ZnodeLifetime lifetime, long dataLength) {
+        int nameLength = path.substring(path.lastIndexOf('/') + 1).getBytes(StandardCharsets.UTF_8).length;
+        return TreeStore.heapBytesOf(
+                ZnodeContent.lengthOf(nameLength, dataLength), lifetime != ZnodeLifetime.PERSISTENT);
     }
 
     /** Estimates the heap needed to close a session with this many ephemeral znodes and bytes in their paths. */

@@ -88,7 +88,10 @@ final class TreeStore {
     static long heapBytesOf(long contentBytes, boolean indexed) {
         long bytes = ZNODE_HEAP_BYTES + (indexed ? INDEX_HEAP_BYTES : 0) + contentBytes;
         if (bytes < REGION_BYTES / 16) {
-            return bytes;
+            // Round up by at most a sixteenth. Most small changes then leave the estimate as it is, so that even a tree
+            // far beyond its limit can accept them.
+            long step = Math.max(16, Long.highestOneBit(bytes) / 16);
+            return (bytes + step - 1) / step * step;
         }
         // Include the unusable remainder of a G1 region: for example, only two arrays of 350 KB fit into one.
         return bytes < REGION_BYTES

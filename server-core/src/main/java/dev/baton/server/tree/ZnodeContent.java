@@ -38,6 +38,11 @@ final class ZnodeContent {
         return content;
     }
 
+    /** Returns the length of the array for a name and data of the given lengths. */
+    static long lengthOf(int nameLength, long dataLength) {
+        return headBytes(nameLength << 1) + nameLength + dataLength;
+    }
+
     static int nameOffset(byte[] content) {
         int at = 0;
         while (content[at] < 0) {

@@ -141,7 +141,7 @@ class FullServerTest {
         client.ok(new Multi.Request(List.of(
                 new Delete.Request("/queue/item", -1),
                 new SetData.Request("/queue", new byte[2], -1),
-                new SetData.Request("/old0", new byte[5_000], -1))));
+                new SetData.Request("/old0", new byte[5_100], -1))));
         assertThat(server.events.startingWith("heapTooSmall")).hasSize(1);
     }
 

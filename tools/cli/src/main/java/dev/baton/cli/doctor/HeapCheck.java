@@ -10,6 +10,7 @@ import dev.baton.server.options.OptionTable;
 import dev.baton.server.statemachine.MemoryBudget;
 import dev.baton.server.statemachine.MemoryBudget.Demand;
 import dev.baton.server.tree.DataTree;
+import dev.baton.server.tree.ZnodeLifetime;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
@@ -84,7 +85,8 @@ final class HeapCheck {
         if (znodes == 0) {
             return null;
         }
-        long treeBytes = znodes * DataTree.heapBytesOf("/", number(values, "approximate_data_size") / znodes);
+        long treeBytes = znodes
+                * DataTree.heapBytesOf("/", ZnodeLifetime.PERSISTENT, number(values, "approximate_data_size") / znodes);
         long watches = number(values, "watch_count");
         long watchBytes = watches * WATCH_BYTES + Math.min(watches, znodes) * WATCHED_PATH_BYTES;
         long sessions = number(values, "global_sessions") + number(values, "local_sessions");

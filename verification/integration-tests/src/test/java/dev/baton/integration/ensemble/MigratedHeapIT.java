@@ -100,7 +100,7 @@ class MigratedHeapIT {
                             create(parent + "/lock/c-", 20, CreateMode.EPHEMERAL_SEQUENTIAL),
                             create(parent + "/item-", 200, CreateMode.PERSISTENT_SEQUENTIAL),
                             new SetData.Request(parent, new byte[8], -1),
-                            new SetData.Request("/n0", new byte[DATA_BYTES], -1))
+                            new SetData.Request("/n0", new byte[DATA_BYTES + 100], -1))
                     .forEach(write -> assertAccepts(connection, write));
         }
     }
