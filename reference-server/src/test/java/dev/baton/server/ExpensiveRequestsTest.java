@@ -301,6 +301,7 @@ class ExpensiveRequestsTest {
                 send(watcher, encode(watcher, List.of(new Exists.Request("/\u20ac" + i + MEGABYTE, true))), false);
             }
             assertHarmless(new Attack(listOf(6, i -> multiRead(64 >> i, new GetData.Request("/wide", false))), MANY));
+            // These attackers close their sockets while megabytes of their requests are still unread.
             assertHarmless(attackWith(OpCode.SET_DATA));
             assertHarmless(attackWith(OpCode.MULTI));
             owner.call(new CloseSession.Request());

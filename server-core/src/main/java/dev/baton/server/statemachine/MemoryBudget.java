@@ -97,9 +97,13 @@ public final class MemoryBudget {
     /** The limit of each share, by ordinal. */
     private final long[] limits;
 
+    /** The result of {@link #roomOf} for each share, which every read needs. */
+    private final long[] rooms;
+
     private MemoryBudget(long heapBytes, long[] limits) {
         this.heapBytes = heapBytes;
         this.limits = limits;
+        this.rooms = Arrays.stream(SHARES).mapToLong(this::roomOf).toArray();
     }
 
     /** Returns the budget for a heap, with the default share for the tree. */
@@ -147,15 +151,20 @@ public final class MemoryBudget {
      * @param earlierBytes what the tree and the other earlier shares of the pool are using
      */
     public long allowed(Share share, long earlierBytes) {
-        long left = heapBytes - earlierBytes;
+        return Math.min(max(share), Math.max(rooms[share.ordinal()] - earlierBytes, floor(share)));
+    }
+
+    /** Returns the heap without the fixed shares, and without the floors of the shares after this one. */
+    private long roomOf(Share share) {
+        long room = heapBytes;
         for (Share other : SHARES) {
             if (other.compareTo(Share.TREE) < 0) {
-                left -= max(other);
+                room -= max(other);
             } else if (other.compareTo(share) > 0) {
-                left -= floor(other);
+                room -= floor(other);
             }
         }
-        return Math.min(max(share), Math.max(left, floor(share)));
+        return room;
     }
 
     private long floor(Share share) {
@@ -167,10 +176,7 @@ public final class MemoryBudget {
         return max(Share.SESSIONS) / SESSION_BYTES;
     }
 
-    /**
-     * Returns the heap that one transaction may need while it is in flight, such as the one that closes a session. The
-     * leader proposes nothing else in the meantime, since this exceeds {@link Share#PROPOSALS}.
-     */
+    /** Returns the heap that one transaction may need while it is in flight, such as one that closes a session. */
     public long transactionBytesMax() {
         return max(Share.WORK) * TRANSACTION_PERCENT / Share.WORK.percent;
     }

@@ -58,7 +58,7 @@ public final class ClientAcceptor {
     private static final int PERCENT = 100;
     private static final int READ_BYTES_MIN = 512;
     private static final int READ_BYTES_START = 8 << 10;
-    private static final int READ_BYTES_MAX = 64 << 10;
+    static final int READ_BYTES_MAX = 64 << 10;
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(64 << 10, 256 << 10);
 
     private final ServerDriver driver;

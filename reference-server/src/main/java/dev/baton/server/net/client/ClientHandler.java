@@ -78,6 +78,9 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Reques
     /** The size of the last incomplete frame, including its length field. */
     private int incompleteBytes;
 
+    /** The bytes that the current read loop has delivered after the server stopped reading. */
+    private int unwantedBytes;
+
     /** The timeout for a credential check. Non-null while one is in progress. */
     private @Nullable Future<?> checkTimer;
 
@@ -128,6 +131,15 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Reques
             if (channel.isEnding() || state == State.WORD || state == State.REFUSED) {
                 return;
             }
+            unwantedBytes += ctx.channel().config().isAutoRead() ? 0 : read.readableBytes();
+            if (unwantedBytes > 2 * ClientAcceptor.READ_BYTES_MAX) {
+                // Once the client has closed its socket, epoll delivers all remaining bytes although the server has
+                // stopped reading. They would bypass every memory limit, and nobody is waiting for the replies.
+                state = State.REFUSED;
+                frames.clear();
+                ctx.close();
+                return;
+            }
             acceptor.received(read.readableBytes());
             frames.accept(read, acceptor.sharedArray(), incompleteBytes);
         } finally {
@@ -135,6 +147,12 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Reques
         }
         takeFrames();
         frames.keepRest();
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ctx) {
+        unwantedBytes = 0;
+        ctx.fireChannelReadComplete();
     }
 
     private void takeFrames() {
