@@ -301,7 +301,6 @@ class ExpensiveRequestsTest {
                 send(watcher, encode(watcher, List.of(new Exists.Request("/\u20ac" + i + MEGABYTE, true))), false);
             }
             assertHarmless(new Attack(listOf(6, i -> multiRead(64 >> i, new GetData.Request("/wide", false))), MANY));
-            // These attackers close their sockets while megabytes of their requests are still unread.
             assertHarmless(attackWith(OpCode.SET_DATA));
             assertHarmless(attackWith(OpCode.MULTI));
             owner.call(new CloseSession.Request());
@@ -362,6 +361,11 @@ class ExpensiveRequestsTest {
                 attacker.close();
             }
         }
+    }
+
+    @Test
+    void manyClientsThatCloseWithUnreadRequestsDoNotFillTheHeap() throws IOException {
+        assertHarmless(repeat(6, new SetData.Request("/wide", new byte[1_000_000], -1), 300));
     }
 
     @Test

@@ -131,7 +131,6 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Reques
             if (channel.isEnding() || state == State.WORD || state == State.REFUSED) {
                 return;
             }
-            unwantedBytes += ctx.channel().config().isAutoRead() ? 0 : read.readableBytes();
             if (unwantedBytes > 2 * ClientAcceptor.READ_BYTES_MAX) {
                 // Once the client has closed its socket, epoll delivers all remaining bytes although the server has
                 // stopped reading. They would bypass every memory limit, and nobody is waiting for the replies.
@@ -140,6 +139,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Reques
                 ctx.close();
                 return;
             }
+            unwantedBytes += ctx.channel().config().isAutoRead() ? 0 : read.readableBytes();
             acceptor.received(read.readableBytes());
             frames.accept(read, acceptor.sharedArray(), incompleteBytes);
         } finally {
