@@ -301,6 +301,8 @@ class ExpensiveRequestsTest {
                 send(watcher, encode(watcher, List.of(new Exists.Request("/\u20ac" + i + MEGABYTE, true))), false);
             }
             assertHarmless(new Attack(listOf(6, i -> multiRead(64 >> i, new GetData.Request("/wide", false))), MANY));
+            assertHarmless(attackWith(OpCode.SET_DATA));
+            assertHarmless(attackWith(OpCode.MULTI));
             owner.call(new CloseSession.Request());
         } finally {
             for (RawClient watcher : watchers) {
@@ -359,6 +361,11 @@ class ExpensiveRequestsTest {
                 attacker.close();
             }
         }
+    }
+
+    @Test
+    void manyClientsThatCloseWithUnreadRequestsDoNotFillTheHeap() throws IOException {
+        assertHarmless(repeat(6, new SetData.Request("/wide", new byte[1_000_000], -1), 300));
     }
 
     @Test
