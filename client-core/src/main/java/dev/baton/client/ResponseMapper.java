@@ -21,9 +21,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Converts protocol replies to API results. */
+/** Converts protocol replies to API results. Lists are modifiable, because code written for ZooKeeper sorts them. */
 final class ResponseMapper {
     private ResponseMapper() {}
 
@@ -38,7 +39,7 @@ final class ResponseMapper {
 
     static NodeChildren children(@Nullable OpResponse response) {
         GetChildren2.Response children = cast(GetChildren2.Response.class, response);
-        return new NodeChildren(children.children(), children.stat());
+        return new NodeChildren(new ArrayList<>(children.children()), children.stat());
     }
 
     static CreateResult created(@Nullable OpResponse response, Chroot chroot) {
@@ -52,7 +53,7 @@ final class ResponseMapper {
 
     static NodeAcl acl(@Nullable OpResponse response) {
         GetAcl.Response acl = cast(GetAcl.Response.class, response);
-        return new NodeAcl(acl.acl(), acl.stat());
+        return new NodeAcl(new ArrayList<>(acl.acl()), acl.stat());
     }
 
     static Stat setAcl(@Nullable OpResponse response) {
@@ -66,7 +67,7 @@ final class ResponseMapper {
         return cast(GetEphemerals.Response.class, response).ephemerals().stream()
                 .filter(chroot::contains)
                 .map(chroot::toClient)
-                .toList();
+                .collect(Collectors.toCollection(ArrayList::new));
     }
 
     static TransactionResult multi(@Nullable OpResponse response, long zxid, List<Transaction.Step> steps) {
@@ -121,7 +122,7 @@ final class ResponseMapper {
                         ServerErrorException.of(ErrorCode.of(results.get(i).err()), context)));
             } else if (item.children()) {
                 typed.add(new ReadResult.ChildNames(
-                        cast(GetChildren.Response.class, body).children()));
+                        new ArrayList<>(cast(GetChildren.Response.class, body).children())));
             } else {
                 typed.add(new ReadResult.Data(data(body)));
             }

@@ -65,7 +65,12 @@ class ParentCreatorTest {
     }
 
     private CompletableFuture<CreateResult> run(String path) {
-        return new ParentCreator(requests(this::create), path, null, CreateOptions.of(CreateMode.EPHEMERAL)).run();
+        return new ParentCreator(
+                        requests(this::create),
+                        path,
+                        null,
+                        CreateOptions.of(CreateMode.EPHEMERAL).withParents())
+                .run();
     }
 
     @Test
@@ -90,7 +95,7 @@ class ParentCreatorTest {
                                 : create(path, data, options)),
                         "/a/b/c",
                         null,
-                        CreateOptions.of(CreateMode.EPHEMERAL))
+                        CreateOptions.of(CreateMode.EPHEMERAL).withParents())
                 .run();
         assertThat(result.join().path()).isEqualTo("/a/b/c");
         assertThat(nodes).contains("/a", "/a/b");

@@ -52,12 +52,7 @@ public final class TreeCopy {
         }
     }
 
-    /** Removes and returns a znode and its descendants, the deepest first. */
-    List<Gone> removeSubtree(String path) {
-        return removeSubtree(path, Long.MAX_VALUE);
-    }
-
-    /** Removes and returns a znode and those of its descendants that were created before the given zxid. */
+    /** Removes and returns a znode and those of its descendants that were created before the given zxid, the deepest first. */
     List<Gone> removeSubtree(String path, long olderThanZxid) {
         List<Gone> gone = new ArrayList<>();
         below(path).descendingMap().forEach((key, node) -> gone.add(new Gone(key, node)));

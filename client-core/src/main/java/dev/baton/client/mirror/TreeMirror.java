@@ -247,6 +247,8 @@ public final class TreeMirror {
                 }
             }
             case NODE_CREATED -> {
+                // Whatever the copy has at this path was deleted while no events arrived. Report that first.
+                forget(path, Long.MAX_VALUE, event.zxid());
                 copy.countChildren(path, 1);
                 onChanged(ChangeType.CREATED, path, event.zxid(), out);
             }
@@ -268,7 +270,9 @@ public final class TreeMirror {
             reports.add(gap(path, gone == null ? completeZxid : gone.stat().mzxid(), eventZxid));
         }
         reports.resolve(path, null, null);
-        copy.removeSubtree(path);
+        // Any descendants that the copy still has were deleted while no events arrived.
+        copy.branchesOf(path).forEach(child -> forget(child, Long.MAX_VALUE, eventZxid));
+        copy.nodes().remove(path);
         // Until the initial load finishes, report a deletion only if the mirror already knew of the znode. Subscribers
         // have never heard of any other.
         if (known || syncedOnce) {
@@ -311,7 +315,7 @@ public final class TreeMirror {
         // A different znode at the same path means that the old one was deleted without an event reaching us.
         boolean recreated = before != null && !isSameZnode(before.stat(), stat);
         if (recreated) {
-            forget(path, stat.czxid());
+            forget(path, stat.czxid(), replyZxid);
             before = null;
         }
         // If the mirror received the znode's creation event, it has missed none of the znode's changes. If a new znode
@@ -443,10 +447,12 @@ public final class TreeMirror {
             return;
         }
         TreeCopy.Node now = copy.get(path);
-        int known = now == null ? 0 : now.childOps();
-        // List the children only if the stat shows that they have changed. Each known child is read either way, because
+        // List the children unless the stat shows that they are the known ones. Each known child is read either way,
+        // because
         // a change to a child's data does not show in the parent's stat.
-        if (stat.cversion() != known
+        if (now == null
+                || !isSameZnode(now.stat(), stat)
+                || stat.cversion() != now.childOps()
                 || stat.numChildren() != copy.childrenOf(path).size()) {
             list(path, out);
         } else {
@@ -480,7 +486,7 @@ public final class TreeMirror {
     private void reportChanged(String path, TreeCopy.@Nullable Node before, Stat stat, byte @Nullable [] data) {
         boolean recreated = before == null && copy.get(path) != null;
         if (recreated) {
-            forget(path, stat.czxid());
+            forget(path, stat.czxid(), replyZxid);
         }
         if (before == null && !recreated) {
             copy.countChildren(path, 1);
@@ -544,16 +550,16 @@ public final class TreeMirror {
      * because it may have changed before it was deleted.
      */
     private void forget(String path) {
-        forget(path, Long.MAX_VALUE);
+        forget(path, Long.MAX_VALUE, replyZxid);
     }
 
     /**
      * Removes a znode like {@link #forget(String)}, but keeps descendants created after the given transaction, because
      * they belong to the new znode at this path.
      */
-    private void forget(String path, long olderThanZxid) {
+    private void forget(String path, long olderThanZxid, long noticedZxid) {
         for (TreeCopy.Gone gone : copy.removeSubtree(path, olderThanZxid)) {
-            reports.add(gap(gone.path(), gone.node().stat().mzxid(), replyZxid));
+            reports.add(gap(gone.path(), gone.node().stat().mzxid(), noticedZxid));
             reports.add(new Change(ChangeType.DELETED, gone.path(), Change.ZXID_UNKNOWN, null, null));
         }
     }

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -33,10 +34,10 @@ import org.junit.jupiter.params.provider.EnumSource;
  * earlier connections can arrive late.
  *
  * <p>At the end, the copy must equal the tree. No znode may return to an earlier state, and the mirror must report each
- * change exactly once or report a gap that covers it.
+ * change exactly once or report a gap that covers it. Whenever it has caught up, its changes must add up to its copy.
  */
 class TreeMirrorSimTest {
-    private static final int SEEDS = Integer.getInteger("baton.mirror.seeds", 200);
+    private static final int SEEDS = Integer.getInteger("baton.mirror.seeds", 1_000);
     private static final String ROOT = "/r";
 
     @ParameterizedTest
@@ -62,6 +63,12 @@ class TreeMirrorSimTest {
         assertThat(resyncs).isGreaterThan(SEEDS);
         // the mirror reports fewer changes if it tracks only the root's children
         assertThat(changes).isGreaterThan((scope.isChildren() ? 3 : 10) * SEEDS);
+    }
+
+    /** A recreated znode has as many child changes and children as the old one, but other children. */
+    @Test
+    void theChildrenOfARecreatedZnodeAreListed() {
+        new World(56_002, TreeMirror.Scope.SUBTREE).run();
     }
 
     private record Done(long zxid, ChangeType type, String path) {}
@@ -125,9 +132,6 @@ class TreeMirrorSimTest {
             }
             settle();
             checkEqual();
-            if (scope.isChildren()) {
-                checkChangesLeadToTheCopy();
-            }
             if (scope != TreeMirror.Scope.CHILD_NAMES) { // a mirror of child names has no zxids to check
                 checkNothingMissed();
             }
@@ -306,6 +310,9 @@ class TreeMirrorSimTest {
                         .as(path + " went back")
                         .isTrue();
             });
+            if (mirror.isSettled()) {
+                checkChangesLeadToTheCopy();
+            }
         }
 
         boolean isCopied(String path) {
@@ -314,17 +321,21 @@ class TreeMirrorSimTest {
                     : path.equals(ROOT) || path.startsWith(ROOT + "/");
         }
 
-        /** If the copy contains a path, the last change that the mirror reported for it must not be a deletion. */
+        /** A listener that applies each change to its own map must end up with the copy. */
         void checkChangesLeadToTheCopy() {
-            Set<String> paths = new HashSet<>();
+            Map<String, Long> applied = new HashMap<>();
             for (StreamItem item : items) {
                 if (item instanceof Change change && change.type() == ChangeType.DELETED) {
-                    paths.remove(change.path());
+                    applied.remove(change.path());
                 } else if (item instanceof Change change) {
-                    paths.add(change.path());
+                    applied.put(
+                            change.path(),
+                            change.stat() == null ? -1 : change.stat().mzxid());
                 }
             }
-            assertThat(paths).as("%s", items).containsAll(mirror.nodes().keySet());
+            Map<String, Long> copy = new HashMap<>();
+            mirror.nodes().forEach((path, node) -> copy.put(path, node.stat().mzxid()));
+            assertThat(applied).as("%s", items).isEqualTo(copy);
         }
 
         void checkEqual() {

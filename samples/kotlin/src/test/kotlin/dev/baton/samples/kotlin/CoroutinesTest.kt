@@ -144,7 +144,7 @@ class CoroutinesTest {
         val mutex = Mutex.on(client, "/unconfined")
         val holder = mutex.acquire(limit)
         val coroutine = launch(Dispatchers.Unconfined, UNDISPATCHED) {
-            pay(mutex, limit) { assertThrows<IllegalStateException> { client.exists("/") } }
+            pay(mutex, limit) { assertThrows<IllegalStateException> { mutex.acquire(limit) } }
         }
         holder.release()
         coroutine.join()

@@ -208,6 +208,19 @@ class NamespacesIT {
         handle.release();
     }
 
+    /** Code that is ported from ZooKeeper's client sorts the children and extends ACLs in place. */
+    @Test
+    void listsInResultsMayBeModified() {
+        calls.create(root + "/list/b", null, CreateOptions.DEFAULT.withParents());
+        calls.create(root + "/list/a", null);
+
+        List<String> names = calls.getChildren(root + "/list").names();
+        names.sort(null);
+
+        assertThat(names).containsExactly("a", "b");
+        assertThat(calls.getAcl(root + "/list").acl().addAll(Acl.READ_ONLY)).isTrue();
+    }
+
     @Test
     void nodesWithoutRightsOfTheirOwnGetTheProviders() throws Exception {
         List<Acl> readable = List.of(new Acl(Perms.READ | Perms.CREATE, AclId.ANYONE));
