@@ -9,6 +9,8 @@ import dev.baton.client.event.Watcher;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.BlockingPolicy;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.Futures;
+import dev.baton.client.internal.HolderCallbacks;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.access.CloseSequence;
 import dev.baton.client.session.QuorumCheck;
@@ -202,11 +204,8 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
     }
 
     private static BlockingPolicy blockingPolicyOf(SessionDriver driver) {
-        return new BlockingPolicy(
-                driver::isEventLoop,
-                driver::isCallbackThread,
-                driver::runCallback,
-                task -> BackgroundThreads.background(driver.application(), task));
+        Executor workers = task -> BackgroundThreads.background(driver.application(), task);
+        return new BlockingPolicy(driver::isEventLoop, driver::isCallbackThread, new HolderCallbacks(workers));
     }
 
     private static AtomicReference<Consumer<String>> noLockCheck() {
@@ -507,7 +506,7 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
         Objects.requireNonNull(listener, "listener");
         Executor calls = driver.handOverTo(executor);
         AtomicBoolean removed = new AtomicBoolean();
-        ListenerRegistration registration = driver.addListener(change -> calls.execute(() -> {
+        ListenerRegistration registration = driver.addLoopListener(change -> calls.execute(() -> {
             if (!removed.get()) {
                 listener.onStateChange(change);
             }
@@ -556,7 +555,7 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
         // Listen on the event loop, so that a slow application callback cannot delay the result.
         try (ListenerRegistration unused = driver.addRecipeListener(change -> decide.accept(change.state()))) {
             decide.accept(state());
-            return blocking.completesWithin(connected, timeout) && connected.join();
+            return Futures.completesWithin(connected, timeout) && connected.join();
         }
     }
 
@@ -591,7 +590,7 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
     }
 
     /**
-     * Closes the client like {@link #closeAsync()} and waits until it is closed. On the callback thread, this method
+     * Closes the client like {@link #closeAsync()} and waits until it is closed. In a callback, this method
      * returns immediately. If the interrupt flag is already set, the method still waits and leaves the flag set.
      */
     @Override

@@ -252,7 +252,7 @@ abstract sealed class BlockingOperations extends ClientAccess.Source<BatonClient
     private <T> T send(
             String operation,
             @Nullable String path,
-            Applied ifAborted,
+            Applied ifInterrupted,
             Function<BatonClient, CompletableFuture<T>> request) {
         BatonClient client = (BatonClient) this;
         blocking.checkMayBlock();
@@ -261,12 +261,9 @@ abstract sealed class BlockingOperations extends ClientAccess.Source<BatonClient
         }
         try {
             // This view's futures complete on the event loop, so a busy callback thread cannot hold up the result.
-            CompletableFuture<T> reply = request.apply(client.view(Caller.WAITING_USER));
-            return blocking.await(
-                    () -> await(reply),
-                    () -> Futures.abandon(reply, new ErrorContext(operation, path, client.lastZxid()), ifAborted));
+            return await(request.apply(client.view(Caller.WAITING_USER)));
         } catch (InterruptedException e) {
-            throw Futures.interrupted(new ErrorContext(operation, path, client.lastZxid()), ifAborted);
+            throw Futures.interrupted(new ErrorContext(operation, path, client.lastZxid()), ifInterrupted);
         } catch (OverloadedException e) {
             // With OverloadPolicy.AWAIT, an interrupt aborts the wait for capacity before anything is sent.
             throw Thread.interrupted()

@@ -114,6 +114,7 @@ class BlockedCallbackTest {
             blocked.await();
             client.closeAsync().join();
 
+            await().atMost(SECONDS_30).until(() -> !tasks.isEmpty());
             removed.close();
             tasks.remove().run();
             release.countDown();
@@ -123,6 +124,26 @@ class BlockedCallbackTest {
             assertThat(afterRemoval).isEmpty();
         } finally {
             pool.shutdown();
+        }
+    }
+
+    @Test
+    void aBlockedCallbackDelaysNoListenerWithAnExecutor() throws InterruptedException {
+        try (FakeServer server = new FakeServer(FakeServer::wellBehaved)) {
+            BatonClient client = connect(server);
+            client.addConnectionStateListener(state -> block());
+            blocked.await();
+            client.addConnectionStateListener(
+                    change -> {
+                        if (change.state() == ConnectionState.CLOSED) {
+                            asked.complete(null);
+                        }
+                    },
+                    Runnable::run);
+
+            var unused = client.closeAsync();
+
+            asked.join();
         }
     }
 

@@ -11,7 +11,6 @@ import dev.baton.client.CreateOptions;
 import dev.baton.client.DataCodec;
 import dev.baton.client.DeleteOptions;
 import dev.baton.client.cache.TreeCache;
-import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.data.AddWatchMode;
 import dev.baton.data.CreateMode;
@@ -46,7 +45,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
@@ -107,35 +105,53 @@ class CallbackThreadIT extends RecipeSuite {
         awaitChildren(kind, path, 1);
     }
 
-    /** A request that waits for a connection must not keep a leader at work while another one is elected. */
+    /** A listener that retries its requests during an outage must not keep a holder at work beside its successor. */
     @ParameterizedTest
-    @OnBackEnds(slow = true, calm = true)
-    void requestsOfCallbacksDoNotDelayTheWarningOfALeader(BackEnd kind) throws Exception {
-        FaultProxy link = link(kind);
-        BatonClient client = client(link, SHORT_SESSION);
-        BatonClient patient = client.withTimeout(LIMIT.multipliedBy(2));
+    @OnBackEnds(calm = true)
+    void noCallbackDelaysTheNoticeOfAnotherHolder(BackEnd kind) throws Exception {
+        BatonClient client = client(kind);
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        closing(() -> over.complete(null));
+        LeaderLatch blocking = closing(LeaderLatch.on(client, path + "/blocking"));
+        closing(blocking.addListener(leadership -> over.join(), reason -> {}));
+        assertThat(blocking.start().await(LIMIT)).isTrue();
         CompletableFuture<Void> ended = new CompletableFuture<>();
-        LeaderLatch latch = closing(LeaderLatch.on(client, path));
+        LeaderLatch latch = closing(LeaderLatch.on(client, path + "/leader"));
         closing(latch.addListener(leadership -> {}, reason -> ended.complete(null)));
-        latch.start();
-        await("the election").atMost(LIMIT).until(latch::isLeader);
-        List<Throwable> thrown = new CopyOnWriteArrayList<>();
-        client.addConnectionStateListener(change -> {
-            if (change.state() == ConnectionState.SUSPENDED) {
-                thrown.add(catchThrowable(() -> patient.getData("/")));
-                thrown.add(catchThrowable(
-                        () -> DistributedCounter.on(patient, path + "/counter").addAndGet(1)));
+        assertThat(latch.start().await(LIMIT)).isTrue();
+        LockHandle lock = Mutex.on(client, path + "/lock").acquire(LIMIT);
+        CompletableFuture<Void> told = new CompletableFuture<>();
+        closing(lock.addListener(state -> {
+            if (state == LockState.LOST) {
+                told.complete(null);
             }
-        });
+        }));
+        CompletableFuture<?> lost = lock.lost();
+        runOnCallbackThread(client, over::join);
 
-        cut(link, client);
+        kind.endSession(client.sessionId());
 
-        get(ended);
-        assertThat(thrown)
-                .hasSize(2)
-                .allSatisfy(error -> assertThat(error)
-                        .isInstanceOf(DeadlineExceededException.class)
-                        .hasMessageContaining("session lease"));
+        get(CompletableFuture.allOf(ended, told, lost));
+        over.complete(null);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void aLeadersListenerMayTakeALockAndCloseTheClient(BackEnd kind) throws Exception {
+        BatonClient client = client(kind);
+        CompletableFuture<Throwable> thrown = new CompletableFuture<>();
+        LeaderLatch latch = LeaderLatch.on(client, path + "/leader");
+        closing(latch.addListener(
+                leadership -> thrown.complete(catchThrowable(() -> {
+                    Mutex.on(client, path + "/lock").acquire(LIMIT).release();
+                    client.close();
+                })),
+                reason -> {}));
+
+        latch.start();
+
+        assertThat(get(thrown)).isNull();
+        awaitChildren(kind, path + "/leader", 0);
     }
 
     @ParameterizedTest

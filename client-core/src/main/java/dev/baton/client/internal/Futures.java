@@ -2,12 +2,14 @@ package dev.baton.client.internal;
 
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.BatonException;
-import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.error.RequestInterruptedException;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -132,14 +134,21 @@ public final class Futures {
         return cause instanceof RuntimeException error ? error : new IllegalStateException("unexpected failure", cause);
     }
 
-    /** Fails the request that a callback is waiting for; see {@code BlockingPolicy.makeWayForWarning}. */
-    public static void abandon(CompletableFuture<?> request, ErrorContext context, Applied applied) {
-        request.completeExceptionally(new DeadlineExceededException(
-                context,
-                applied,
-                true,
-                "a callback cannot wait any longer, because the session lease has run out and the listeners of locks"
-                        + " and elections must be told"));
+    /**
+     * Waits for a future, and returns whether it completed in time. If not, it is cancelled. If it fails, this method
+     * throws its exception.
+     */
+    public static boolean completesWithin(CompletableFuture<?> future, Duration timeout) throws InterruptedException {
+        try {
+            future.get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+            return true;
+        } catch (TimeoutException e) {
+            return false;
+        } catch (ExecutionException e) {
+            throw failureOf(e);
+        } finally {
+            future.cancel(false);
+        }
     }
 
     /** Restores the interrupt flag, and returns the exception for an interrupted request. */

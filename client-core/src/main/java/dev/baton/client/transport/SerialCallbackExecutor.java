@@ -117,21 +117,20 @@ final class SerialCallbackExecutor {
     }
 
     /**
-     * Returns an executor with which callbacks pass the calls of one listener on to that listener's own executor. The
-     * calls run one at a time and in order, and count toward {@link #size()} until then.
+     * Returns an executor that passes the calls of one listener to that listener's own executor, bypassing the callback
+     * thread. The calls run one at a time and in order, and count toward {@link #size()} until then.
      */
     Executor handOverTo(Executor target) {
         Objects.requireNonNull(target, "executor");
-        Executor serial = new SerialWorker(task -> {
+        // A worker submits the task, because the caller is the event loop, and the target may block or run it directly.
+        Executor serial = new SerialWorker(task -> workers.execute(() -> {
             try {
                 target.execute(task);
             } catch (RuntimeException e) {
-                LOG.warn(
-                        "the executor of a listener rejects tasks, so it runs on the callback thread: {}",
-                        e.toString());
+                LOG.warn("the executor of a listener rejects tasks; the client uses its own threads: {}", e.toString());
                 task.run();
             }
-        });
+        }));
         return call -> {
             itemCount.incrementAndGet();
             serial.execute(() -> {

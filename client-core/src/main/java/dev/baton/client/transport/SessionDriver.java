@@ -217,6 +217,11 @@ public final class SessionDriver {
         return stateListeners.add(listener, callbackExecutor::execute);
     }
 
+    /** Adds a listener like {@link #addRecipeListener}, which receives the current state first. */
+    public ListenerRegistration addLoopListener(ConnectionStateListener listener) {
+        return loopStateListeners.add(listener, this::execute);
+    }
+
     /**
      * Adds a listener that is notified of future changes on the event loop, before the application's listeners. It must
      * be fast and must never block.

@@ -31,6 +31,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,6 +69,7 @@ public final class PartitionAssigner implements AutoCloseable {
     private static final Duration UNLIMITED = Duration.ofDays(10_000);
 
     private final RecipeContext context;
+    private final Executor callbacks;
     private final BatonClient client;
     private final String path;
     private final PartitionAssignerOptions options;
@@ -117,6 +119,7 @@ public final class PartitionAssigner implements AutoCloseable {
             PartitionAssignerOptions options,
             PartitionListener listener) {
         this.context = RecipeContext.of(client);
+        this.callbacks = context.newHolderQueue();
         this.client = context.client();
         this.path = Arguments.path(path);
         this.options = options;
@@ -179,7 +182,7 @@ public final class PartitionAssigner implements AutoCloseable {
                 endIfIdle();
             }
         });
-        return context.observe(ended);
+        return context.observe(ended, callbacks);
     }
 
     /** Leaves the group like {@link #closeAsync()}, without waiting for the work to stop. */
@@ -332,7 +335,7 @@ public final class PartitionAssigner implements AutoCloseable {
                 heldIsOutdated = false;
                 held = List.copyOf(working);
             }
-            context.callback(call);
+            callbacks.execute(call);
         });
     }
 

@@ -4,8 +4,8 @@ import dev.baton.client.Incubating;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Starts and stops the work on partitions. The {@link PartitionAssigner} calls one method at a time, on the client's
- * callback thread. Do the work itself on other threads, since blocking delays the next call.
+ * Starts and stops the work on partitions. The {@link PartitionAssigner} calls one method at a time, on a thread
+ * of its own. Do the work itself on other threads, since blocking delays the next call.
  */
 @Incubating
 public interface PartitionListener {

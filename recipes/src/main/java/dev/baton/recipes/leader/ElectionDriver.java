@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,7 @@ final class ElectionDriver implements ElectionMachine.Commands {
     private static final Duration PAUSE_AFTER_REJECTION = Duration.ofSeconds(1);
 
     private final RecipeContext context;
+    private final Executor callbacks;
     private final BatonClient client;
     private final String path;
     private final LeaderOptions options;
@@ -68,6 +70,7 @@ final class ElectionDriver implements ElectionMachine.Commands {
 
     ElectionDriver(BatonClient client, String path, LeaderOptions options) {
         this.context = RecipeContext.of(client);
+        this.callbacks = context.newHolderQueue();
         this.client = context.client();
         this.path = path;
         this.options = options;
@@ -125,7 +128,7 @@ final class ElectionDriver implements ElectionMachine.Commands {
     }
 
     ListenerRegistration addListener(LeaderListener listener) {
-        return events.add(context::callback, listener);
+        return events.add(callbacks, listener);
     }
 
     Optional<Leadership> leadership() {
@@ -142,7 +145,7 @@ final class ElectionDriver implements ElectionMachine.Commands {
     }
 
     CompletableFuture<Void> gone() {
-        return context.observe(gone);
+        return context.observe(gone, callbacks);
     }
 
     /**
@@ -337,7 +340,7 @@ final class ElectionDriver implements ElectionMachine.Commands {
             throw new IllegalStateException("elected without a node: " + this);
         }
         HeldNode held = current.node;
-        Leadership elected = new Leadership(held, hasTask);
+        Leadership elected = new Leadership(held, hasTask, callbacks);
         context.delayCloseUntil(elected.taskReturned());
         leadership = elected;
         lastLeadership = elected;

@@ -4,8 +4,8 @@ package dev.baton.recipes.leader;
  * Receives a latch's current leadership, if any, and then each change in order. Register it with
  * {@link LeaderLatch#addListener(LeaderListener)}.
  *
- * <p>The methods are called one at a time on the client's callback thread. Blocking there delays all other callbacks,
- * so use {@link LeaderLatch#runWhileLeader(LeaderTask)} for blocking work.
+ * <p>The listeners of a latch are called one at a time, on a thread that the client's other callbacks cannot hold up.
+ * Blocking there delays the notice that the leadership has ended, so use {@link LeaderLatch#runWhileLeader(LeaderTask)} for blocking work.
  */
 public interface LeaderListener {
     /** Called when this process becomes the leader. */

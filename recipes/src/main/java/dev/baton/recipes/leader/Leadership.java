@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,7 @@ public final class Leadership implements FencedLease {
     private static final Duration PUBLISH_LIMIT = Duration.ofMinutes(1);
 
     private final HeldNode held;
+    private final Executor callbacks;
     private final CompletableFuture<EndReason> ended = new CompletableFuture<>();
     private final CompletableFuture<Void> taskReturned = new CompletableFuture<>();
     private final CompletableFuture<Void> nodeRemovable = new CompletableFuture<>();
@@ -47,8 +49,9 @@ public final class Leadership implements FencedLease {
      *
      * @param hasTask whether a leader task runs, in which case the znode is kept until {@link #endTask}
      */
-    Leadership(HeldNode held, boolean hasTask) {
+    Leadership(HeldNode held, boolean hasTask, Executor callbacks) {
         this.held = held;
+        this.callbacks = callbacks;
         if (!hasTask) {
             endTask();
         }
@@ -97,7 +100,7 @@ public final class Leadership implements FencedLease {
      */
     @CheckReturnValue
     public CompletableFuture<EndReason> ended() {
-        return held.context().observe(ended);
+        return held.context().observe(ended, callbacks);
     }
 
     @Override

@@ -17,9 +17,13 @@ abstract class AbstractHandle implements DistributedLease {
 
     final RecipeContext context;
 
+    /** Runs this handle's listeners, and completes its futures that tell the holder to stop. */
+    final Executor callbacks;
+
     AbstractHandle(String lockPath, RecipeContext context) {
         this.lockPath = lockPath;
         this.context = context;
+        this.callbacks = context.newHolderQueue();
     }
 
     /** Listens to any handle like {@link #follow(Executor, Consumer)}, even to one that the application implements. */
@@ -30,7 +34,7 @@ abstract class AbstractHandle implements DistributedLease {
     }
 
     /**
-     * Listens to the state, bypassing the callback thread. The listener receives the current state first.
+     * Listens to the state, bypassing the user's listeners. The listener receives the current state first.
      *
      * @param thread the executor that runs the listener
      */
@@ -44,7 +48,7 @@ abstract class AbstractHandle implements DistributedLease {
     public abstract CompletableFuture<LostReason> lost();
 
     public final ListenerRegistration addListener(Consumer<LockState> listener) {
-        return follow(context::callback, listener);
+        return follow(callbacks, listener);
     }
 
     public final void onLost(Consumer<LostReason> action) {

@@ -108,7 +108,7 @@ abstract class CompositeHandle extends DerivedHandle {
     }
 
     public CompletableFuture<Void> revocationRequested() {
-        return context.observe(revocation);
+        return context.observe(revocation, callbacks);
     }
 
     @Override

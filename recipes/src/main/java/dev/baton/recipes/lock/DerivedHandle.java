@@ -43,7 +43,7 @@ abstract class DerivedHandle extends AbstractHandle {
 
     @Override
     public final CompletableFuture<LostReason> lost() {
-        return context.observe(lost);
+        return context.observe(lost, callbacks);
     }
 
     @Override

@@ -46,14 +46,14 @@ public interface LockHandle extends FencedLease, AutoCloseable {
 
     /**
      * Returns a future that completes with the reason when the lock is lost. It never completes if you release the lock
-     * first. Dependent stages run on the client's callback thread. Completing or cancelling the future has no effect on
+     * first. Dependent stages run like the {@linkplain #addListener listeners}. Completing or cancelling the future has no effect on
      * the lock.
      */
     @CheckReturnValue
     CompletableFuture<LostReason> lost();
 
     /**
-     * Runs an action on the client's callback thread when the lock is lost; see {@link #lost()}. Any exception it
+     * Runs an action when the lock is lost; see {@link #lost()}. Any exception it
      * throws is logged.
      */
     void onLost(Consumer<LostReason> action);
@@ -68,8 +68,8 @@ public interface LockHandle extends FencedLease, AutoCloseable {
     CompletableFuture<Void> revocationRequested();
 
     /**
-     * Adds a listener, which receives the current state first and then each change, in order. It runs on the client's
-     * callback thread.
+     * Adds a listener, which receives the current state first and then each change, in order. The listeners of a
+     * handle run one at a time, on a thread that the client's other callbacks cannot hold up.
      */
     ListenerRegistration addListener(Consumer<LockState> listener);
 

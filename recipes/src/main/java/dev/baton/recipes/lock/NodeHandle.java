@@ -118,12 +118,12 @@ final class NodeHandle extends AbstractHandle implements LockHandle {
 
     @Override
     public CompletableFuture<LostReason> lost() {
-        return context.observe(held.lost());
+        return context.observe(held.lost(), callbacks);
     }
 
     @Override
     public CompletableFuture<Void> revocationRequested() {
-        return context.observe(held.revocation());
+        return context.observe(held.revocation(), callbacks);
     }
 
     @Override

@@ -199,9 +199,7 @@ public final class SimpleQueue<T> implements AutoCloseable {
         try {
             // Wait on a copy of the future, so that an interrupt does not cancel a call that is already removing an
             // item.
-            return context.blocking()
-                    .await(() -> Futures.await(take.result.copy()), () -> context.execute(() -> timeOut(take)))
-                    .map(this::decode);
+            return Futures.await(take.result.copy()).map(this::decode);
         } catch (InterruptedException e) {
             context.execute(() -> take.stop(null));
             boolean hasItem = take.result
@@ -245,16 +243,15 @@ public final class SimpleQueue<T> implements AutoCloseable {
     private CompletableFuture<Optional<byte[]>> start(Take take, Duration timeout) {
         if (timeout.isZero()) {
             reader.nextAfterSync(take, () -> take.stop(null));
-            context.onTimeout(take.result, client.operationTimeout(), () -> timeOut(take));
+            context.onTimeout(
+                    take.result,
+                    client.operationTimeout(),
+                    () -> take.stop(Failures.deadlineExceeded(Failures.context("poll", path, client), client)));
         } else {
             reader.next(take);
             reader.limitWait(take, take.result, timeout, () -> take.stop(null));
         }
         return take.result;
-    }
-
-    private void timeOut(Take take) {
-        take.stop(Failures.deadlineExceeded(Failures.context("poll", path, client), client));
     }
 
     private T decode(byte[] item) {

@@ -16,6 +16,7 @@ import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.BlockingPolicy;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.Futures;
+import dev.baton.client.internal.HolderCallbacks;
 import dev.baton.client.internal.LoopTasks;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.SerialWorker;
@@ -130,7 +131,7 @@ public final class RecipeContext {
             }
         };
         Executor callbacks = new SerialWorker(workers);
-        BlockingPolicy anyThread = new BlockingPolicy(() -> false, () -> false, callbacks, workers);
+        BlockingPolicy anyThread = new BlockingPolicy(() -> false, () -> false, new HolderCallbacks(workers));
         return new RecipeContext(null, application, loop, tasks::isCurrent, callbacks, anyThread, false);
     }
 
@@ -404,8 +405,13 @@ public final class RecipeContext {
 
     /** Returns a future for the user that mirrors a long-lived future. Cancelling it does not affect the original. */
     public <T> CompletableFuture<T> observe(CompletableFuture<T> shared) {
+        return observe(shared, callbackThread);
+    }
+
+    /** Like {@link #observe(CompletableFuture)}, but the future completes on the given executor. */
+    public <T> CompletableFuture<T> observe(CompletableFuture<T> shared, Executor thread) {
         CompletableFuture<T> copy = Futures.copyOf(shared);
-        return nested ? copy : CallbackFuture.of(copy, callbackThread, unused -> {});
+        return nested ? copy : CallbackFuture.of(copy, thread, unused -> {});
     }
 
     // ---- blocking ----
@@ -446,15 +452,20 @@ public final class RecipeContext {
      */
     public <T> T await(Supplier<CompletableFuture<T>> call) throws InterruptedException {
         blocking.checkMayWait();
-        if (Thread.interrupted()) {
-            throw new InterruptedException();
-        }
-        return Futures.await(call.get());
+        return awaitUnlessInterrupted(call);
     }
 
     /** Blocks like {@link #await(Supplier)}. If the call's timeout is zero, callbacks may use this method too. */
     public <T> T await(Duration timeout, Supplier<CompletableFuture<T>> call) throws InterruptedException {
-        return timeout.isZero() ? awaitReply(errorContext("recipe call", null), Applied.NO, call) : await(call);
+        blocking.checkMayWait(timeout);
+        return awaitUnlessInterrupted(call);
+    }
+
+    private static <T> T awaitUnlessInterrupted(Supplier<CompletableFuture<T>> call) throws InterruptedException {
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        return Futures.await(call.get());
     }
 
     /**
@@ -468,7 +479,7 @@ public final class RecipeContext {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
-        return blocking.completesWithin(CallbackFuture.awaited(call.get()), timeout);
+        return Futures.completesWithin(CallbackFuture.awaited(call.get()), timeout);
     }
 
     /**
@@ -507,23 +518,16 @@ public final class RecipeContext {
     }
 
     private <T> T awaitRequest(
-            String operation, @Nullable String path, Applied ifAborted, Supplier<CompletableFuture<T>> call) {
-        Applied applied = Thread.currentThread().isInterrupted() ? Applied.NO : ifAborted;
-        try {
-            return awaitReply(errorContext(operation, path), applied, call);
-        } catch (InterruptedException e) {
-            throw interrupted(operation, path, applied);
-        }
-    }
-
-    private <T> T awaitReply(ErrorContext request, Applied ifAborted, Supplier<CompletableFuture<T>> call)
-            throws InterruptedException {
+            String operation, @Nullable String path, Applied ifInterrupted, Supplier<CompletableFuture<T>> call) {
         blocking.checkMayBlock();
         if (Thread.interrupted()) {
-            throw new InterruptedException();
+            throw interrupted(operation, path, Applied.NO);
         }
-        CompletableFuture<T> result = CallbackFuture.awaited(call.get());
-        return blocking.await(() -> Futures.await(result), () -> Futures.abandon(result, request, ifAborted));
+        try {
+            return Futures.await(call.get());
+        } catch (InterruptedException e) {
+            throw interrupted(operation, path, ifInterrupted);
+        }
     }
 
     /** Restores the interrupt flag, and returns the exception for an interrupted request. */
@@ -550,8 +554,12 @@ public final class RecipeContext {
 
     /** Returns an executor like {@link #callback} for one listener, which runs on the executor that its user chose. */
     public Executor callbacksOn(Executor executor) {
-        Executor calls = access().driver().handOverTo(executor);
-        return call -> callback(() -> calls.execute(call));
+        return access().driver().handOverTo(executor);
+    }
+
+    /** Returns an executor for the listeners and futures of one holder; see {@link HolderCallbacks}. */
+    public Executor newHolderQueue() {
+        return nested ? this::callback : blocking.holders().newQueue();
     }
 
     /** Runs user code, or a long computation, on a worker thread. The result completes on the event loop. */

@@ -267,9 +267,6 @@ public final class HeldNode {
         if (watchdog != null && isLostOrReleased()) {
             watchdog.cancel();
         }
-        if (watchdog != null && state != LockState.RELEASED && state != LockState.HELD && !lease.isSufficient()) {
-            context.blocking().makeWayForWarning();
-        }
         states.publish(state);
     }
 

@@ -98,7 +98,8 @@ public final class SessionMonitor {
         }
         // Use a zero-delay timer. It fires only after the pending event loop tasks have run, so their calls to the
         // application's listeners are queued first.
-        return finished.thenRunAsync(() -> {}, done -> context.scheduleNanos(0, () -> context.callback(done)));
+        return finished.thenComposeAsync(
+                done -> context.blocking().holders().finished(), task -> context.scheduleNanos(0, task));
     }
 
     /**

@@ -59,7 +59,7 @@ public final class Listeners<T> {
     /**
      * Adds a listener. No call starts after its registration is closed.
      *
-     * @param thread the executor, which is the callback thread for user code. A direct executor calls the listener
+     * @param thread the executor, which for user code is a callback thread. A direct executor calls the listener
      *     while holding the monitor, so use one only for code that forwards a lease's state and neither blocks nor runs
      *     user code
      */

@@ -25,8 +25,8 @@ import reactor.util.context.Context;
 /**
  * Runs reactive methods and Kotlin suspend functions under a lease. Requires Reactor.
  *
- * <p>The client reports a lost lease on its single callback thread. Each such signal moves to Reactor's
- * {@code boundedElastic} scheduler before it reaches user code, which could otherwise stall all other callbacks.
+ * <p>The client reports a lost lease on a thread that all users of that lease share. Each such signal moves to Reactor's
+ * {@code boundedElastic} scheduler before it reaches user code, which could otherwise stall the others.
  */
 public final class ReactiveCalls {
     /** The key of the current observation in Reactor's context, from Micrometer's ObservationThreadLocalAccessor. */

@@ -71,7 +71,7 @@ final class LeaderGate {
             return leadership;
         }
 
-        /** Completes, possibly on the client's callback thread, if another instance may take over during the call. */
+        /** Completes, possibly on the thread of the latch's listeners, if another instance may take over during the call. */
         CompletableFuture<Boolean> lost() {
             return lost;
         }

@@ -189,6 +189,11 @@ public final class SimDriver {
         };
     }
 
+    /** Uses the callback thread, which only adds a delay. */
+    public ListenerRegistration addLoopListener(ConnectionStateListener listener) {
+        return addListener(listener);
+    }
+
     public ListenerRegistration addRecipeListener(ConnectionStateListener listener) {
         Entry entry = new Entry(listener);
         loopListeners.add(entry);
@@ -211,7 +216,7 @@ public final class SimDriver {
     }
 
     public Executor handOverTo(Executor executor) {
-        return new SerialWorker(executor);
+        return new SerialWorker(task -> later(() -> executor.execute(task)));
     }
 
     /** Returns whether this driver's process is still running. A restarted process gets a new driver. */
