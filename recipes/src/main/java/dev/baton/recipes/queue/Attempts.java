@@ -1,5 +1,6 @@
 package dev.baton.recipes.queue;
 
+import dev.baton.recipes.internal.node.ErrorText;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -14,6 +15,7 @@ record Attempts(int count, boolean unfinished, String error) {
     static final Attempts NONE = new Attempts(0, false, "");
     static final int ERROR_BYTES_MAX = 1_024;
 
+    private static final int BRIEF_ERROR_BYTES_MAX = 200;
     private static final String UNFINISHED = "unfinished";
     private static final String FINISHED = "finished";
 
@@ -23,6 +25,11 @@ record Attempts(int count, boolean unfinished, String error) {
 
     Attempts failed(String newError) {
         return new Attempts(count, false, newError);
+    }
+
+    /** Returns these attempts with only the beginning of the error. */
+    Attempts brief() {
+        return new Attempts(count, unfinished, ErrorText.truncate(error, BRIEF_ERROR_BYTES_MAX));
     }
 
     /** Returns whether an unclaimed item must become a dead letter. */

@@ -275,7 +275,11 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
                 + "; once the handlers work again, run 'baton queues --requeue " + queue.context.serverPath(queue.path)
                 + "'");
         String note = queue.layout.pathOf(ItemNote.parked(id(), claim.incarnation()));
-        return keeping(client.transaction().create(note, last.encode()), last).start();
+        Transaction parking =
+                client.transaction().create(note, last.encode()).setData(claim.attemptsPath(), last.encode());
+        // A full server may have room only for a tiny note.
+        Transaction essential = client.transaction().create(note, last.brief().encode());
+        return new Settlement(parking, essential, /* keepsItem= */ true).start();
     }
 
     private CompletableFuture<Void> retryAfter(Duration delay, Attempts last) {

@@ -54,6 +54,9 @@ public final class ConfigLoader {
     /** The problems with single settings, by key. They count only if the server would use the setting. */
     private final Map<String, String> unusable = new LinkedHashMap<>();
 
+    /** The messages about mistyped TLS keys, with the key that was meant. Ignoring one could drop a protection. */
+    private final Map<String, String> mistypedTls = new LinkedHashMap<>();
+
     private final boolean strict;
     private ServerOptions options = ServerOptions.DEFAULT;
     private final EnsembleConfig.Builder members = new EnsembleConfig.Builder();
@@ -122,6 +125,12 @@ public final class ConfigLoader {
             checkRelations();
             warnOfUnusedKeys();
             warnOfMissingAdministrator();
+            if (options.get(AdminOptions.NEED_CLIENT_AUTH)
+                    && options.get(AdminOptions.PORT_UNIFICATION)
+                    && !options.get(AdminOptions.FORCE_HTTPS)) {
+                warnings.add("Option admin.needClientAuth: admin.portUnification also admits plaintext connections,"
+                        + " which need no certificate. Use admin.forceHttps instead.");
+            }
             if (!options.get(OptionTable.FORCE_SYNC)) {
                 warnings.add("Option forceSync: it is off, so a machine crash can lose acknowledged writes.");
             }
@@ -262,7 +271,12 @@ public final class ConfigLoader {
         String nearest =
                 KeySuggestion.nearest(key, byKey.keySet().stream().sorted().toList());
         String hint = nearest == null ? "" : " Did you mean " + nearest + "?";
-        (strict ? problems : warnings).add("Option " + shown + " is not known." + hint);
+        String unknown = "Option " + shown + " is not known." + hint;
+        if (!strict && nearest != null && nearest.startsWith("ssl.") && KeySuggestion.isTypo(key, nearest)) {
+            mistypedTls.put(unknown, nearest);
+        } else {
+            (strict ? problems : warnings).add(unknown);
+        }
     }
 
     /** Adds one authentication provider or super user, whose key can have any suffix. */
@@ -442,6 +456,7 @@ public final class ConfigLoader {
     }
 
     private void judgeUnusable() {
+        mistypedTls.forEach((unknown, meant) -> (unusedWarning(meant) == null ? problems : warnings).add(unknown));
         unusable.forEach((key, problem) -> {
             String warning = unusedWarning(key);
             if (warning == null) {

@@ -6,6 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Suggests the option that a misspelled key was probably meant to be. */
 final class KeySuggestion {
+    private static final int TYPO_DISTANCE_MAX = 3;
+
     private KeySuggestion() {}
 
     /** Returns the candidate with the smallest edit distance, ignoring case, or null if all of them differ too much. */
@@ -20,6 +22,11 @@ final class KeySuggestion {
             }
         }
         return best;
+    }
+
+    /** Returns whether a word is too close to a key to be a different setting, such as one of a newer release. */
+    static boolean isTypo(String word, String key) {
+        return distance(word.toLowerCase(Locale.ROOT), key.toLowerCase(Locale.ROOT)) <= TYPO_DISTANCE_MAX;
     }
 
     /** Returns the edit distance between two words: the number of insertions, deletions and substitutions needed. */

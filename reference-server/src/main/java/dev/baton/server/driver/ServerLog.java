@@ -18,6 +18,10 @@ import org.slf4j.LoggerFactory;
  */
 final class ServerLog implements ServerEvents {
     private static final Logger LOG = LoggerFactory.getLogger(ServerLog.class);
+
+    /** Separate, so that its warning can stay enabled when the others are not. */
+    private static final Logger HEAP_LOG = LoggerFactory.getLogger("dev.baton.server.heap");
+
     private static final int LINES_PER_SECOND = 20;
     private static final int TEXT_CHARS_MAX = 2_048;
     private static final long SECONDS_PER_MINUTE = 60;
@@ -328,7 +332,7 @@ final class ServerLog implements ServerEvents {
 
     @Override
     public void heapTooSmall(String advice) {
-        LOG.warn("heap too small advice={} Increase the heap (-Xmx) of all members, or delete znodes.", advice);
+        HEAP_LOG.warn("heap too small advice={} Increase the heap (-Xmx) of all members, or delete znodes.", advice);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.baton.server.main;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.core.spi.ConfigurationEvent;
@@ -11,12 +12,20 @@ import java.util.Map;
 
 /**
  * Applies the rules that a {@code logback.xml} has for Apache ZooKeeper's loggers to Baton's, each time that Logback
- * has read the file. Rules for loggers without a counterpart get a warning.
+ * has read the file. Rules for loggers without a counterpart get a warning. Warnings about the configuration and the
+ * heap stay enabled, because they are how the server names its differences from Apache ZooKeeper.
  */
 final class ApacheLoggers implements ConfigurationEventListener {
     private static final String APACHE = "org.apache.zookeeper";
     private static final Map<String, String> COUNTERPARTS =
             Map.of(APACHE, "dev.baton", APACHE + ".server", "dev.baton.server");
+
+    private static final List<String> ALWAYS_WARNING = List.of(
+            "dev.baton.server.BatonServer",
+            "dev.baton.server.main",
+            "dev.baton.server.start",
+            "dev.baton.server.heap",
+            AuditLog.class.getName());
 
     private final LoggerContext context;
 
@@ -40,6 +49,12 @@ final class ApacheLoggers implements ConfigurationEventListener {
                 copyRule(logger, context.getLogger(counterpart));
             } else if (!AuditLog.LOGGER.startsWith(name)) {
                 ignored.add(name);
+            }
+        }
+        for (String name : ALWAYS_WARNING) {
+            Logger logger = context.getLogger(name);
+            if (logger.getLevel() == null && !logger.isWarnEnabled()) {
+                logger.setLevel(Level.WARN);
             }
         }
         if (!ignored.isEmpty()) {

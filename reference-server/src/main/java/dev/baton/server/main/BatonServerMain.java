@@ -9,6 +9,7 @@ import dev.baton.server.config.ProcessDefaults;
 import dev.baton.server.file.DiskFault;
 import dev.baton.server.options.InvalidOptionException;
 import dev.baton.server.options.OptionTable;
+import dev.baton.server.start.StartChecks;
 import dev.baton.server.storage.StorageException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -156,15 +157,13 @@ public final class BatonServerMain implements Callable<Integer> {
                 return OK;
             }
             loaded = load();
+            if (printConfig) {
+                print(loaded);
+                return OK;
+            }
         } catch (InvalidOptionException e) {
             err().println(e.getMessage());
             return WRONG_USE;
-        }
-        if (printConfig) {
-            loaded.warnings().forEach(warning -> err().println("# " + warning));
-            out().print(loaded.options().format());
-            out().flush();
-            return OK;
         }
         if (loaded.options().ensembleConfig().isPresent()) {
             // The patterns in Apache ZooKeeper's logback.xml contain %X{myid}.
@@ -173,6 +172,17 @@ public final class BatonServerMain implements Callable<Integer> {
         loaded.warnings().forEach(LOG::warn);
         LoggingFiles.warnings(loaded.options().configFile().orElse(null)).forEach(LOG::warn);
         return serve(loaded);
+    }
+
+    private void print(LoadedConfig loaded) {
+        Consumer<String> comment = warning -> err().println("# " + warning);
+        loaded.warnings().forEach(comment);
+        if (strict) {
+            StartChecks.checkSecurity(loaded.options(), comment);
+            StartChecks.checkProviders(loaded.options(), comment);
+        }
+        out().print(loaded.options().format());
+        out().flush();
     }
 
     private LoadedConfig load() {

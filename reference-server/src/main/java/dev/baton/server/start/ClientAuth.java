@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,13 +51,14 @@ public final class ClientAuth {
      *
      * @throws InvalidOptionException if the server cannot use a class
      */
-    static Map<String, CredentialCheck> providers(ServerOptions options) {
+    static Map<String, CredentialCheck> providers(ServerOptions options, Consumer<String> warnings) {
         Map<String, CredentialCheck> byScheme = new TreeMap<>();
         for (String name : providerClasses(options)) {
             AuthenticationProvider provider = create(name);
             if (provider == null) {
                 // Apache ZooKeeper starts too. Without the scheme, its ACL entries admit nobody.
-                LOG.warn("Option authProvider: the class {} is not on the class path, so its scheme is missing.", name);
+                warnings.accept("Option authProvider: the class " + name
+                        + " is not on the class path, so its scheme is missing.");
                 continue;
             }
             String scheme = schemeOf(name, provider);

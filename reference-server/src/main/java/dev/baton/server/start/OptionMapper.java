@@ -333,7 +333,7 @@ public final class OptionMapper {
                         options.get(SecurityOptions.HANDSHAKES_MAX),
                         options.get(SecurityOptions.DETECTION_TIMEOUT),
                         ClientTls.identityRule(options));
-        Map<String, CredentialCheck> providers = ClientAuth.providers(options);
+        Map<String, CredentialCheck> providers = ClientAuth.providers(options, LOG::warn);
         ClientAuth.checkRequired(options, providers.keySet());
         return new ClientSecurity(tls, ClientSasl.mechanism(options, LOG::warn), providers);
     }

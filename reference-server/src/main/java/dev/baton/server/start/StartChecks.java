@@ -54,6 +54,12 @@ public final class StartChecks {
         }
     }
 
+    /** Checks the providers that {@link #checkSecurity} skips, and reports in the same way. */
+    public static void checkProviders(ServerOptions options, Consumer<String> warnings) {
+        ClientAuth.checkRequired(
+                options, ClientAuth.providers(options, warnings).keySet());
+    }
+
     /**
      * Checks that the server may use the data that it would recover.
      *

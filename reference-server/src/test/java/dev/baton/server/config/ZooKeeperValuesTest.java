@@ -164,6 +164,9 @@ class ZooKeeperValuesTest {
                 MEMBERS ssl.quorum.keyStore.type=BCFKS | has no effect because neither sslQuorum |
                 admin.needClientAuth=true | has no effect because neither admin.forceHttps |
                 admin.forceHttps=true ssl.quorum.keyStore.location=DIR/member.pem | |
+                admin.portUnification=true admin.needClientAuth=true ssl.quorum.keyStore.location=DIR/member.pem ssl.quorum.trustStore.location=DIR/client-authority.pem | need no certificate |
+                ssl.enabledProtocol=TLSv1.3 | Did you mean ssl.enabledProtocols |
+                CLIENT_TLS ssl.clientAuth=none ssl.quorum.enabledProtocol=TLSv1.3 | is not known |
                 clientPort=2181 secureClientPort=2281 | has no effect without ssl.keyStore.location |
                 MEMBERS portUnification=true | has no effect without ssl.quorum.keyStore.location |
                 CLIENT_TLS ssl.clientAuth=want | does not ask clients for certificates |
@@ -201,6 +204,9 @@ class ZooKeeperValuesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
                 CLIENT_TLS ssl.clientHostnameVerification=true | does not support
+                CLIENT_TLS ssl.clientAuth=none ssl.enabledProtocol=TLSv1.3 | Did you mean ssl.enabledProtocols
+                CLIENT_TLS ssl.server.truststore.location=a.pem | Did you mean ssl.server.trustStore.location
+                MEMBER_TLS ssl.qourum.crl=true | Did you mean ssl.quorum.crl
                 CLIENT_TLS ssl.authProvider=other | does not support
                 CLIENT_TLS authProvider.x509=a.Provider | does not support
                 CLIENT_TLS | ssl.trustStore.location: it is empty

@@ -55,6 +55,16 @@ class BatonServerMainTest {
     }
 
     @Test
+    void theStrictCheckNamesAMissingProviderAndJaasSection() throws IOException {
+        Path file = Files.writeString(
+                dir.resolve("zoo.cfg"),
+                "authProvider.1=a.Provider\nauthProvider.2=org.apache.zookeeper.server.auth.SASLAuthenticationProvider\n");
+
+        assertThat(run("--strict", "--print-config", file.toString())).isZero();
+        assertThat(err.toString()).contains("a.Provider is not on the class path", "no client can log in");
+    }
+
+    @Test
     void aWrongConfigurationOrCommandLineExitsWithTwo() throws IOException {
         Path file = Files.writeString(dir.resolve("zoo.cfg"), "clientPort=x\n");
 

@@ -23,6 +23,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Isolated("It changes system properties.")
 class ConsoleLoggingTest {
@@ -95,6 +97,21 @@ class ConsoleLoggingTest {
                         line -> assertThat(line).isEqualTo("listening"));
         assertThat(messages("org.apache.zookeeper.audit.Slf4jAuditLogger", "audit"))
                 .containsExactly("operation=create");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"<logger name='org.apache.zookeeper' level='ERROR'/>", "<root level='ERROR'/>"})
+    void warningsAboutTheConfigurationAndTheHeapSurviveAHigherLevel(String rule) throws JoranException {
+        context.setMDCAdapter(new LogbackMDCAdapter());
+        context.addConfigurationEventListener(new ApacheLoggers(context));
+        configure(rule + "<root><appender-ref ref='main'/></root>");
+
+        context.getLogger(BatonServerMain.class).warn("option");
+        context.getLogger(BatonServerMain.class).info("starting");
+        context.getLogger("dev.baton.server.heap").warn("heap");
+        context.getLogger("dev.baton.server.driver.ServerLog").warn("slow");
+
+        assertThat(messages("ROOT", "main")).containsExactly("option", "heap");
     }
 
     @Test

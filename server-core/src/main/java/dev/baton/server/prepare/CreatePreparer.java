@@ -86,7 +86,9 @@ final class CreatePreparer {
         }
         long owner = ownerOf(request, mode, context);
         int dataLength = request.data() == null ? 0 : request.data().length;
-        if (refused == null && treeLimit.refusesCreate(path, ZnodeLifetime.of(owner), dataLength, acl, context)) {
+        if (refused == null
+                && treeLimit.refusesCreate(
+                        path, ZnodeLifetime.of(owner), dataLength, acl, parent.childCount(), context)) {
             refused = ErrorCode.QUOTA_EXCEEDED;
         }
         return refused != null ? error(refused) : create(path, request, owner, acl, parent, context);

@@ -30,6 +30,7 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -41,7 +42,7 @@ class FullServerTest {
     private static final int SESSIONS_MAX = 5;
     private static final int ATTEMPTS = 1_000;
 
-    private static final int RESERVE_BYTES = 24_000;
+    private static final int RESERVE_BYTES = 32_000;
     private static final ServerConfig CONFIG = TestServer.config()
             .withLimits(ServerLimits.DEFAULTS.withMemory(MemoryBudget.of(1L << 30)
                     .with(Share.TREE, TREE_BYTES_MAX)
@@ -64,9 +65,13 @@ class FullServerTest {
 
     /** Restarts the server with znodes of 5,000 bytes that were created without a limit, as by Apache ZooKeeper. */
     private void migrate(int percentOfCeiling) {
+        migrate(percentOfCeiling, 5_000);
+    }
+
+    private void migrate(int percentOfCeiling, int dataBytes) {
         tree = new DataTree();
         for (int i = 0; tree.heapBytes() < TREE_BYTES_MAX / 100 * percentOfCeiling; i++) {
-            CreateTxn create = new CreateTxn("/old" + i, new byte[5_000], Acl.OPEN, false, i + 1);
+            CreateTxn create = new CreateTxn("/old" + i, new byte[dataBytes], Acl.OPEN, false, i + 1);
             tree.apply(new TxnHeader(0, 0, i + 1, 0, TxnType.CREATE), create, TreeListener.NONE);
         }
         restart();
@@ -145,6 +150,33 @@ class FullServerTest {
         assertThat(server.events.startingWith("heapTooSmall")).hasSize(1);
     }
 
+    /** The items have the same kind of znode as the data, or as the state that a consumer needs. */
+    @ParameterizedTest
+    @CsvSource({"0, 0, 0", "0, 0, 1000", "150, 1000, 0", "150, 5000, 0", "150, 5000, 1000"})
+    void aRunawayQueueLeavesRoomToDrainIt(int percentOfCeiling, int dataBytes, int itemBytes) {
+        migrate(percentOfCeiling, dataBytes);
+        client.create("/q");
+        client.create("/state");
+        fill(i -> new Create.Request("/q/item" + i, new byte[itemBytes], Acl.OPEN, 0));
+        fill(i -> new Create.Request("/q/empty" + i, new byte[0], Acl.OPEN, 0));
+
+        client.create("/state/0");
+        client.ok(new Create.Request("/state/0/attempts", new byte[200], Acl.OPEN, 0));
+        client.create("/state/0/claim", CreateMode.EPHEMERAL.flag());
+    }
+
+    @Test
+    void shorteningSmallZnodesDoesNotRenewTheirRoom() {
+        migrate(150);
+
+        fill(i -> {
+            if (i > 0) {
+                client.set("/n" + (i - 1), "");
+            }
+            return create(i, 400, CreateMode.PERSISTENT);
+        });
+    }
+
     @Test
     void aGrowingTreeCausesOneWarningBeforeItIsFull() {
         migrate(60);
@@ -176,10 +208,12 @@ class FullServerTest {
         fill(i -> new CreateContainer.Request(prefix + "container" + i, null, Acl.OPEN, CreateMode.CONTAINER.flag()));
         fill(i -> TestClient.createRequest(prefix + "plain" + i, CreateMode.CONTAINER.flag()));
         fill(i -> TestClient.createRequest(prefix + "\u20ac".repeat(700) + i, 0));
+        fill(i -> new Create.Request(prefix + "small" + i, new byte[1_000], Acl.OPEN, 0));
+        fill(i -> TestClient.createRequest("/old" + i % 10 + prefix + i, 0));
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {10, 150})
+    @ValueSource(ints = {60, 150})
     void theReserveIsBoundedAndARestartDoesNotRenewIt(int percentOfCeiling) {
         migrate(percentOfCeiling);
         long start = Math.max(TREE_BYTES_MAX, tree.heapBytes());
