@@ -25,6 +25,7 @@ import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.recipes.node.PersistentNode;
 import dev.baton.recipes.queue.WorkQueue;
+import dev.baton.recipes.queue.WorkQueueOptions;
 import dev.baton.recipes.scheduler.DistributedScheduler;
 import dev.baton.recipes.scheduler.JobSpec;
 import dev.baton.recipes.scheduler.ScheduledJob;
@@ -152,18 +153,37 @@ class BackgroundFailuresIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds(simulated = false)
     void aJobOverItsQuotaWarns(BackEnd kind) throws Exception {
-        assumeFalse(System.getProperty("baton.zookeeper.jars", "").contains("3.6."), "3.6 has no hard quotas");
         BatonClient client = client(kind);
         create(client, path, OPEN);
-        String quota = "/zookeeper/quota" + path;
-        CreateOptions options = CreateOptions.DEFAULT.withParents();
-        get(client.createAsync(
-                quota + "/zookeeper_limits", bytes("count=-1,bytes=-1=;byteHardLimit=-1;countHardLimit=1"), options));
-        get(client.createAsync(quota + "/zookeeper_stats", bytes("count=0,bytes=0"), options));
+        limit(client, path, "byteHardLimit=-1;countHardLimit=1");
 
         closing(DistributedScheduler.on(client, path, "a").schedule("job", Duration.ofSeconds(1), run -> {}));
 
         awaitWarning(path + "/job", "QuotaExceededException");
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void aDeadLetterWithoutRoomForItsErrorIsStillParked(BackEnd kind) throws Exception {
+        BatonClient client = client(kind);
+        limit(client, path + "-dead", "byteHardLimit=1;countHardLimit=-1");
+        limit(client, path + "-state", "byteHardLimit=800;countHardLimit=-1");
+        WorkQueue<String> queue =
+                closing(WorkQueue.on(client, path, DataCodec.utf8(), WorkQueueOptions.DEFAULT.withMaxAttempts(1)));
+        queue.put("item");
+
+        queue.take(LIMIT).fail(new IllegalStateException("x".repeat(1_000)));
+
+        awaitWarning(path, "stays in the queue");
+        assertThat(queue.purgeDeadLetters()).isOne();
+    }
+
+    private void limit(BatonClient client, String node, String hardLimits) throws Exception {
+        assumeFalse(System.getProperty("baton.zookeeper.jars", "").contains("3.6."), "3.6 has no hard quotas");
+        String quota = "/zookeeper/quota" + node;
+        CreateOptions options = CreateOptions.DEFAULT.withParents();
+        get(client.createAsync(quota + "/zookeeper_limits", bytes("count=-1,bytes=-1=;" + hardLimits), options));
+        get(client.createAsync(quota + "/zookeeper_stats", bytes("count=0,bytes=0"), options));
     }
 
     @ParameterizedTest

@@ -12,13 +12,14 @@ import java.util.function.BiConsumer;
  * Rejects writes that would grow the tree once it has reached its share of the heap. Every member holds the same tree,
  * so running out of memory would stop all of them, and again on every restart.
  *
- * <p>A reserve of four equal parts keeps a full server usable. Slightly longer data and the structure that recipes need
- * may exceed the ceiling by one part, and what locks or an operator's cleanup need, by two. A tree from Apache ZooKeeper
- * can be larger still, so all but large znodes are also accepted as long as their own kind takes less than one part.
- * These rules add no more than the reserve to the ceiling, and only three parts to a tree that arrived above both.
+ * <p>A reserve of three equal parts keeps a full server usable. Slightly longer data and the structure that recipes
+ * need may exceed the ceiling by one part, and what locks or an operator's cleanup need, by two. A tree from Apache
+ * ZooKeeper can be larger still, so transient znodes are also accepted as long as they take less than one part, and tiny
+ * and small ones share another. These rules add no more than the reserve to the ceiling, and only two parts to a tree
+ * that arrived above both.
  */
 final class TreeLimit {
-    private static final int RESERVE_PARTS = 4;
+    private static final int RESERVE_PARTS = 3;
     private static final int SLIGHT_GROWTH_BYTES = 1 << 10;
 
     private final DataTree tree;
@@ -46,8 +47,8 @@ final class TreeLimit {
         long aclBytes = tree.acls().growthFor(acl);
         ZnodeKind kind = ZnodeKind.of(lifetime, bytes);
         // A runaway queue has a great many siblings, unlike the parents and the state that are needed to drain it.
-        boolean isStructure = kind != ZnodeKind.LARGE && siblings * bytes < part / 4;
-        long keptForStructure = kind == ZnodeKind.TINY && !isStructure ? part / 2 : 0;
+        boolean isStructure = kind != ZnodeKind.LARGE && siblings * bytes < part / 8;
+        long keptForStructure = kind == ZnodeKind.TINY && !isStructure ? part / 4 : 0;
         // A new ACL can be far larger than its znode, so all ACLs then count as part of the znode's kind.
         long allAclBytes = aclBytes == 0 ? 0 : tree.acls().heapBytes();
         boolean accepted = isBelow(isEssential(kind, path) ? 2 : isStructure ? 1 : 0)
@@ -79,9 +80,15 @@ final class TreeLimit {
     }
 
     private boolean hasOwnRoom(ZnodeKind kind, long otherBytes) {
-        // Tiny znodes also count as small ones. Otherwise, a client could renew that room by shortening their data.
-        long usedBytes = tree.heapBytesOf(kind) + (kind == ZnodeKind.SMALL ? tree.heapBytesOf(ZnodeKind.TINY) : 0);
-        return kind != ZnodeKind.LARGE && usedBytes + otherBytes + pendingBytes < part;
+        long own = tree.heapBytesOf(kind) + otherBytes + pendingBytes;
+        return switch (kind) {
+            case TRANSIENT -> own < part;
+            // However much small data there is, tiny znodes keep half of the part.
+            case TINY -> own + Math.min(tree.heapBytesOf(ZnodeKind.SMALL), part / 2) < part;
+            // Count tiny znodes too, or a client could renew this room by shortening its data.
+            case SMALL -> own + tree.heapBytesOf(ZnodeKind.TINY) < part / 2;
+            case LARGE -> false;
+        };
     }
 
     private boolean refusesUnless(boolean accepted, long bytes, TxnContext context) {

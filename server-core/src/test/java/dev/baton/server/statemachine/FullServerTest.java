@@ -42,7 +42,7 @@ class FullServerTest {
     private static final int SESSIONS_MAX = 5;
     private static final int ATTEMPTS = 1_000;
 
-    private static final int RESERVE_BYTES = 32_000;
+    private static final int RESERVE_BYTES = 24_000;
     private static final ServerConfig CONFIG = TestServer.config()
             .withLimits(ServerLimits.DEFAULTS.withMemory(MemoryBudget.of(1L << 30)
                     .with(Share.TREE, TREE_BYTES_MAX)
