@@ -13,7 +13,7 @@ import dev.baton.server.options.InvalidOptionException;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.SecurityOptions;
 import dev.baton.server.options.ServerOptions;
-import dev.baton.server.start.ClientAuth;
+import dev.baton.server.start.OptionMapper;
 import dev.baton.wire.op.Auth;
 import dev.baton.wire.op.Create;
 import dev.baton.wire.op.Exists;
@@ -163,7 +163,7 @@ class AuthenticationProviderTest {
 
     @Test
     void aMissingClassOnlyLeavesItsSchemeOut() throws IOException {
-        try (CapturedLog log = CapturedLog.of(ClientAuth.class);
+        try (CapturedLog log = CapturedLog.of(OptionMapper.class);
                 BatonServer server = BatonServer.start(options("org.example.Missing"));
                 RawClient client = RawClient.awaitSession(server.clientPort())) {
             assertThat(log.messages()).anyMatch(line -> line.contains("org.example.Missing is not on the class path"));
