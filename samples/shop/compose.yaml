@@ -4,12 +4,13 @@ name: shop
 services:
   zoo1: &member
     image: baton:0.1.0-SNAPSHOT
+    ports: ["127.0.0.1:2181:2181"]
     environment: &settings
       ZOO_MY_ID: "1"
       ZOO_TICK_TIME: "500"
       ZOO_SERVERS: server.1=zoo1:2888:3888;2181 server.2=zoo2:2888:3888;2181 server.3=zoo3:2888:3888;2181
-  zoo2: { <<: *member, environment: { <<: *settings, ZOO_MY_ID: "2" } }
-  zoo3: { <<: *member, environment: { <<: *settings, ZOO_MY_ID: "3" } }
+  zoo2: { <<: *member, ports: ["127.0.0.1:2182:2181"], environment: { <<: *settings, ZOO_MY_ID: "2" } }
+  zoo3: { <<: *member, ports: ["127.0.0.1:2183:2181"], environment: { <<: *settings, ZOO_MY_ID: "3" } }
 
   # H2 as a server, from the libraries of a service. Use your own database instead.
   database:

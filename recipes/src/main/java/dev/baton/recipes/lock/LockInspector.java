@@ -221,7 +221,7 @@ public final class LockInspector {
         /**
          * Returns the permits of a semaphore that have been granted, omitting the permit znodes that the first waiter
          * may have created in advance. This is a guess, because the znodes do not record the limit. The console's
-         * {@code queues.js} applies the same rule.
+         * {@code participants.js} applies the same rule.
          */
         private static List<LockParticipant> granted(List<LockParticipant> permits, List<LockParticipant> waiters) {
             if (waiters.isEmpty()) {

@@ -21,11 +21,20 @@ import java.util.stream.Collectors;
  * @param depth the number of items, including claimed and delayed ones, and dead letters that stay in the queue
  *     for lack of room
  * @param claimed the number of items that consumers hold
+ * @param idleConsumers the number of consumers that wait for an item, up to 64 for each queue object. Curator's
+ *     consumers are not included
  * @param delayed the number of items that are not due yet, because of a delay or a backoff
  * @param oldest when the oldest item that is not delayed was added, by the server's clock
  * @param deadLetters the number of dead letters
  */
-public record QueueStatus(String path, int depth, int claimed, int delayed, Optional<Instant> oldest, int deadLetters) {
+public record QueueStatus(
+        String path,
+        int depth,
+        int claimed,
+        int idleConsumers,
+        int delayed,
+        Optional<Instant> oldest,
+        int deadLetters) {
     /** Reads the status. Must be called on the event loop. */
     static CompletableFuture<QueueStatus> read(BatonClient client, QueueLayout layout, long nowMillis) {
         CompletableFuture<Void> synced = Requests.syncUnlessReadOnly(client, layout.path);
@@ -34,8 +43,9 @@ public record QueueStatus(String path, int depth, int claimed, int delayed, Opti
                 layout.findClaimPath(client).thenCompose(parent -> QueueLayout.names(client, parent));
         CompletableFuture<List<ItemNote>> notes = layout.listNotes();
         CompletableFuture<List<String>> dead = QueueLayout.names(client, layout.deadPath);
+        CompletableFuture<List<String>> tickets = QueueLayout.names(client, layout.waitersPath);
         // Count and sort on a worker, because a long listing would delay pings.
-        return CompletableFuture.allOf(synced, listing, claims, notes, dead)
+        return CompletableFuture.allOf(synced, listing, claims, notes, dead, tickets)
                 .thenCompose(done -> RecipeContext.of(client)
                         .offload(() -> Items.of(listing.join(), claims.join(), notes.join(), nowMillis)))
                 .thenCompose(items -> oldest(client, layout.path, items.due())
@@ -43,6 +53,7 @@ public record QueueStatus(String path, int depth, int claimed, int delayed, Opti
                                 layout.path,
                                 items.count(),
                                 items.claimed(),
+                                tickets.join().size(),
                                 items.count() - items.due().size() - items.parked(),
                                 oldest,
                                 DeadLetterStore.count(dead.join()) + items.parked())));

@@ -363,7 +363,7 @@ class QueueAttemptsIT extends RecipeSuite {
         }
 
         assertThat(queue.poll()).isEmpty();
-        assertThat(queue.status()).isEqualTo(new QueueStatus(path, 2, 0, 0, Optional.empty(), 3));
+        assertThat(queue.status()).isEqualTo(new QueueStatus(path, 2, 0, 0, 0, Optional.empty(), 3));
         assertThat(queue.deadLetters())
                 .allSatisfy(letter -> assertThat(bytes(letter.lastError())).hasSizeBetween(1_000, 1_024))
                 .extracting(letter -> letter.value() + letter.attempts())

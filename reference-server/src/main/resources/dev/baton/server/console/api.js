@@ -22,15 +22,15 @@ export const operator = { authorization: null, changes: false };
 export const read = (name, parameters) => send('GET', name, parameters);
 
 /** Runs a command that changes something. The operator must have allowed changes. */
-export const change = (name, parameters) => send('POST', name, parameters);
+export const change = (name, parameters, body) => send('POST', name, parameters, body);
 
-async function send(method, name, parameters = {}) {
+async function send(method, name, parameters = {}, body) {
   const query = new URLSearchParams(parameters).toString();
   const headers = operator.authorization ? { Authorization: operator.authorization } : {};
   let response;
   let json;
   try {
-    response = await fetch(`${COMMANDS}/${name}${query && '?'}${query}`, { method, headers });
+    response = await fetch(`${COMMANDS}/${name}${query && '?'}${query}`, { method, headers, body });
     json = await response.json(); // Fails if the connection breaks, or if a proxy sends its own error page.
   } catch {
     json = null;

@@ -2,27 +2,31 @@
 
 import { render } from './lib/preact.js';
 import { CommandError, operator } from './api.js';
-import { html } from './components.js';
-import { ensembleName, isEnsembleKnown, loadEnsemble, supports } from './ensemble.js';
-import { clock } from './format.js';
+import { Command, html } from './components.js';
+import { connectString, ensembleName, isEnsembleKnown, loadEnsemble, supports } from './ensemble.js';
+import { clock, word } from './format.js';
 import { Failure, askForIdentity } from './identity.js';
 import { findings } from './verdict.js';
 
 /**
  * Each page is a module in `views` that exports `load` and `View`, and is fetched when the operator first opens it. A
- * page is hidden if the servers lack the command that it `needs`.
+ * page is hidden if the servers lack the command that it `needs`, unless `baton console` has it.
  */
 const PAGES = {
-  now: { title: 'Now' },
+  overview: { title: 'Overview' },
+  jobs: { title: 'Jobs', needs: 'jobs' },
+  queues: { title: 'Queues', needs: 'queues' },
+  services: { title: 'Services', needs: 'services' },
   locks: { title: 'Locks' },
   sessions: { title: 'Sessions' },
   tree: { title: 'Tree' },
-  slow: { title: 'Slow', needs: 'slow', otherwise: 'Apache ZooKeeper does not record slow writes.' },
+  slow: { title: 'Slow requests', needs: 'slow', otherwise: 'Apache ZooKeeper does not record slow writes.' },
   backups: { title: 'Backups' },
   members: { title: 'Members', needs: 'members', otherwise: 'This is a standalone server, so there are no other members.' },
   settings: { title: 'Settings' },
 };
 const REFRESH_MILLIS = 2000;
+const SHORTCUTS = 9;
 
 /** A hung server never fails a request. After this long, the header stops showing its last verdict. */
 const STALE_MILLIS = 10_000;
@@ -33,13 +37,13 @@ let timer = 0;
 let staleTimer = null;
 let loads = 0;
 
-const visiblePages = () => Object.keys(PAGES).filter((name) => supports(PAGES[name].needs));
+const visiblePages = () => Object.keys(PAGES).filter((name) => supports(PAGES[name].needs) || !PAGES[name].otherwise);
 
 /** Returns the page and the parameters in the URL, for example `#/tree?path=/a`. */
 function route() {
   // Only the first question mark is a separator. A znode's name can contain more.
   const [name, query = ''] = location.hash.replace(/^#\//, '').split(/\?(.*)/);
-  return { name: Object.hasOwn(PAGES, name) ? name : 'now', parameters: Object.fromEntries(new URLSearchParams(query)) };
+  return { name: Object.hasOwn(PAGES, name) ? name : 'overview', parameters: Object.fromEntries(new URLSearchParams(query)) };
 }
 
 /** Returns the result of some requests as `value`, or their failure as `error`. */
@@ -108,18 +112,18 @@ function draw() {
   const pages = visiblePages();
   render(html`
     <header>
-      <a class="name" href="#/now">Baton</a>
+      <a class="name" href="#/overview">Baton</a>
       <span class="ensemble" title=${ensembleName()}>${ensembleName()}</span>
       ${healthBadge(shown)}
       <button type="button" onClick=${() => askForIdentity(load)}>
         ${operator.changes ? 'Changes enabled' : operator.authorization ? 'Signed in' : 'Read-only'}
       </button>
       <nav aria-label="Pages">${pages.map((page, i) => html`
-        <a href="#/${page}" aria-current=${page === name ? 'page' : null} title="Shortcut: ${i + 1}">${PAGES[page].title}</a>`)}</nav>
+        <a href="#/${page}" aria-current=${page === name ? 'page' : null} title=${i < SHORTCUTS ? `Shortcut: ${i + 1}` : null}>${PAGES[page].title}</a>`)}</nav>
     </header>
     ${stale && loaded && html`<p class="notice warning">Waiting for the server. This page shows the state at ${clock(loaded)}.</p>`}
     <main key=${name} class=${stale ? 'stale' : null}>${body(shown)}</main>
-    ${loaded && html`<footer>Updated at ${clock(loaded)} · Press 1 to ${pages.length} to switch pages, and / to search or filter.</footer>`}`,
+    ${loaded && html`<footer>Updated at ${clock(loaded)} · Press 1 to ${Math.min(SHORTCUTS, pages.length)} to switch pages, and / to search or filter.</footer>`}`,
   document.getElementById('page'));
 }
 
@@ -128,7 +132,7 @@ function healthBadge({ health, offline, stale, loaded }) {
     ? [{ level: offline ? 'error' : 'unknown', sentence: `Health unknown: ${offline ? 'the server is not responding' : 'waiting for the server'}.` }]
     : loaded ? findings({ health }) : [{ level: 'unknown', sentence: 'Loading…' }];
   return html`
-    <a class="health ${first.level}" href="#/now" title=${first.detail}>
+    <a class="health ${first.level}" href="#/overview" title=${first.detail}>
       <span role="status">${first.sentence}${others.length > 0 && ` (+${others.length} more)`}</span>
     </a>`;
 }
@@ -137,10 +141,15 @@ function body({ name, parameters, page, data, health, error, hidden, stale }) {
   if (error || hidden) {
     return html`
       <h1>${PAGES[name].title}</h1>
-      ${hidden ? html`<p>${PAGES[name].otherwise}</p>` : html`<${Failure} error=${error} retry=${load} />`}`;
+      ${hidden ? whyHidden(name) : html`<${Failure} error=${error} retry=${load} />`}`;
   }
   return page && html`<${page.View} ...${data} health=${stale ? null : health} parameters=${parameters} reload=${load} redraw=${redraw} />`;
 }
+
+const whyHidden = (name) => (PAGES[name].otherwise ? html`<p>${PAGES[name].otherwise}</p>` : html`
+  <p>To see and manage your applications' ${name}, start the console of the command-line tool:</p>
+  <${Command} text="baton console --connect ${word(connectString())}" />
+  <p>Then open <a href="http://localhost:8090/#/${name}">http://localhost:8090/#/${name}</a>. On another machine or in a pod, forward that port first.</p>`);
 
 function onKey(event) {
   if (event.ctrlKey || event.metaKey || event.altKey || event.defaultPrevented) {

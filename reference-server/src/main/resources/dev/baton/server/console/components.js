@@ -2,9 +2,12 @@
 
 import htm from './lib/htm.js';
 import { Component, h } from './lib/preact.js';
-import { ago, clock, time } from './format.js';
+import { ago, clock, duration, time } from './format.js';
 
 export const html = htm.bind(h);
+
+/** A server's clock can be slightly ahead of the browser's. */
+const CLOCK_SKEW_MILLIS = 1000;
 
 /**
  * A table that can be sorted by clicking a column header. On a narrow screen, each row becomes a list of labels and values.
@@ -74,9 +77,11 @@ export class Command extends Component {
 export const Filter = ({ hint = 'Filter', value, changed }) => html`
   <input type="search" placeholder=${hint} aria-label="Filter" value=${value} onInput=${(event) => changed(event.target.value)} />`;
 
-/** Shows a timestamp as a clock time, which can be matched with log files, followed by its age. */
+const distance = (moment) => (moment > Date.now() + CLOCK_SKEW_MILLIS ? `in ${duration(moment - Date.now())}` : ago(moment));
+
+/** Shows a timestamp as a clock time, which can be matched with log files, followed by how far away it is. */
 export const when = (moment) => html`
-  <span class="when" title=${time(moment)}><time datetime=${new Date(moment).toISOString()}>${clock(moment)}</time> <span class="quiet">${ago(moment)}</span></span>`;
+  <span class="when" title=${time(moment)}><time datetime=${new Date(moment).toISOString()}>${clock(moment)}</time> <span class="quiet">${distance(moment)}</span></span>`;
 
 /** Shows a path or an option name that wraps only after a slash or a dot, unless a single part is too long. */
 export const breakable = (path) => path.split(/(?<=[/.])/).map((part) => html`<span class="part">${part}</span>`);

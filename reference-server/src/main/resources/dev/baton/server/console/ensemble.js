@@ -15,6 +15,9 @@ export const isEnsembleKnown = () => about !== null;
 
 export const supports = (command) => !about?.unsupported.includes(command);
 
+/** Returns the connect string with which `baton console` can reach this ensemble. */
+export const connectString = () => about.connect;
+
 /** Returns the response to an optional command, or null if it is unsupported or fails. */
 export const readIfSupported = async (command, parameters) => (supports(command) ? readIfPossible(command, parameters) : null);
 

@@ -1,13 +1,12 @@
 /** Shows the changes to a znode that are still in the server's log, and restores earlier versions. */
 
-import './lib/jsdiff.js';
 import { CommandError, read, readIfPossible } from './api.js';
 import { Command, html, when } from './components.js';
+import { difference, showDifference } from './diff.js';
 import { bytes, counted, decoded, formsOf, time, word } from './format.js';
 import { confirmChange } from './identity.js';
 
 const LINES_SHOWN = 40;
-const EDITS_MAX = 1000;
 const VERBS = { create: 'Created', setData: 'Data changed', setAcl: 'ACL changed', delete: 'Deleted', closeSession: 'Deleted when its session closed' };
 
 let last = null;
@@ -123,27 +122,7 @@ function content({ operation, data, previous, exists }) {
     const note = same ? 'Data unchanged.' : 'The data differs only in whitespace, or beyond the part that the console shows.';
     return html`<span class="quiet">${data?.length ? note : 'No data.'}</span>`;
   }
-  const marks = { removed: ['del', '− '], added: ['ins', '+ '], same: ['span', '  '], gap: ['span', '  … '] };
-  return html`<pre>${rows.slice(0, LINES_SHOWN).map(({ kind, text }) => html`<${marks[kind][0]}>${`${marks[kind][1]}${text}\n`}<//>`)}
-    ${rows.length > LINES_SHOWN && `  … ${counted(rows.length - LINES_SHOWN, 'more line')}`}</pre>`;
-}
-
-/**
- * Returns the changed lines with two lines of context. If there are too many changes, all lines count as changed.
- * @returns {{kind: 'same'|'removed'|'added'|'gap', text: string}[]} a gap replaces unchanged lines, and its text says how many
- */
-export function difference(before, after) {
-  const [old, now] = [before, after].map((text) => (text === '' ? [] : text.split('\n')));
-  const ended = (lines) => lines.map((line) => `${line}\n`).join('');
-  const hunks = Diff.structuredPatch('', '', ended(old), ended(now), '', '', { context: 2, maxEditLength: EDITS_MAX })?.hunks
-    ?? [{ oldStart: 1, oldLines: old.length, lines: [...old.map((line) => `-${line}`), ...now.map((line) => `+${line}`)] }];
-  const gap = (count) => (count > 0 ? [{ kind: 'gap', text: counted(count, 'unchanged line') }] : []);
-  const end = (hunk) => (hunk ? hunk.oldStart + hunk.oldLines : 1);
-  const kinds = { ' ': 'same', '-': 'removed', '+': 'added' };
-  return [
-    ...hunks.flatMap((hunk, i) => [...gap(hunk.oldStart - end(hunks[i - 1])), ...hunk.lines.map((line) => ({ kind: kinds[line[0]], text: line.slice(1) }))]),
-    ...gap(old.length + 1 - end(hunks.at(-1))),
-  ];
+  return showDifference(rows, LINES_SHOWN);
 }
 
 const readable = (data) => (data?.length ? Object.values(formsOf(data))[0]() : '');

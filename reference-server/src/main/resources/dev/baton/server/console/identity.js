@@ -9,7 +9,11 @@ const dialog = document.getElementById('dialog');
 /** Encodes text in UTF-8 with one character for each byte, because a browser sends only such characters in a header. */
 const headerText = (text) => String.fromCharCode(...new TextEncoder().encode(text));
 
-function open(content) {
+/** The dialog's content, to which it returns after the operator has signed in. */
+let shown = null;
+
+export function open(content) {
+  shown = content;
   render(null, dialog); // The new content must not inherit the state of the old one.
   render(content, dialog);
   dialog.showModal();
@@ -30,7 +34,7 @@ export function askForIdentity(done) {
   open(html`
     <form onSubmit=${submit}>
       <h2>Sign in</h2>
-      <p>The ensemble's ACLs determine what you can see and change. Changes require the ADMIN permission on the root znode.${' '}
+      <p>The ensemble's ACLs determine what you can see and change. Changes through a server require the ADMIN permission on the root znode.${' '}
         From another machine, that ACL must name you explicitly, unless you are the super user.${' '}
         On the server's own machine with the default ACL, leave both fields empty.</p>
       <label>User <input name="user" type="text" autocomplete="username" /></label>
@@ -52,37 +56,43 @@ export const Failure = ({ error, retry }) => html`
  * @param question.title a short question
  * @param question.facts name-value pairs that describe what the change affects
  * @param question.consequences what happens, in one or two sentences
- * @param question.shell the same change as a command line
- * @param question.command the name and parameters of the admin command
+ * @param question.shell the same change as a command line, if there is one
+ * @param question.command the `name`, `parameters` and `body` of the admin command, and a `report` on its result
  * @param question.done called after the change
  */
 export const confirmChange = (question) => open(html`<${Confirmation} ...${question} />`);
 
-class Confirmation extends Component {
+/**
+ * The dialog of `confirmChange`. A form can also use it, with its fields as `children`. It then sets `disabled` while they are
+ * invalid, and `failed` may return a better message for a failure.
+ */
+export class Confirmation extends Component {
   async execute() {
-    const { command, done } = this.props;
-    this.setState({ sent: true });
+    const { command, done, failed } = this.props;
+    this.setState({ sent: true, failure: null });
     try {
-      const result = await change(command.name, command.parameters);
+      const result = await change(command.name, command.parameters, command.body);
       this.setState({ answer: `Done. ${command.report?.(result) ?? ''}` });
       done?.();
     } catch (error) {
-      this.setState({ answer: error.message, sent: false });
+      this.setState({ failure: await failed?.() ?? error.message, denied: error.denied, sent: false });
     }
   }
 
-  render({ title, facts, consequences, shell }, { sent, answer }) {
+  render({ title, facts, children, consequences, shell, disabled }, { sent, answer, failure, denied }) {
+    const content = shown;
     return html`
       <h2>${title}</h2>
       ${facts && list(facts)}
+      <fieldset disabled=${sent}>${children}</fieldset>
       <p>${consequences}</p>
-      <p class="quiet">Equivalent command:</p>
-      <${Command} text=${shell} />
-      <p role="status">${answer}</p>
+      ${shell && html`<p class="quiet">Equivalent command:</p><${Command} text=${shell} />`}
+      <p role="status" class=${failure ? 'notice error' : null}>${failure ?? answer ?? (sent && 'Waiting for the server…')}</p>
       <div class="row">
-        ${operator.changes
-          ? html`<button type="button" class="danger" disabled=${sent} onClick=${() => this.execute()}>${title.replace('?', '')}</button>`
-          : html`<span class="quiet">To do this here, sign in and allow changes.</span>`}
+        ${operator.changes && html`
+          <button type="button" class="danger" disabled=${sent || disabled} onClick=${() => this.execute()}>${title.replace(/\?$/, '')}</button>`}
+        ${(!operator.changes || (failure && denied)) && html`
+          <button type="button" onClick=${() => askForIdentity(() => open(content))}>Sign in to make this change…</button>`}
         <button type="button" onClick=${close}>Close</button>
       </div>`;
   }

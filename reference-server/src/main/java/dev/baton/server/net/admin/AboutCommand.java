@@ -2,7 +2,9 @@ package dev.baton.server.net.admin;
 
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** The {@code about} command, which tells the web console which ensemble it is showing. */
 final class AboutCommand {
@@ -12,21 +14,45 @@ final class AboutCommand {
     private AboutCommand() {}
 
     static JsonObject json(AdminContext context) {
+        String name = firstValue(context, NAME_OPTIONS);
+        EnsembleConfig config = context.view().ensembleConfig();
+        List<String> hosts = config == null
+                ? List.of(context.files().hostName())
+                : config.members().values().stream().map(EnsembleMember::host).toList();
+        String port = firstValue(context, List.of("clientPort", "secureClientPort"));
+        String connect = config == null
+                ? address(context.files().hostName(), port)
+                : config.members().values().stream()
+                        .map(member -> address(
+                                member.host(),
+                                member.clientPort() == EnsembleMember.NO_PORT ? port : member.clientPort()))
+                        .distinct()
+                        .collect(Collectors.joining(","));
+        // The server knows nothing about recipes. Only 'baton console' has the commands that show them.
+        List<String> unsupported = new ArrayList<>(List.of("jobs", "queues", "services"));
+        if (config == null) {
+            unsupported.add("members");
+        }
+        return new JsonObject()
+                .with("name", name)
+                .with("hosts", hosts)
+                .with("connect", connect)
+                .with("unsupported", unsupported);
+    }
+
+    private static String address(String host, Object port) {
+        return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+    }
+
+    /** Returns the value of the first of the options that is set, or an empty string. */
+    private static String firstValue(AdminContext context, List<String> options) {
         List<Setting> settings = context.info().settings();
-        String name = NAME_OPTIONS.stream()
+        return options.stream()
                 .flatMap(option ->
                         settings.stream().filter(setting -> setting.name().equals(option)))
                 .map(Setting::value)
                 .filter(value -> !value.isEmpty())
                 .findFirst()
                 .orElse("");
-        EnsembleConfig config = context.view().ensembleConfig();
-        List<String> hosts = config == null
-                ? List.of(context.files().hostName())
-                : config.members().values().stream().map(EnsembleMember::host).toList();
-        return new JsonObject()
-                .with("name", name)
-                .with("hosts", hosts)
-                .with("unsupported", config == null ? List.of("members") : List.of());
     }
 }

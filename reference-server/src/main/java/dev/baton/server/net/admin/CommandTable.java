@@ -11,6 +11,7 @@ import dev.baton.server.statemachine.ServerView.Mode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 public final class CommandTable {
     /** Apache ZooKeeper's trace mask. This server has no trace log, and no command changes the mask. */
     private static final int NO_TRACE = 0;
+
+    private static final Set<String> ZNODE_CHANGES = Set.of("undo", "write_znode", "delete_znode", "release_lock");
 
     private static final List<AdminCommand<?>> ALL = List.of(
             AdminCommand.of("ruok", OPEN, c -> "imok", imok -> new JsonObject()).withText(imok -> imok),
@@ -88,6 +91,8 @@ public final class CommandTable {
             AdminCommand.ofFuture("history", ZNODES, HistoryCommands::history, HistoryCommands::answer),
             AdminCommand.ofFuture("backups", OPEN, c -> c.info().storedData().backups(), BackupList::answer),
             AdminCommand.ofFuture("undo", CHANGE, HistoryCommands::undo, CommandAnswer::of),
+            AdminCommand.ofFuture("write_znode", CHANGE, ZnodeEdits::write, CommandAnswer::of),
+            AdminCommand.ofFuture("delete_znode", CHANGE, ZnodeEdits::delete, CommandAnswer::of),
             AdminCommand.ofFuture("release_lock", CHANGE, LockRelease::run, CommandAnswer::of),
             AdminCommand.ofFuture("expire_session", CHANGE, SessionEnds::expire, CommandAnswer::of),
             AdminCommand.of("log_level", CHANGE, LogLevels::change, json -> json),
@@ -144,9 +149,7 @@ public final class CommandTable {
 
     /** Returns whether a command accesses znodes with the operator's identity. */
     private static boolean actsAsOperator(AdminCommand<?> command) {
-        return command.access() == ZNODES
-                || command.name().equals("undo")
-                || command.name().equals("release_lock");
+        return command.access() == ZNODES || ZNODE_CHANGES.contains(command.name());
     }
 
     /** Describes this member for tools that cannot reach its client port or read its response headers. */

@@ -24,8 +24,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The {@code history} and {@code undo} commands, which show a znode's history and restore an earlier state. */
 final class HistoryCommands {
-    private static final int HEX = 16;
-
     /** The maximum size of the snapshot or log directory that unauthenticated users may have the server search. */
     private static final long PUBLIC_BYTES_MAX = 64 << 20;
 
@@ -130,7 +128,7 @@ final class HistoryCommands {
      * changed the znode's data; 0x0 means that the znode must not exist.
      */
     static CompletableFuture<JsonObject> undo(AdminContext context) {
-        long zxid = zxidOf("zxid", context.parameter("zxid"));
+        long zxid = context.zxidParameter("zxid");
         return read(context).thenCompose(past -> apply(context, past.path(), stateAt(past.history(), zxid)));
     }
 
@@ -150,7 +148,9 @@ final class HistoryCommands {
         context.requireWaiting();
         OperatorTree tree = context.tree();
         Znode node = tree.find(path);
-        requireUnchanged(context.parameter("modified_zxid"), path, node);
+        if (context.parameter("modified_zxid") != null) {
+            ZnodeEdits.requireUnchanged(path, node, context.zxidParameter("modified_zxid"));
+        }
         SortedMap<String, ZnodeState> present = new TreeMap<>();
         SortedMap<String, ZnodeState> past = new TreeMap<>();
         if (node != null) {
@@ -218,18 +218,6 @@ final class HistoryCommands {
         return new ZnodeState(node.path(), node.data(), acl, node.stat(), owner);
     }
 
-    private static void requireUnchanged(@Nullable String expected, String path, @Nullable Znode node) {
-        long modified = node == null ? 0 : node.stat().mzxid();
-        if (expected != null && zxidOf("modified_zxid", expected) != modified) {
-            throw changed(path);
-        }
-    }
-
-    private static AdminException changed(String path) {
-        return AdminException.conflict("Another client has changed " + path
-                + " in the meantime. Nothing was undone. Check its history again.");
-    }
-
     private static void requireOk(String path, ErrorCode code, boolean isFirst) {
         if (code != ErrorCode.OK && !isFirst) {
             throw AdminException.conflict("The server has restored the data of " + path + ", but not its ACL: " + code
@@ -237,22 +225,9 @@ final class HistoryCommands {
         }
         switch (code) {
             case OK -> {}
-            case BAD_VERSION, NODE_EXISTS -> throw changed(path);
             case NO_NODE ->
                 throw AdminException.conflict("The parent of " + path + " does not exist. Restore it first.");
             default -> throw OperatorSession.refusal(path, code);
         }
-    }
-
-    private static long zxidOf(String name, @Nullable String text) {
-        try {
-            if (text != null) {
-                return Long.parseUnsignedLong(text.startsWith("0x") ? text.substring(2) : text, HEX);
-            }
-        } catch (NumberFormatException e) {
-            // Fall through to the error below, which describes the valid values.
-        }
-        throw AdminException.badRequest(
-                "Parameter " + name + " is missing or not a number. Expected a zxid, for example 0x1c.");
     }
 }

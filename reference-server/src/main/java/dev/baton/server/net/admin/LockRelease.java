@@ -57,8 +57,6 @@ final class LockRelease {
         return switch (code) {
             case OK -> true;
             case NO_NODE -> false;
-            case BAD_VERSION ->
-                throw AdminException.conflict("Another client has changed " + holder + " in the meantime. Try again.");
             default -> throw OperatorSession.refusal(holder, code);
         };
     }

@@ -90,12 +90,15 @@ final class OperatorSession extends LoopClientChannel {
         send(++lastXid, new CloseSession.Request());
     }
 
-    /** Returns the exception for a znode change that failed with an unexpected error code. */
+    /** Returns the exception for a znode change that failed with an error code. */
     static AdminException refusal(String path, ErrorCode code) {
         return switch (code) {
             case NO_AUTH ->
                 AdminException.forbidden(
                         "The ACLs do not allow you to change " + path + ". Sign in as a user who may change it.");
+            case BAD_VERSION, NODE_EXISTS ->
+                AdminException.conflict(
+                        "Another client has changed " + path + " in the meantime. Nothing was changed.");
             case NOT_EMPTY -> AdminException.conflict(path + " has children, so it cannot be deleted.");
             default -> AdminException.failed("The server refused to change " + path + ": " + code + ".");
         };

@@ -14,6 +14,7 @@ import dev.baton.server.net.admin.CommandAnswer;
 import dev.baton.server.net.admin.CommandTable;
 import dev.baton.server.net.admin.JsonObject;
 import dev.baton.server.net.admin.Operator;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -346,7 +347,11 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
         }
         UploadHandler upload = ctx.pipeline().get(UploadHandler.class);
         AdminRequest sent = new AdminRequest(
-                parameters, operator(ctx, request), upload.isUploading() ? upload : null, ctx.channel()::isActive);
+                parameters,
+                operator(ctx, request),
+                ByteBufUtil.getBytes(request.content()),
+                upload.isUploading() ? upload : null,
+                ctx.channel()::isActive);
         boolean free = access.perms() == 0
                 || access == Access.SESSIONS && sent.operator().local();
         return free ? run(ctx, commands, command, sent) : runAuthorized(ctx, commands, command, sent);

@@ -5,7 +5,7 @@ import { Filter, Table, breakable, html, when } from '../components.js';
 import { counted, decoded, duration, number, text, time, word } from '../format.js';
 import { confirmChange } from '../identity.js';
 import { Queue } from '../pictures/queue.js';
-import { heldSince, locksOf, ownerOf } from '../queues.js';
+import { heldSince, locksOf, ownerOf } from '../participants.js';
 
 let filter = '';
 

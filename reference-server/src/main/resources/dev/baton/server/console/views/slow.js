@@ -30,7 +30,7 @@ function rates(connections) {
 }
 
 export const View = ({ writes, clients, listed }) => html`
-  <h1>Slow writes</h1>
+  <h1>Slow requests</h1>
   <p class="quiet">Writes that took at least a second, newest first. The slowest stage is highlighted.</p>
   <${Table} rows=${[...writes].reverse()} empty="No slow writes since the server started." columns=${[
     { title: 'Time', cell: (write) => when(write.time), sort: (write) => write.time },

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.baton.data.Acl;
 import dev.baton.data.AclId;
+import dev.baton.data.Perms;
 import dev.baton.server.BatonServer;
 import dev.baton.server.RawClient;
 import dev.baton.server.TestServers;
@@ -302,6 +303,52 @@ class HistoryCommandsTest {
         assertThat(data("/a")).isEqualTo("public");
         call(new SetAcl.Request("/", List.of(new Acl(31, USER), new Acl(1, AclId.ANYONE)), -1));
         assertThat(HttpCalls.get(port, "/commands/history?path=/a").status()).isEqualTo(503);
+    }
+
+    private HttpCalls.Reply write(String parameters, String operator, String data) throws IOException {
+        return HttpCalls.send(
+                port,
+                "POST /commands/write_znode?" + parameters + " HTTP/1.1\r\nHost: localhost\r\n" + operator
+                        + "\r\nContent-Length: " + bytes(data).length + "\r\n\r\n" + data);
+    }
+
+    @Test
+    void editsOnlyTheZnodeThatTheOperatorHasSeen() throws IOException {
+        String seen = "path=/a&modified_zxid=" + create("/a", "1");
+        call(new Delete.Request("/a", -1));
+        String current = "path=/a&modified_zxid=" + create("/a", "2");
+        assertThat(write(seen, STRANGER, "3").status()).isEqualTo(409);
+        assertThat(write("path=/a&modified_zxid=0x0", STRANGER, "3").status()).isEqualTo(409);
+        assertThat(write("path=/a", STRANGER, "3").status()).isEqualTo(400);
+        assertThat(write("path=/a/&modified_zxid=0x0", STRANGER, "3").status()).isEqualTo(400);
+        assertThat(write("path=/x/y&modified_zxid=0x0", STRANGER, "3").status()).isEqualTo(404);
+        assertThat(HttpCalls.post(port, "/commands/delete_znode?" + seen, STRANGER)
+                        .status())
+                .isEqualTo(409);
+        assertThat(data("/a")).isEqualTo("2");
+
+        assertThat(write(current, STRANGER, "ü").status()).isEqualTo(200);
+        assertThat(data("/a")).isEqualTo("ü");
+        assertThat(HttpCalls.post(port, "/commands/delete_znode?path=/a&modified_zxid=" + set("/a", "4"), STRANGER)
+                        .status())
+                .isEqualTo(200);
+        assertThat(HttpCalls.get(port, "/commands/znode?path=/a").status()).isEqualTo(404);
+    }
+
+    @Test
+    void editsObeyTheAclsAndANewZnodeIsAsProtectedAsItsParent() throws IOException {
+        List<Acl> acl = List.of(new Acl(31, USER), new Acl(Perms.CREATE, AclId.ANYONE));
+        String vault = "path=/vault&modified_zxid=" + call(new Create.Request("/vault", bytes("1"), acl, 0));
+        assertThat(write(vault, STRANGER, "2").status()).isEqualTo(403);
+        String key = "path=/vault/key&modified_zxid=0x0";
+        assertThat(write(key, STRANGER, "2").status()).isEqualTo(403);
+        assertThat(write(key, OPERATOR, "2").status()).isEqualTo(200);
+        assertThat(HttpCalls.get(port, "/commands/znode?path=/vault/key", STRANGER)
+                        .status())
+                .isEqualTo(403);
+        assertThat(HttpCalls.get(port, "/commands/znode?path=/vault/key", OPERATOR)
+                        .status())
+                .isEqualTo(200);
     }
 
     @Test

@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
         name = "console",
         description = {
             "Serves the web console on this machine.",
-            "Use it for servers that have no console of their own, such as Apache ZooKeeper's. Runs until you press Ctrl-C."
+            "It also shows jobs, queues and services, and works with Apache ZooKeeper. Runs until you press Ctrl-C."
         },
         footer = {"", "Example:", "  baton console --connect zk1:2181"})
 public final class ConsoleCommand implements Callable<Integer> {

@@ -7,9 +7,6 @@ import dev.baton.cli.ExitCode;
 import dev.baton.cli.output.OutputFormat;
 import dev.baton.cli.output.Printer;
 import dev.baton.client.AuthInfo;
-import dev.baton.client.error.BatonException;
-import dev.baton.client.error.NoAuthException;
-import dev.baton.client.error.NoNodeException;
 import dev.baton.server.net.http.ConsoleFiles;
 import dev.baton.server.net.http.HeaderText;
 import dev.baton.server.net.http.WebPages;
@@ -22,8 +19,8 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -31,13 +28,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the files of the console, and the commands that its pages send. Only local connections are accepted. One
- * thread runs all commands. Other threads serve files, so that a page loads while a command waits for a server.
+ * thread runs the commands of {@link EnsembleAnswers}. Files and {@link ClientAnswers} are served by other threads, so
+ * that a long purge does not hold up the health verdict.
  */
 final class ConsoleServer implements AutoCloseable {
     private static final int OK = 200;
+    private static final int BAD_REQUEST = 400;
     private static final int FORBIDDEN = 403;
     private static final int NOT_FOUND = 404;
     private static final int UNAVAILABLE = 503;
+    private static final int BODY_BYTES_MAX = 4 << 20;
     private static final String COMMANDS = "/commands/";
 
     /**
@@ -86,46 +86,46 @@ final class ConsoleServer implements AutoCloseable {
     }
 
     private void execute(HttpExchange exchange, String name) throws IOException {
-        Map<String, String> parameters = parameters(exchange.getRequestURI().getRawQuery());
-        boolean change = exchange.getRequestMethod().equals("POST");
         Map<String, @Nullable Object> answer = new LinkedHashMap<>();
         int status = OK;
         try {
-            AuthInfo operator = operator(exchange.getRequestHeaders().getFirst("Authorization"));
-            answer.putAll(afterOthers(() ->
-                    change ? answers.change(name, parameters, operator) : answers.read(name, parameters, operator)));
+            answer.putAll(answer(exchange, name));
             answer.put("error", null);
-        } catch (CommandException e) {
-            status = switch (e.exitCode()) {
-                case ExitCode.NO_ZNODE, ExitCode.VERSION -> NOT_FOUND;
-                case ExitCode.NO_RIGHT -> FORBIDDEN;
-                default -> UNAVAILABLE;
-            };
-            answer.put("error", e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             status = UNAVAILABLE;
             answer.put("error", "The console is shutting down.");
+        } catch (ExecutionException | RuntimeException | IOException e) {
+            Throwable failure = e instanceof ExecutionException ? Objects.requireNonNull(e.getCause()) : e;
+            status = switch (ExitCode.of(failure)) {
+                case ExitCode.USAGE -> BAD_REQUEST;
+                case ExitCode.NO_ZNODE, ExitCode.VERSION -> NOT_FOUND;
+                case ExitCode.NO_RIGHT -> FORBIDDEN;
+                default -> UNAVAILABLE;
+            };
+            answer.put("error", Objects.requireNonNullElseGet(failure.getMessage(), failure::toString));
         }
         send(exchange, status, answer);
     }
 
-    /** Runs a command after the earlier ones have finished. */
-    private <T> T afterOthers(Callable<T> command) throws InterruptedException {
-        try {
-            return commands.submit(command).get();
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof CommandException refused) {
-                throw refused;
-            }
-            if (e.getCause() instanceof BatonException failure) {
-                int code = failure instanceof NoNodeException
-                        ? ExitCode.NO_ZNODE
-                        : failure instanceof NoAuthException ? ExitCode.NO_RIGHT : ExitCode.FAILED;
-                throw new CommandException(code, String.valueOf(failure.getMessage()));
-            }
-            throw new CommandException(ExitCode.FAILED, String.valueOf(e.getCause()));
+    private Map<String, ? extends @Nullable Object> answer(HttpExchange exchange, String name)
+            throws IOException, InterruptedException, ExecutionException {
+        Map<String, String> parameters = parameters(exchange.getRequestURI().getRawQuery());
+        boolean change = exchange.getRequestMethod().equals("POST");
+        AuthInfo operator = operator(exchange.getRequestHeaders().getFirst("Authorization"));
+        byte[] body = exchange.getRequestBody().readNBytes(BODY_BYTES_MAX + 1);
+        if (body.length > BODY_BYTES_MAX) {
+            throw new CommandException(ExitCode.USAGE, "The request is larger than " + BODY_BYTES_MAX + " bytes.");
         }
+        ConsoleRequest request = new ConsoleRequest(name, change, parameters, body);
+        ClientAnswers.Command command = ClientAnswers.find(request);
+        if (command != null) {
+            return command.answer(
+                    commands.submit(() -> answers.client(operator)).get(), request);
+        }
+        return commands.submit(() ->
+                        change ? answers.change(name, parameters, operator) : answers.read(name, parameters, operator))
+                .get();
     }
 
     private static Map<String, String> parameters(@Nullable String query) {

@@ -25,16 +25,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the console's commands for a whole ensemble. It queries the members, reads znodes with a client, and forwards
+ * Answers the console's commands for a whole ensemble. It queries the members, and forwards
  * other commands to the leader's admin HTTP endpoint. Not thread-safe.
  */
 final class EnsembleAnswers implements AutoCloseable {
     private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int OPERATORS_MAX = 8;
     private static final Duration WORD_WAIT = Duration.ofSeconds(5);
     private static final Duration CONNECTION_WAIT = Duration.ofSeconds(2);
 
@@ -57,8 +59,9 @@ final class EnsembleAnswers implements AutoCloseable {
     private EnsembleState ensemble = new EnsembleState(List.of(), List.of());
     private long probedNanos;
     private boolean isApache;
-    private volatile @Nullable BatonClient operatorClient;
-    private String operatorCredentials = "";
+
+    /** The clients of the operators who have signed in, by credentials. Each browser tab can have its own. */
+    private final Map<String, BatonClient> operatorClients = new ConcurrentHashMap<>();
 
     EnsembleAnswers(BatonCommand baton, String displayName) {
         this.displayName = displayName;
@@ -78,7 +81,6 @@ final class EnsembleAnswers implements AutoCloseable {
             case "members" -> memberList();
             case "monitor" -> monitor();
             case "voting_view" -> votingView();
-            case "znode" -> ZnodeAnswers.znode(client(operator), parameters);
             case "locks" -> locks(operator);
             case "sessions" -> isApache() ? sessions() : leader(operator).get(withParameters(name, parameters));
             case "configuration" -> configuration(operator);
@@ -118,7 +120,7 @@ final class EnsembleAnswers implements AutoCloseable {
      * Returns a connected client, or fails promptly if there is no connection. A request would otherwise block until
      * the session timeout, and a health query queued behind it could not report the outage in the meantime.
      */
-    private BatonClient client(@Nullable AuthInfo operator) throws InterruptedException {
+    BatonClient client(@Nullable AuthInfo operator) throws InterruptedException {
         BatonClient client = clientOf(operator);
         if (client.state() == ConnectionState.CONNECTING) {
             var unused = client.awaitConnected(CONNECTION_WAIT);
@@ -128,7 +130,7 @@ final class EnsembleAnswers implements AutoCloseable {
         if (!state.isConnected() && !state.isFinal()) {
             throw new CommandException(
                     ExitCode.NOT_CONNECTED,
-                    "Not connected to any server. The Now page shows the state of each member.");
+                    "Not connected to any server. The Overview page shows the state of each member.");
         }
         return client;
     }
@@ -139,23 +141,17 @@ final class EnsembleAnswers implements AutoCloseable {
             return baton.client();
         }
         String credentials = operator.scheme() + " " + new String(operator.credentials(), StandardCharsets.UTF_8);
-        BatonClient client = operatorClient;
-        if (client == null || !credentials.equals(operatorCredentials)) {
+        if (operatorClients.size() == OPERATORS_MAX && !operatorClients.containsKey(credentials)) {
             close();
-            client = BatonClient.connect(baton.clientOptions(operator));
-            operatorClient = client;
-            operatorCredentials = credentials;
         }
-        return client;
+        return operatorClients.computeIfAbsent(credentials, key -> BatonClient.connect(baton.clientOptions(operator)));
     }
 
-    /** Closes the operator's session. Unlike the other methods, this one can be called from any thread. */
+    /** Closes the operators' sessions. Unlike the other methods, this one can be called from any thread. */
     @Override
     public void close() {
-        BatonClient client = operatorClient;
-        if (client != null) {
-            client.close();
-        }
+        operatorClients.values().forEach(BatonClient::close);
+        operatorClients.clear();
     }
 
     /**
@@ -234,7 +230,7 @@ final class EnsembleAnswers implements AutoCloseable {
             throw new CommandException(
                     ExitCode.NOT_CONNECTED,
                     leading == null
-                            ? "No leader is reachable. The Now page shows the state of each member."
+                            ? "No leader is reachable. The Overview page shows the state of each member."
                             : "Cannot reach the admin HTTP API of the leader " + leading.address()
                                     + ". Set its address with --admin.");
         }
@@ -327,7 +323,7 @@ final class EnsembleAnswers implements AutoCloseable {
         if (ensemble.namedMembers().isEmpty()) {
             throw new CommandException(
                     ExitCode.NOT_CONNECTED,
-                    "The members are unknown, because no server has listed them. The Now page shows the state of each"
+                    "The members are unknown, because no server has listed them. The Overview page shows the state of each"
                             + " server.");
         }
         Map<String, @Nullable Object> voters = new TreeMap<>();

@@ -3,6 +3,8 @@ package dev.baton.cli.console;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
 import dev.baton.client.BatonClient;
+import dev.baton.client.CreateOptions;
+import dev.baton.client.DeleteOptions;
 import dev.baton.client.NodeData;
 import dev.baton.client.error.NoAuthException;
 import dev.baton.client.error.NoNodeException;
@@ -23,7 +25,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads znodes with a client, in the format of the admin commands {@code znode}, {@code locks} and {@code release_lock}. */
+/** Does with a client what the admin commands for znodes and locks do, and answers in their format. */
 final class ZnodeAnswers {
     private static final int SEQUENCE_DIGITS = 10;
     private static final Pattern SEQUENTIAL = Pattern.compile(".*[0-9]{" + SEQUENCE_DIGITS + "}");
@@ -37,8 +39,8 @@ final class ZnodeAnswers {
 
     private ZnodeAnswers() {}
 
-    static Map<String, @Nullable Object> znode(BatonClient client, Map<String, String> parameters)
-            throws InterruptedException {
+    static Map<String, @Nullable Object> znode(BatonClient client, ConsoleRequest request) throws InterruptedException {
+        Map<String, String> parameters = request.parameters();
         String path = parameters.getOrDefault("path", "/");
         NodeData node = client.getData(path);
         Stat stat = node.stat();
@@ -60,6 +62,51 @@ final class ZnodeAnswers {
         answer.put("children", "false".equals(parameters.get("children")) ? null : childrenOf(client, path));
         answer.put("children_left", 0);
         return answer;
+    }
+
+    /** Creates a znode with the ACL of its parent, or sets its data. */
+    static Map<String, Object> write(BatonClient client, ConsoleRequest request) {
+        String path = request.parameter("path");
+        Optional<Stat> stat = unchanged(client, request);
+        if (stat.isPresent()) {
+            client.setData(path, request.body(), stat.get().version());
+        } else {
+            client.create(
+                    path, request.body(), CreateOptions.DEFAULT.withAcl(aclToCopy(client, ZnodePath.parent(path))));
+        }
+        return Map.of("path", path);
+    }
+
+    private static List<Acl> aclToCopy(BatonClient client, String path) {
+        List<Acl> acl = client.getAcl(path).acl();
+        // The server replaces password hashes with an x unless the client has the ADMIN permission.
+        if (acl.stream()
+                .anyMatch(entry ->
+                        entry.id().scheme().equals("digest") && entry.id().id().endsWith(":x"))) {
+            throw new CommandException(
+                    ExitCode.NO_RIGHT, "Copying the ACL of " + path + " requires the ADMIN permission.");
+        }
+        return acl;
+    }
+
+    static Map<String, Object> delete(BatonClient client, ConsoleRequest request) {
+        String path = request.parameter("path");
+        Stat stat = unchanged(client, request)
+                .orElseThrow(() -> new CommandException(ExitCode.NO_ZNODE, "There is no znode " + path + "."));
+        client.delete(path, DeleteOptions.DEFAULT.withVersion(stat.version()));
+        return Map.of("path", path);
+    }
+
+    /** Returns the stat of the znode at {@code path}, provided that its last change is still {@code modified_zxid}. */
+    private static Optional<Stat> unchanged(BatonClient client, ConsoleRequest request) {
+        String path = request.parameter("path");
+        client.sync(path);
+        Optional<Stat> stat = client.exists(path);
+        if (!hex(stat.map(Stat::mzxid).orElse(0L)).equals(request.parameter("modified_zxid"))) {
+            throw new CommandException(
+                    ExitCode.FAILED, "Another client has changed " + path + " in the meantime. Nothing was changed.");
+        }
+        return stat;
     }
 
     private static List<Map<String, @Nullable Object>> childrenOf(BatonClient client, String path)

@@ -3,14 +3,9 @@ package dev.baton.cli.job;
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.output.Printer;
-import dev.baton.cli.output.Table;
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.scheduler.JobInspector;
 import dev.baton.recipes.scheduler.JobRun;
-import dev.baton.recipes.scheduler.JobStatus;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,11 +32,6 @@ import picocli.CommandLine.Parameters;
 public final class JobsCommand implements Callable<Integer> {
     private static final String JOB_HELP = "The job's path, as listed by 'baton jobs'.";
 
-    /**
-     * The paths that are searched for jobs by default: those used by the Spring Boot starter and in the documentation.
-     */
-    private static final List<String> DEFAULT_ROOTS = List.of("/jobs", "/scopes");
-
     private final BatonCommand baton;
 
     @Parameters(
@@ -50,33 +40,6 @@ public final class JobsCommand implements Callable<Integer> {
             description = "A job, or an ancestor of jobs. Default: /jobs and /scopes.")
     private @Nullable String root;
 
-    private record Row(JobStatus job, int instances) {
-        @Nullable
-        String lastError() {
-            return job.lastRun()
-                    .map(JobRun::message)
-                    .filter(message -> !message.isEmpty())
-                    .orElse(null);
-        }
-
-        String state() {
-            List<String> states = new ArrayList<>();
-            if (job.paused()) {
-                states.add("paused");
-            }
-            if (job.running().isPresent()) {
-                states.add("running");
-            }
-            if (job.nextAttempt().isPresent()) {
-                states.add("retrying");
-            }
-            if (job.runRequested()) {
-                states.add("requested");
-            }
-            return states.isEmpty() ? "idle" : String.join(",", states);
-        }
-    }
-
     public JobsCommand(BatonCommand baton) {
         this.baton = baton;
     }
@@ -84,13 +47,9 @@ public final class JobsCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         BatonClient client = baton.client();
-        JobInspector inspector = JobInspector.on(client);
-        List<String> roots = root == null ? DEFAULT_ROOTS : List.of(root);
-        List<Row> rows = new ArrayList<>();
-        for (String path : roots) {
-            inspector.jobs(path).forEach(job -> rows.add(new Row(job, inspector.instanceCount(job.path()))));
-        }
-        baton.printer().print(table(), rows);
+        List<String> roots = JobRow.roots(root);
+        List<JobRow> rows = JobRow.find(JobInspector.on(client), roots);
+        baton.printer().print(JobRow.table(), rows);
         if (rows.isEmpty()) {
             baton.printNote(
                     root != null && client.exists(root).isEmpty()
@@ -150,41 +109,5 @@ public final class JobsCommand implements Callable<Integer> {
         JobInspector.on(baton.client()).job(path).resume();
         baton.printer().print("Resumed " + path + ".", Map.of("job", path, "paused", false));
         return ExitCode.OK;
-    }
-
-    private static Table<Row> table() {
-        return new Table<Row>()
-                .column("JOB", "job", row -> row.job().path())
-                .column("SCHEDULE", "schedule", row -> row.job().schedule())
-                .column("STATE", "state", Row::state)
-                .column("INSTANCES", "instances", Row::instances)
-                .column(
-                        "LAST RUN",
-                        "lastOutcome",
-                        row -> row.job()
-                                .lastRun()
-                                .map(run -> run.outcome().name())
-                                .orElse(null))
-                .column(
-                        "LAST SUCCESS",
-                        "lastSuccess",
-                        row -> time(row.job().lastSuccess().map(JobRun::ended)))
-                .column("NEXT RUN", "nextRun", row -> time(row.job().nextRun()))
-                .column("LAST ERROR", "lastError", Row::lastError)
-                .field("paused", row -> row.job().paused())
-                .field("runRequested", row -> row.job().runRequested())
-                .field(
-                        "runningOn",
-                        row -> row.job().running().map(JobRun::instance).orElse(null))
-                .field(
-                        "lastAttempt",
-                        row -> row.job().lastRun().map(JobRun::attempt).orElse(null))
-                .field("nextAttempt", row -> time(row.job().nextAttempt()))
-                .field("overdueSeconds", row -> row.job().overdue(Instant.now()).toSeconds());
-    }
-
-    private static @Nullable String time(Optional<Instant> time) {
-        return time.map(exact -> exact.truncatedTo(ChronoUnit.SECONDS).toString())
-                .orElse(null);
     }
 }

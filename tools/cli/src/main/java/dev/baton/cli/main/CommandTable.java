@@ -178,7 +178,7 @@ final class CommandTable implements Commands {
         line.setExecutionExceptionHandler((failure, command, parsed) -> {
             baton.endProgress();
             command.getErr().println(Failures.messageOf(failure));
-            return Failures.exitCode(failure);
+            return ExitCode.of(failure);
         });
         return line;
     }

@@ -1,10 +1,7 @@
 package dev.baton.cli.main;
 
-import dev.baton.cli.CommandException;
-import dev.baton.cli.ExitCode;
 import dev.baton.cli.member.MembershipOwner;
 import dev.baton.client.error.Applied;
-import dev.baton.client.error.AuthFailedException;
 import dev.baton.client.error.BadVersionException;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.error.DeadlineExceededException;
@@ -13,14 +10,11 @@ import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.NodeExistsException;
 import dev.baton.client.error.NotEmptyException;
 import dev.baton.client.error.ServerErrorException;
-import dev.baton.client.error.SessionExpiredException;
-import dev.baton.client.error.UnimplementedException;
 import dev.baton.data.ErrorCode;
-import dev.baton.recipes.scheduler.NoSuchJobException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 
-/** Translates exceptions into messages and exit codes. */
+/** Translates exceptions into messages. */
 final class Failures {
     private Failures() {}
 
@@ -65,24 +59,5 @@ final class Failures {
         }
         String message = failure.getMessage();
         return message == null ? failure.toString() : message;
-    }
-
-    static int exitCode(Exception failure) {
-        if (failure instanceof CommandException known) {
-            return known.exitCode();
-        }
-        if (failure instanceof SessionExpiredException || failure instanceof DeadlineExceededException) {
-            return ExitCode.NOT_CONNECTED;
-        }
-        if (failure instanceof NoNodeException || failure instanceof NoSuchJobException) {
-            return ExitCode.NO_ZNODE;
-        }
-        if (failure instanceof NoAuthException || failure instanceof AuthFailedException) {
-            return ExitCode.NO_RIGHT;
-        }
-        if (failure instanceof BadVersionException || failure instanceof UnimplementedException) {
-            return ExitCode.VERSION;
-        }
-        return failure instanceof IllegalArgumentException ? ExitCode.USAGE : ExitCode.FAILED;
     }
 }

@@ -62,7 +62,8 @@ public final class Table<T> {
         return this;
     }
 
-    Map<String, @Nullable Object> object(T row) {
+    /** Returns a row's fields as the machine-readable formats print them. */
+    public Map<String, @Nullable Object> object(T row) {
         Map<String, @Nullable Object> object = new LinkedHashMap<>();
         columns.forEach(column -> object.put(column.key(), column.value().apply(row)));
         return object;

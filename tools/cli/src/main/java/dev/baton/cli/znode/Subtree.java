@@ -16,6 +16,7 @@ import dev.baton.wire.path.ZnodePath;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.Iterator;
@@ -160,13 +161,18 @@ public final class Subtree {
         }
     }
 
+    /** Returns the znodes that the walk skipped because this client has no permission to read them. */
+    public List<String> refused() {
+        return List.copyOf(refused);
+    }
+
     /** Fails if the walk skipped znodes that this client has no permission to read. */
     public void requireComplete() {
         requireNone(refused);
     }
 
     /** Fails if the server denied access to any paths, with the same message as ZooKeeper's shell for each. */
-    static void requireNone(List<String> refused) {
+    public static void requireNone(Collection<String> refused) {
         if (!refused.isEmpty()) {
             throw new CommandException(
                     ExitCode.NO_RIGHT,

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.extension.ConditionEvaluationResult;
 import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.openqa.selenium.By;
+import org.openqa.selenium.Keys;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
@@ -36,6 +37,7 @@ import org.openqa.selenium.logging.LoggingPreferences;
 final class Browser implements AutoCloseable {
     static final int WIDE = 1200;
     static final int NARROW = 400;
+    static final Path IMAGES = Path.of("target/console");
 
     private static final Duration PAGE_MAX = Duration.ofSeconds(60);
     private static final Duration LOAD_MAX = Duration.ofSeconds(10);
@@ -206,6 +208,38 @@ final class Browser implements AutoCloseable {
                 .click();
     }
 
+    /** Clicks a button in the innermost table row that contains a text. */
+    void clickInRow(String text, String button) {
+        driver.findElement(By.xpath(
+                        "//tr[not(.//tr)][contains(., '" + text + "')]//button[normalize-space()='" + button + "']"))
+                .click();
+    }
+
+    /** Confirms the change in the dialog, and closes it. */
+    void confirm(String button) {
+        click(button);
+        awaitText("Done.");
+        click("Close");
+    }
+
+    /** Signs in as operator:secret, and allows changes. */
+    void signIn() {
+        click("Read-only");
+        submitSignIn();
+        awaitText("Changes enabled");
+    }
+
+    void submitSignIn() {
+        type("input[type=password]", "secret");
+        run("document.querySelector('dialog input[type=checkbox]').click()");
+        type("input[type=password]", Keys.ENTER.toString());
+    }
+
+    /** Replaces the text of a field. */
+    void fill(String field, String value) {
+        type(field, Keys.chord(Keys.CONTROL, "a") + Keys.DELETE + value);
+    }
+
     void type(String field, String value) {
         driver.findElement(By.cssSelector(field)).sendKeys(value);
     }
@@ -223,6 +257,30 @@ final class Browser implements AutoCloseable {
                 .map(entry -> entry.getMessage())
                 .filter(message -> EXPECTED_ERRORS.stream().noneMatch(message::contains))
                 .toList();
+    }
+
+    /** Checks the page on a wide and on a narrow screen, in light and in dark mode. */
+    void checkOnEachScreen(String name) {
+        check(name);
+        screen(WIDE, true);
+        check(name + "-dark");
+        screen(NARROW, true);
+        check(name + "-400-dark");
+        screen(NARROW, false);
+        check(name + "-400");
+        screen(WIDE, false);
+    }
+
+    /** Saves a screenshot, and checks that no button or value is off screen and that no short path segment wraps. */
+    void check(String name) {
+        save(IMAGES.resolve("console-" + name + ".png"));
+        assertThat(errors()).as(name).isEmpty();
+        assertThat(run("const box = (one) => one.getBoundingClientRect();"
+                        + "const outside = [...document.querySelectorAll('td, button, figure')].filter(one => box(one).right > innerWidth);"
+                        + "const broken = [...document.querySelectorAll('.part')].filter(one => one.textContent.length < 20 && box(one).height > 20);"
+                        + "return [...outside, ...broken].map(one => one.textContent).join()"))
+                .as(name)
+                .isEqualTo("");
     }
 
     /** Saves a screenshot of the page. */

@@ -32,7 +32,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -63,8 +62,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tests each console page against a three-member ensemble, and the command line's console against an Apache ZooKeeper
- * server. All browser tests are in this one class, because starting the browser takes longer than most tests.
- * Screenshots are saved in {@code target/console}, and {@code docs/images} has copies of six of them. With
+ * server. The tests share one browser, because starting it takes longer than most of them.
+ * Screenshots are saved in {@code target/console}, and {@code docs/images} has copies of some. With
  * {@code -Dbaton.full=true}, the test also asserts on the timings that it logs.
  */
 @ExtendWith({Browser.Needed.class, ServerLogs.class})
@@ -72,7 +71,7 @@ import org.slf4j.LoggerFactory;
 @Tag("extended")
 class ConsoleIT {
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleIT.class);
-    private static final Path IMAGES = Path.of("target/console");
+    private static final Path IMAGES = Browser.IMAGES;
     private static final boolean TIMED = Boolean.getBoolean("baton.full");
     private static final int WAITERS = 50;
     private static final int ZNODES = 10_000;
@@ -82,7 +81,7 @@ class ConsoleIT {
     private static final int VICTIM = 1;
     private static final int LEADER = 3;
 
-    /** Grants everything to the user that {@link #signIn} enters, operator:secret. */
+    /** Grants everything to the user that {@link Browser#signIn} enters, operator:secret. */
     private static final List<Acl> OPERATOR_ONLY =
             List.of(new Acl(Perms.ALL, new AclId("digest", "operator:7jWRZ6rRChO2XKqMVWLii1hb7YQ=")));
 
@@ -116,7 +115,7 @@ class ConsoleIT {
         ensemble.start();
         client = BatonClient.connect(ensemble.member(LEADER).connectString());
         browser = new Browser("http://127.0.0.1:" + ADMIN_PORTS.get(LEADER - 1));
-        browser.open("now", EVENTS);
+        browser.open("overview", EVENTS);
     }
 
     @AfterAll
@@ -134,20 +133,23 @@ class ConsoleIT {
         assertThat(browser.run("return document.querySelector('td time').textContent"))
                 .asString()
                 .matches(".*\\d\\d:\\d\\d:\\d\\d");
-        check("empty-now");
+        browser.check("empty-overview");
         Map.of(
                         "locks", "No locks are held",
                         "sessions", "in the ensemble",
                         "tree", "Modified\nnever",
                         "slow", "No slow writes",
                         "backups", "There are no backups",
+                        "jobs",
+                                "baton console --connect "
+                                        + ensemble.member(LEADER).connectString(),
                         "members", "3 voters",
                         "settings", "tickTime")
                 .forEach((page, text) -> {
                     browser.follow(page, text);
                     assertThat(header()).as(page).contains("orders-production");
                     browser.awaitText("Fine. One member may fail.");
-                    check("empty-" + page);
+                    browser.check("empty-" + page);
                 });
     }
 
@@ -166,7 +168,7 @@ class ConsoleIT {
                                 .toArray(CompletableFuture<?>[]::new))
                         .join();
             }
-            see("now", "now", EVENTS);
+            see("overview", "overview", EVENTS);
             see("50-waiting", "locks?path=" + LOCK, "50 clients are waiting");
             browser.awaitReload();
             browser.save(IMAGES.resolve("console-50-waiting.png"), "#page", 2 * MARGIN);
@@ -188,24 +190,7 @@ class ConsoleIT {
     /** Checks a page on a wide screen, in dark mode, and on a narrow screen. */
     private static void see(String name, String page, String text) {
         browser.follow(page, text);
-        check(name);
-        browser.screen(Browser.WIDE, true);
-        check(name + "-dark");
-        browser.screen(Browser.NARROW, false);
-        check(name + "-400");
-        browser.screen(Browser.WIDE, false);
-    }
-
-    /** Saves a screenshot, and checks that no button or value is off screen and that no short path segment wraps. */
-    private static void check(String name) {
-        browser.save(IMAGES.resolve("console-" + name + ".png"));
-        assertThat(browser.errors()).as(name).isEmpty();
-        assertThat(browser.run("const box = (one) => one.getBoundingClientRect();"
-                        + "const outside = [...document.querySelectorAll('td, button, figure')].filter(one => box(one).right > innerWidth);"
-                        + "const broken = [...document.querySelectorAll('.part')].filter(one => one.textContent.length < 20 && box(one).height > 20);"
-                        + "return [...outside, ...broken].map(one => one.textContent).join()"))
-                .as(name)
-                .isEqualTo("");
+        browser.checkOnEachScreen(name);
     }
 
     private static String header() {
@@ -225,7 +210,7 @@ class ConsoleIT {
     void theFirstViewIsSmallAndFast() {
         long fastest = Long.MAX_VALUE;
         for (int load = 0; load < 3; load++) {
-            browser.open("now", EVENTS);
+            browser.open("overview", EVENTS);
             List<?> measured = (List<?>) browser.run("const shown = performance.getEntriesByName('view')[0].startTime;"
                     + "const loaded = performance.getEntries().filter(one => one.startTime < shown);"
                     + "return [Math.round(shown), loaded.reduce((sum, one) => sum + (one.transferSize ?? 0), 0)]");
@@ -321,7 +306,7 @@ class ConsoleIT {
 
         browser.click("Continue searching");
         browser.awaitText("permission to list /vault.\n/wide/209/leaf209");
-        signIn();
+        browser.signIn();
         browser.click("Search");
         browser.awaitText("left to search.");
         browser.click("Continue searching");
@@ -366,7 +351,7 @@ class ConsoleIT {
     @Test
     @Order(1)
     void switchingPagesDoesNotKeepAVerdictWhileTheServerHangs() {
-        browser.open("now", "One member may fail.");
+        browser.open("overview", "One member may fail.");
         browser.run("window.fetch = () => new Promise(() => {}); const schedule = setTimeout;"
                 + "window.setTimeout = (task, millis, ...rest) => schedule(task, millis === 10000 ? 1000 : millis, ...rest);"
                 + "setInterval(() => dispatchEvent(new Event('hashchange')), 50)");
@@ -377,7 +362,7 @@ class ConsoleIT {
     @Test
     @Order(1)
     void aTabThatReturnsFromTheBackgroundDoesNotShowItsOldVerdict() {
-        browser.open("now", "One member may fail.");
+        browser.open("overview", "One member may fail.");
         assertThat(browser.run("window.fetch = () => new Promise(() => {});"
                         + "const anHourLater = Date.now() + 3600000; Date.now = () => anHourLater;"
                         + "document.dispatchEvent(new Event('visibilitychange')); return document.body.innerText"))
@@ -390,7 +375,7 @@ class ConsoleIT {
     @Order(1)
     void anErrorResponseFromAProxyIsNotASuccess() {
         browser.open("settings", "One member may fail.");
-        signIn();
+        browser.signIn();
         browser.click("Change…");
         browser.run("window.fetch = async () => Response.json({message: 'no healthy upstream'}, {status: 503})");
         browser.click("Change the log level");
@@ -519,7 +504,7 @@ class ConsoleIT {
     @Test
     @Order(1)
     void theKeyboardSelectsATimeInTheCharts() {
-        browser.open("now", EVENTS);
+        browser.open("overview", EVENTS);
         browser.run("document.querySelector('.plot').focus()");
         browser.press(Keys.ARROW_LEFT);
         browser.awaitText("values at ");
@@ -531,10 +516,15 @@ class ConsoleIT {
     @CsvSource({
         "a__lock__01 b__lock__02, lock",
         "a__lock__01 b__rlock__02, read-write lock",
-        "a-__WRIT__01, read-write lock"
+        "a-__WRIT__01, read-write lock",
+        "_c_1-lock--2147483648, lock",
+        "_c_1-latch-01, election",
+        "3fa9-0-01 queue-02,",
+        "_c_1-door-lock-a01,"
     })
     void theNamesOfTheZnodesShowTheKindOfALock(String names, String kind) {
-        assertThat(browser.run("return (await import('/console/queues.js')).kindOf(arguments[0].split(' '))", names))
+        assertThat(browser.run(
+                        "return (await import('/console/participants.js')).kindOf(arguments[0].split(' '))", names))
                 .isEqualTo(kind);
     }
 
@@ -628,7 +618,7 @@ class ConsoleIT {
     })
     void aChangeShowsTheLinesThatDiffer(String before, String after, String expected) {
         assertThat(browser.run(
-                        "const {difference} = await import('/console/history.js');"
+                        "const {difference} = await import('/console/diff.js');"
                                 + "const signs = {same: ' ', removed: '-', added: '+', gap: ''};"
                                 + "const lines = text => text.replaceAll(' ', '\\n');"
                                 + "return difference(lines(arguments[0]), lines(arguments[1]))"
@@ -645,29 +635,13 @@ class ConsoleIT {
             assertThat(victim.exists("/")).isPresent();
             long session = victim.sessionId();
             browser.open("sessions?host=127.0.0.1", "0x" + Long.toHexString(session));
-            signIn();
-            clickInRow("0x" + Long.toHexString(session));
+            browser.signIn();
+            browser.clickInRow("0x" + Long.toHexString(session), "Expire…");
             browser.click("Expire this session");
             browser.awaitText("Done.");
             browser.click("Close");
             assertThat(browser.errors()).isEmpty();
         }
-    }
-
-    /** Clicks the button in the table row that contains a text. */
-    private static void clickInRow(String text) {
-        browser.run(
-                "[...document.querySelectorAll('tr')].find(row => row.textContent.includes(arguments[0]))"
-                        + ".querySelector('button').click()",
-                text);
-    }
-
-    private static void signIn() {
-        browser.click("Read-only");
-        browser.type("input[type=password]", "secret");
-        browser.run("document.querySelector('dialog input[type=checkbox]').click()");
-        browser.type("input[type=password]", Keys.ENTER.toString());
-        browser.awaitText("Changes enabled");
     }
 
     @Test
@@ -682,7 +656,7 @@ class ConsoleIT {
                 .contains("−   \"limit\": 5000,", "+   \"limit\": 50,", "Created", "session 0x", "127.0.0.1");
         assertThat(browser.errors()).isEmpty();
         browser.save(IMAGES.resolve("console-history.png"), ".history", MARGIN);
-        signIn();
+        browser.signIn();
 
         browser.click("Restore…");
         browser.awaitText("baton undo /limits --at 0x");
@@ -729,6 +703,12 @@ class ConsoleIT {
         }
     }
 
+    @Test
+    @Order(2)
+    void anOperatorEditsTheTreeThroughAFollower() {
+        TreeEditing.run(browser.at(adminOf(VICTIM)), client);
+    }
+
     /** Operators copy commands from the console while clients choose the znode names, so the names must be quoted. */
     @Test
     @Order(2)
@@ -752,8 +732,8 @@ class ConsoleIT {
             LockHandle held = Mutex.on(client, path).acquire(Duration.ofSeconds(30));
             CompletableFuture<LockHandle> next = Mutex.on(other, path).acquireAsync(Duration.ofSeconds(30));
             browser.open("locks", path);
-            signIn();
-            clickInRow(path);
+            browser.signIn();
+            browser.clickInRow(path, "Release…");
             browser.awaitText("The holder loses the lock");
             assertThat(browser.text())
                     .contains("process " + ProcessHandle.current().pid(), "Holder", "Next");
@@ -824,7 +804,6 @@ class ConsoleIT {
     @Order(3)
     void withApacheEachPageAndActionWorksOrIsHidden() throws InterruptedException {
         String path = "/apache/stock";
-        int port = Ports.free();
         ServerUnderTest server = SharedServers.of(ServerProduct.APACHE);
         try (BatonClient user = BatonClient.connect(server.connectString());
                 LockHandle lock = Mutex.on(user, path).acquire(Duration.ofSeconds(30))) {
@@ -832,14 +811,12 @@ class ConsoleIT {
             // Apache's admin HTTP API needs Jetty, which these tests lack, so the console uses four-letter words.
             Terminal terminal = new Terminal(
                     Map.of("CONNECT", server.connectString(), "ADMIN", "http://127.0.0.1:1", "TIMEOUT", "60"));
-            Thread console = startConsole(terminal, port);
-            try {
-                awaitListener(port);
-                Browser local = browser.at("http://127.0.0.1:" + port);
+            try (LocalConsole console = new LocalConsole(terminal, "legacy")) {
+                Browser local = browser.at(console.url());
                 local.open("slow", "Apache ZooKeeper does not record slow writes.");
                 assertThat(header()).contains("legacy", "Sessions").doesNotContain("Slow", "Members");
                 Map<String, String> pages = new LinkedHashMap<>();
-                pages.put("now", "there are no charts");
+                pages.put("overview", "there are no charts");
                 pages.put("sessions?host=127.0.0.1", "0x" + Long.toHexString(user.sessionId()));
                 pages.put("tree?path=" + path + "&history", "ephemeral");
                 pages.put("backups", "baton backup save --data-dir " + server.dataDir());
@@ -850,13 +827,13 @@ class ConsoleIT {
                     assertThat(count(".notice.error")).as(local::text).isZero();
                     assertThat(local.text())
                             .doesNotContain("Expire…", "Show history", "History", "Log level", "Events");
-                    check("apache-" + page.replaceFirst("[?].*", ""));
+                    browser.check("apache-" + page.replaceFirst("[?].*", ""));
                 });
 
                 local.follow("tree?path=/apache/vault", "Sign in");
                 local.follow("locks", path);
-                signIn();
-                clickInRow(path);
+                browser.signIn();
+                browser.clickInRow(path, "Release…");
                 local.click("Release " + path);
                 local.awaitText("Done.");
                 assertThat(lock.lost().orTimeout(60, TimeUnit.SECONDS).join()).isEqualTo(LostReason.NODE_DELETED);
@@ -864,18 +841,8 @@ class ConsoleIT {
                 local.follow("tree?path=/apache/vault", "secret data");
                 assertThat(local.errors()).isEmpty();
                 leaveLocalConsole();
-            } finally {
-                console.interrupt();
-                console.join();
             }
         }
-    }
-
-    private static Thread startConsole(Terminal terminal, int port) {
-        Thread console = new Thread(
-                () -> terminal.run("console", "--port", Integer.toString(port), "--name", "legacy"), "console");
-        console.start();
-        return console;
     }
 
     /** A page that keeps polling a stopped console would log errors during the next test. */
@@ -883,24 +850,14 @@ class ConsoleIT {
         browser.open("settings", "tickTime");
     }
 
-    private static void awaitListener(int port) {
-        await("the console").atMost(Duration.ofSeconds(60)).ignoreExceptions().until(() -> {
-            new Socket(InetAddress.getLoopbackAddress(), port).close();
-            return true;
-        });
-    }
-
     /** The members share a host and their list has no client ports, so the console cannot tell which is which. */
     @Test
     @Order(3)
     void withAnApacheEnsembleUnknownMembersAreNotShownAsNone() throws InterruptedException {
-        int port = Ports.free();
         try (EnsembleUnderTest apache = EnsembleUnderTest.of(APACHE, APACHE, APACHE)) {
-            Thread console = startConsole(
-                    new Terminal(Map.of("CONNECT", apache.connectString(), "ADMIN", "http://127.0.0.1:1")), port);
-            try {
-                awaitListener(port);
-                Browser local = browser.at("http://127.0.0.1:" + port);
+            Terminal terminal = new Terminal(Map.of("CONNECT", apache.connectString(), "ADMIN", "http://127.0.0.1:1"));
+            try (LocalConsole console = new LocalConsole(terminal, "legacy")) {
+                Browser local = browser.at(console.url());
                 local.open("members", "Updated at");
                 String beforeStart = local.text();
                 apache.start();
@@ -917,9 +874,6 @@ class ConsoleIT {
                 assertThat(beforeStart).contains("The members are unknown");
                 assertThat(running).contains("3 voters");
                 leaveLocalConsole();
-            } finally {
-                console.interrupt();
-                console.join();
             }
         }
     }
@@ -939,12 +893,12 @@ class ConsoleIT {
         try (BatonClient second = BatonClient.connect(ensemble.member(2).connectString())) {
             load(second, loaded);
             load(client, loaded);
-            follower.open("now", EVENTS);
+            follower.open("overview", EVENTS);
             await("a value of the victim")
                     .atMost(Duration.ofMinutes(1))
                     .until(() -> count("#connections-1:not([value=''])") == 1);
             browser.screen(Browser.WIDE, true);
-            check("three-members-dark");
+            browser.check("three-members-dark");
             browser.screen(Browser.WIDE, false);
             long begun = System.nanoTime();
             ensemble.kill(VICTIM);
@@ -963,13 +917,13 @@ class ConsoleIT {
                     .atMost(Duration.ofMinutes(1))
                     .pollInterval(Duration.ofMillis(500))
                     .untilAsserted(ConsoleIT::chartsEndWithTheMetrics);
-            check("dead-member");
+            browser.check("dead-member");
         } finally {
             loaded.set(false);
         }
         for (String page : List.of("locks", "sessions", "tree", "slow", "backups", "members", "settings")) {
             follower.follow(page, "Member 1 is missing. No other member may fail.");
-            check("dead-member-" + page);
+            browser.check("dead-member-" + page);
         }
     }
 
@@ -1033,7 +987,7 @@ class ConsoleIT {
         ensemble.awaitServing();
         int leader = ensemble.leader().orElseThrow();
         int viewer = leader == 2 ? 3 : 2;
-        browser.at(adminOf(viewer)).open("now", "Fine. One member may fail.");
+        browser.at(adminOf(viewer)).open("overview", "Fine. One member may fail.");
         ensemble.kill(leader);
         browser.awaitText("Member " + leader + " is missing. No other member may fail.");
         browser.awaitText("Lost member " + leader);
@@ -1056,10 +1010,10 @@ class ConsoleIT {
         assertThat(count(".failover .track[data-member='" + leader + "'] .lost"))
                 .isOne();
         assertThat(count(".failover .track .gap")).isOne();
-        check("fail-over-page");
+        browser.check("fail-over-page");
         browser.screen(Browser.NARROW, false);
         browser.run("document.querySelector('.failover').scrollIntoView()");
-        check("fail-over-400");
+        browser.check("fail-over-400");
         browser.screen(Browser.WIDE, true);
         browser.save(IMAGES.resolve("console-fail-over-dark.png"), ".failover", MARGIN);
         browser.screen(Browser.WIDE, false);
@@ -1071,7 +1025,7 @@ class ConsoleIT {
                 .contains("not serving clients")
                 .doesNotContainPattern("(?<!not )serving clients");
         browser.run("scrollTo(0, 0)");
-        check("no-quorum");
+        browser.check("no-quorum");
 
         ensemble.kill(viewer);
         browser.awaitText("Health unknown: the server is not responding.");

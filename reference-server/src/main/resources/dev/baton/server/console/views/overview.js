@@ -123,7 +123,7 @@ function eventTable(events, trends, ensemble, parameters) {
   const isOpen = (event) => trends && keyOf(event) === parameters.event;
   const text = (event) => (trends && EVENTS_OF_MEMBERS.includes(event.event)
     ? html`<a class="opens ${event.severity}" data-match aria-expanded=${String(isOpen(event))}
-        href=${isOpen(event) ? '#/now' : `#/now?event=${encodeURIComponent(keyOf(event))}`}>${event.text}</a>`
+        href=${isOpen(event) ? '#/overview' : `#/overview?event=${encodeURIComponent(keyOf(event))}`}>${event.text}</a>`
     : html`<span class=${event.severity}>${event.text}</span>`);
   return html`
     <${Table} small rows=${events.filter((event, i) => i >= events.length - EVENTS_SHOWN || isOpen(event)).reverse()} empty="No events since the server started."

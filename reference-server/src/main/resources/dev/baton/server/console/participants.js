@@ -1,16 +1,17 @@
 /** Interprets queues of ephemeral sequential znodes as locks and elections. This file has no access to the page. */
 
+/** The label before the sequence number shows the recipe. Other sequential znodes, such as those of a work queue, have none. */
 const KINDS = [
-  [/__READ__|__rlock__|__WRIT__/, 'read-write lock'],
-  [/(^|-)lock-|__lock__/, 'lock'],
-  [/(^|-)latch-/, 'election'],
-  [/(^|-)lease-/, 'semaphore'],
+  [/(__READ__|__rlock__|__WRIT__)-?\d+$/, 'read-write lock'],
+  [/((^|-)lock-|__lock__)-?\d+$/, 'lock'],
+  [/(^|-)latch--?\d+$/, 'election'],
+  [/(^|-)lease--?\d+$/, 'semaphore'],
 ];
 const READER = /__READ__|__rlock__/;
 const OWNER_MARK = 'baton-owner/1 ';
 
-/** Returns the kind of recipe that created these znodes. kazoo names a writer's znode like a plain lock's, so only a reader reveals a read-write lock. */
-export const kindOf = (names) => KINDS.find(([pattern]) => names.some((name) => pattern.test(name)))?.[1] ?? 'queue';
+/** Returns the kind of lock that these znodes belong to, if any. kazoo names a writer's znode like a plain lock's, so only a reader reveals a read-write lock. */
+export const kindOf = (names) => KINDS.find(([pattern]) => names.some((name) => pattern.test(name)))?.[1];
 
 /** Parses the owner information that a client has stored in its znode. */
 export function ownerOf(data) {
@@ -57,7 +58,7 @@ function granted(permits, first) {
   });
 }
 
-/** Splits the participants of each queue into holders and waiters, and leaves out what nobody holds. */
+/** Splits the participants of each queue into holders and waiters, and leaves out what is no lock or has no holder. */
 export function locksOf(queues) {
   const byPath = new Map(queues.map((queue) => [queue.path, queue]));
   const merged = new Set();
@@ -74,5 +75,5 @@ export function locksOf(queues) {
     const waiters = byPath.get(mutex)?.participants ?? [];
     return { ...lock, kind, holders: granted(participants, waiters[0]), waiters };
   });
-  return locks.filter((lock) => lock.holders.length > 0 && !merged.has(lock.path));
+  return locks.filter((lock) => lock.kind && lock.holders.length > 0 && !merged.has(lock.path));
 }

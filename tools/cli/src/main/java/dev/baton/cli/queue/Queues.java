@@ -1,35 +1,49 @@
 package dev.baton.cli.queue;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.baton.cli.CommandException;
+import dev.baton.cli.ExitCode;
+import dev.baton.cli.output.Printer;
+import dev.baton.cli.output.Table;
+import dev.baton.cli.znode.Subtree;
 import dev.baton.client.BatonClient;
+import dev.baton.client.DataCodec;
 import dev.baton.client.error.NoAuthException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.data.Stat;
+import dev.baton.recipes.queue.QueueStatus;
+import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.wire.path.ZnodePath;
+import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * Finds the work queues at and below a path. A queue is recognized by its item znodes, or by sibling znodes that hold
+ * The work queues at and below a path, for {@code baton queues} and the console. A queue is recognized by its item znodes, or by sibling znodes that hold
  * its claims, state or dead letters.
  */
-final class QueueFinder {
+public final class Queues {
+    /** The path below which the Spring Boot starter and the documentation keep queues. */
+    public static final String DEFAULT_ROOT = "/queues";
+
     private static final Pattern ITEM = Pattern.compile("queue-.*\\d{10}");
     private static final Pattern DEAD_LETTER = Pattern.compile(ITEM.pattern() + "~.*");
     private static final List<String> COMPANIONS = List.of("-claims", "-state", "-dead");
 
-    final SortedSet<String> queues = new TreeSet<>();
-
-    /** The znodes that the client is not permitted to list, which may hide queues. */
-    final SortedSet<String> refused = new TreeSet<>();
-
+    private final SortedSet<String> queues = new TreeSet<>();
+    private final SortedSet<String> refused = new TreeSet<>();
     private final BatonClient client;
 
-    QueueFinder(BatonClient client, String root) {
+    /** Searches for the queues. */
+    public Queues(BatonClient client, String root) {
         this.client = client;
         client.sync(root);
         if (!root.equals(ZnodePath.ROOT) && hasCompanions(root)) {
@@ -54,6 +68,55 @@ final class QueueFinder {
                     .filter(child -> !ITEM.matcher(child).matches())
                     .forEach(child -> pending.push(ZnodePath.child(path, child)));
         }
+    }
+
+    /** Reads the status of each queue that the client is permitted to read. */
+    public List<QueueStatus> statuses() {
+        List<QueueStatus> statuses = new ArrayList<>();
+        for (String path : queues) {
+            try (WorkQueue<String> queue = open(path)) {
+                statuses.add(queue.status());
+            } catch (NoAuthException e) {
+                refused.add(Objects.requireNonNullElse(e.path(), path));
+            }
+        }
+        return statuses;
+    }
+
+    /** Returns the znodes that the client was not permitted to read, which may hide queues. */
+    public List<String> refused() {
+        return List.copyOf(refused);
+    }
+
+    /**
+     * Opens one of the queues, with its values as text.
+     *
+     * @throws CommandException if there is no such queue
+     */
+    WorkQueue<String> open(String path) {
+        if (!queues.contains(path)) {
+            Subtree.requireNone(refused);
+            throw new CommandException(
+                    ExitCode.NO_ZNODE, "There is no queue at " + path + ". 'baton queues' lists the queues.");
+        }
+        return WorkQueue.on(
+                client, path, DataCodec.of(text -> text.getBytes(UTF_8), bytes -> new String(bytes, UTF_8)));
+    }
+
+    /** Returns the columns and fields of a queue. */
+    public static Table<QueueStatus> table() {
+        return new Table<QueueStatus>()
+                .column("QUEUE", "queue", QueueStatus::path)
+                .column("DEPTH", "depth", QueueStatus::depth)
+                .column("CLAIMED", "claimed", QueueStatus::claimed)
+                .column("DELAYED", "delayed", QueueStatus::delayed)
+                .column(
+                        "OLDEST",
+                        "oldest",
+                        status -> status.oldest().map(Instant::toString).orElse(null),
+                        status -> status.oldest().map(Printer::age).orElse("-"))
+                .column("DEAD", "deadLetters", QueueStatus::deadLetters)
+                .column("IDLE CONSUMERS", "idleConsumers", QueueStatus::idleConsumers);
     }
 
     private boolean hasCompanions(String queue) {

@@ -1,0 +1,131 @@
+package dev.baton.cli.console;
+
+import dev.baton.cli.job.JobRow;
+import dev.baton.cli.queue.DeadLetters;
+import dev.baton.cli.queue.Queues;
+import dev.baton.client.BatonClient;
+import dev.baton.recipes.scheduler.JobControl;
+import dev.baton.recipes.scheduler.JobInspector;
+import dev.baton.recipes.scheduler.JobRun;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The console's commands that need nothing but a client, and therefore work with every server. To the ACLs and the audit
+ * log, they are requests of the operator's session. Thread-safe.
+ */
+final class ClientAnswers {
+    /** The page shows no more of a dead letter's value, and a thousand whole ones could take 64 MiB. */
+    private static final int VALUE_CHARS_MAX = 2_000;
+
+    private static final Map<String, Command> READS = Map.of(
+            "znode", ZnodeAnswers::znode,
+            "jobs", ClientAnswers::jobs,
+            "queues", ClientAnswers::queues,
+            "dead_letters", ClientAnswers::deadLetters,
+            "services", ServiceAnswers::list);
+
+    private static final Map<String, Command> CHANGES = Map.of(
+            "write_znode", ZnodeAnswers::write,
+            "delete_znode", ZnodeAnswers::delete,
+            "run_job",
+                    (client, request) -> Map.of("accepted", job(client, request).runNow()),
+            "cancel_job",
+                    (client, request) -> Map.of("accepted", job(client, request).cancel()),
+            "pause_job",
+                    (client, request) ->
+                            Map.of("paused", job(client, request).pause().paused()),
+            "resume_job",
+                    (client, request) ->
+                            Map.of("paused", job(client, request).resume().paused()),
+            "requeue", ClientAnswers::requeue,
+            "purge", ClientAnswers::purge,
+            "set_in_service", ServiceAnswers::setInService);
+
+    @FunctionalInterface
+    interface Command {
+        Map<String, ? extends @Nullable Object> answer(BatonClient client, ConsoleRequest request)
+                throws InterruptedException, IOException;
+    }
+
+    private ClientAnswers() {}
+
+    /** Returns the command for a request, or null if it needs more than a client. */
+    static @Nullable Command find(ConsoleRequest request) {
+        return (request.change() ? CHANGES : READS).get(request.name());
+    }
+
+    private static JobControl job(BatonClient client, ConsoleRequest request) {
+        return JobInspector.on(client).job(request.parameter("path"));
+    }
+
+    /** Lists the jobs below {@code root}, with the history of the one at {@code path}. */
+    private static Map<String, Object> jobs(BatonClient client, ConsoleRequest request) {
+        List<String> roots = JobRow.roots(request.parameters().get("root"));
+        List<Object> jobs = new ArrayList<>();
+        for (JobRow row : JobRow.find(JobInspector.on(client), roots)) {
+            Map<String, @Nullable Object> job = JobRow.table().object(row);
+            job.put("lastStart", row.job().lastRun().map(JobRun::started).orElse(null));
+            if (row.job().path().equals(request.parameters().get("path"))) {
+                job.put(
+                        "history",
+                        row.job().history().stream().map(ClientAnswers::run).toList());
+            }
+            jobs.add(job);
+        }
+        return Map.of("roots", roots, "jobs", jobs);
+    }
+
+    private static Map<String, Object> run(JobRun run) {
+        return Map.of(
+                "started", run.started(),
+                "ended", run.ended(),
+                "outcome", run.outcome(),
+                "instance", run.instance(),
+                "message", run.message(),
+                "manual", run.manual(),
+                "attempt", run.attempt());
+    }
+
+    private static Map<String, Object> queues(BatonClient client, ConsoleRequest request) {
+        String root = request.parameters().getOrDefault("root", Queues.DEFAULT_ROOT);
+        Queues queues = new Queues(client, root);
+        List<?> rows = queues.statuses().stream().map(Queues.table()::object).toList();
+        return Map.of("roots", List.of(root), "queues", rows, "refused", queues.refused());
+    }
+
+    private static Map<String, Object> deadLetters(BatonClient client, ConsoleRequest request) {
+        try (DeadLetters letters = new DeadLetters(client, request.parameter("path"))) {
+            List<Map<String, @Nullable Object>> rows =
+                    letters.list().stream().map(DeadLetters.table()::object).toList();
+            for (Map<String, @Nullable Object> row : rows) {
+                if (row.get("value") instanceof String value && value.length() > VALUE_CHARS_MAX) {
+                    row.put("value", value.substring(0, VALUE_CHARS_MAX) + "…");
+                }
+            }
+            return Map.of("letters", rows);
+        }
+    }
+
+    /** Requeues the dead letters whose IDs are in the body, or all if it is empty. */
+    private static Map<String, Object> requeue(BatonClient client, ConsoleRequest request) {
+        try (DeadLetters letters = new DeadLetters(client, request.parameter("path"))) {
+            List<String> ids = ids(request);
+            return Map.of("count", ids.isEmpty() ? letters.requeueAll() : letters.requeue(ids));
+        }
+    }
+
+    private static Map<String, Object> purge(BatonClient client, ConsoleRequest request) {
+        try (DeadLetters letters = new DeadLetters(client, request.parameter("path"))) {
+            return Map.of("count", letters.purge(ids(request)));
+        }
+    }
+
+    private static List<String> ids(ConsoleRequest request) {
+        return new String(request.body(), StandardCharsets.UTF_8).lines().toList();
+    }
+}

@@ -1,0 +1,96 @@
+package dev.baton.cli.job;
+
+import dev.baton.cli.output.Table;
+import dev.baton.recipes.scheduler.JobInspector;
+import dev.baton.recipes.scheduler.JobRun;
+import dev.baton.recipes.scheduler.JobStatus;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A job as {@code baton jobs} and the console list it.
+ *
+ * @param instances how many instances have scheduled the job
+ */
+public record JobRow(JobStatus job, int instances) {
+    /**
+     * Returns the paths to search for jobs. By default, these are those of the Spring Boot starter and of the
+     * documentation.
+     */
+    public static List<String> roots(@Nullable String root) {
+        return root == null ? List.of("/jobs", "/scopes") : List.of(root);
+    }
+
+    /** Returns the jobs at and below the paths. */
+    public static List<JobRow> find(JobInspector inspector, List<String> roots) {
+        return roots.stream()
+                .flatMap(root -> inspector.jobs(root).stream())
+                .map(job -> new JobRow(job, inspector.instanceCount(job.path())))
+                .toList();
+    }
+
+    private @Nullable String lastError() {
+        return job.lastRun()
+                .map(JobRun::message)
+                .filter(message -> !message.isEmpty())
+                .orElse(null);
+    }
+
+    private String state() {
+        List<String> states = new ArrayList<>();
+        if (job.paused()) {
+            states.add("paused");
+        }
+        if (job.running().isPresent()) {
+            states.add("running");
+        }
+        if (job.nextAttempt().isPresent()) {
+            states.add("retrying");
+        }
+        if (job.runRequested()) {
+            states.add("requested");
+        }
+        return states.isEmpty() ? "idle" : String.join(",", states);
+    }
+
+    /** Returns the columns and fields of a row. */
+    public static Table<JobRow> table() {
+        return new Table<JobRow>()
+                .column("JOB", "job", row -> row.job().path())
+                .column("SCHEDULE", "schedule", row -> row.job().schedule())
+                .column("STATE", "state", JobRow::state)
+                .column("INSTANCES", "instances", JobRow::instances)
+                .column(
+                        "LAST RUN",
+                        "lastOutcome",
+                        row -> row.job()
+                                .lastRun()
+                                .map(run -> run.outcome().name())
+                                .orElse(null))
+                .column(
+                        "LAST SUCCESS",
+                        "lastSuccess",
+                        row -> time(row.job().lastSuccess().map(JobRun::ended)))
+                .column("NEXT RUN", "nextRun", row -> time(row.job().nextRun()))
+                .column("LAST ERROR", "lastError", JobRow::lastError)
+                .field("paused", row -> row.job().paused())
+                .field("runRequested", row -> row.job().runRequested())
+                .field(
+                        "runningOn",
+                        row -> row.job().running().map(JobRun::instance).orElse(null))
+                .field(
+                        "lastAttempt",
+                        row -> row.job().lastRun().map(JobRun::attempt).orElse(null))
+                .field("nextAttempt", row -> time(row.job().nextAttempt()))
+                .field("overdueSeconds", row -> row.job().overdue(Instant.now()).toSeconds());
+    }
+
+    private static @Nullable String time(Optional<Instant> time) {
+        return time.map(exact -> exact.truncatedTo(ChronoUnit.SECONDS).toString())
+                .orElse(null);
+    }
+}

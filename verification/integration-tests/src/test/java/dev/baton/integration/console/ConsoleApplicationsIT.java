@@ -1,0 +1,278 @@
+package dev.baton.integration.console;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.baton.client.BatonClient;
+import dev.baton.client.CreateOptions;
+import dev.baton.client.DataCodec;
+import dev.baton.data.Acl;
+import dev.baton.data.AclId;
+import dev.baton.data.Perms;
+import dev.baton.integration.harness.Terminal;
+import dev.baton.recipes.discovery.InstanceState;
+import dev.baton.recipes.discovery.ServiceDiscovery;
+import dev.baton.recipes.discovery.ServiceInstance;
+import dev.baton.recipes.discovery.ServiceRegistration;
+import dev.baton.recipes.queue.DeadLetter;
+import dev.baton.recipes.queue.WorkQueue;
+import dev.baton.recipes.queue.WorkQueueOptions;
+import dev.baton.recipes.scheduler.DistributedScheduler;
+import dev.baton.recipes.scheduler.JobOutcome;
+import dev.baton.recipes.scheduler.JobRun;
+import dev.baton.recipes.scheduler.JobSpec;
+import dev.baton.recipes.scheduler.ScheduledJob;
+import dev.baton.testing.harness.Ports;
+import dev.baton.testing.harness.ServerLogs;
+import dev.baton.testing.harness.ServerProduct;
+import dev.baton.testing.harness.ServerSettings;
+import dev.baton.testing.harness.ServerUnderTest;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Tests the pages of {@code baton console} that show the work of applications, against both servers. */
+@ExtendWith({Browser.Needed.class, ServerLogs.class})
+@Tag("extended")
+class ConsoleApplicationsIT {
+    private static final int LETTERS = 1_000;
+    private static final int MARGIN = 16;
+
+    @Nested
+    class OnApache extends Pages {
+        OnApache() {
+            super(ServerProduct.APACHE);
+        }
+    }
+
+    @Nested
+    class OnBaton extends Pages {
+        OnBaton() {
+            super(ServerProduct.BATON);
+        }
+    }
+
+    @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+    abstract static class Pages {
+        private final ServerProduct product;
+        private ServerUnderTest server;
+        private BatonClient client;
+        private LocalConsole console;
+        private Browser browser;
+
+        Pages(ServerProduct product) {
+            this.product = product;
+        }
+
+        @BeforeAll
+        void start() {
+            String admin = Integer.toString(Ports.free());
+            server = product.server(ServerSettings.forSuites()
+                            // Apache's admin HTTP API needs Jetty, which these tests lack.
+                            .withConfig("admin.enableServer", Boolean.toString(product == ServerProduct.BATON))
+                            .withConfig("admin.serverPort", admin))
+                    .start();
+            client = BatonClient.connect(server.connectString());
+            console = new LocalConsole(
+                    new Terminal(Map.of("CONNECT", server.connectString(), "ADMIN", "http://127.0.0.1:" + admin)),
+                    "shop");
+            browser = new Browser(console.url());
+        }
+
+        @AfterAll
+        void stop() {
+            browser.close();
+            console.close();
+            client.close();
+            server.close();
+        }
+
+        private static ConditionFactory soon() {
+            return await().atMost(Duration.ofSeconds(60));
+        }
+
+        @Test
+        void anOperatorFindsAFailedJobAndRunsItAgain() {
+            DistributedScheduler scheduler = DistributedScheduler.on(client, "/scopes/shop/jobs", "orders-1");
+            AtomicBoolean broken = new AtomicBoolean();
+            try (ScheduledJob report =
+                            scheduler.schedule(JobSpec.of("sales-report", "0 0 3 1 * *", ZoneOffset.UTC), run -> {
+                                if (broken.get()) {
+                                    throw new IOException("Connection to reports.example:5432 refused");
+                                }
+                            });
+                    ScheduledJob cleanUp = scheduler.schedule("clean-up", Duration.ofHours(1), run -> {});
+                    ScheduledJob export = scheduler.schedule(
+                            JobSpec.of("export", "0 30 2 1 * *", ZoneOffset.UTC),
+                            run -> new CountDownLatch(1).await())) {
+                browser.open("jobs", "3 jobs: 0 failed");
+                report.runNow();
+                soon().until(() -> outcomes(report).equals(List.of(JobOutcome.DONE)));
+                broken.set(true);
+                report.runNow();
+                export.runNow();
+                browser.awaitText("1 failed last time");
+                browser.signIn();
+                browser.clickInRow("clean-up", "Pause…");
+                browser.confirm("Pause this job");
+                assertThat(cleanUp.status().paused()).isTrue();
+                browser.awaitText("1 paused");
+                browser.run("document.querySelector('a[href*=sales-report]').click()");
+                browser.awaitText("manual");
+                assertThat(browser.text()).contains("reports.example:5432 refused", "0 0 3 1 * *", "orders-1");
+                browser.checkOnEachScreen("jobs");
+                browser.save(Browser.IMAGES.resolve("console-jobs.png"), "#page", MARGIN);
+
+                broken.set(false);
+                browser.clickInRow("sales-report", "Run now…");
+                browser.confirm("Run this job now");
+                browser.awaitText("0 failed last time");
+                assertThat(outcomes(report)).containsExactly(JobOutcome.DONE, JobOutcome.FAILED, JobOutcome.DONE);
+
+                browser.clickInRow("clean-up", "Resume…");
+                browser.confirm("Resume this job");
+                assertThat(cleanUp.status().paused()).isFalse();
+                browser.clickInRow("export", "Cancel…");
+                browser.confirm("Cancel the current run");
+                soon().until(() -> outcomes(export).equals(List.of(JobOutcome.FAILED)));
+                assertThat(browser.errors()).isEmpty();
+            }
+        }
+
+        private static List<JobOutcome> outcomes(ScheduledJob job) {
+            return job.history().stream().map(JobRun::outcome).toList();
+        }
+
+        @Test
+        void anOperatorRequeuesAndPurgesAThousandDeadLetters() {
+            AtomicBoolean broken = new AtomicBoolean(true);
+            Queue<String> shipped = new ConcurrentLinkedQueue<>();
+            var options = WorkQueueOptions.DEFAULT.withMaxAttempts(1).withMaxDeadLetters(2 * LETTERS);
+            try (WorkQueue<String> orders = WorkQueue.on(client, "/queues/orders", DataCodec.utf8(), options);
+                    WorkQueue<String> mail = WorkQueue.on(client, "/queues/mail", DataCodec.utf8())) {
+                mail.putAll(List.of("welcome", "receipt"));
+                orders.putAll(IntStream.range(0, LETTERS).mapToObj(Pages::order).toList());
+                orders.consume(4, item -> {
+                    if (item.value().contains("coffee")) {
+                        throw new IllegalArgumentException("Unknown item: coffee");
+                    } else if (broken.get()) {
+                        throw new IOException("The warehouse did not respond within 5 s");
+                    }
+                    shipped.add(item.value());
+                });
+                soon().until(() -> orders.status().deadLetters() == LETTERS);
+                broken.set(false);
+
+                browser.open("queues?path=/queues/orders", "1 to 20 of 1,000");
+                browser.awaitText("0 busy, 4 idle");
+                assertThat(browser.text()).contains("2 queues with 2 items and 1,000 dead letters", "None");
+                browser.checkOnEachScreen("1000-dead-letters");
+                browser.click("Older");
+                browser.awaitText("21 to 40 of 1,000");
+                browser.follow("locks", "No locks are held");
+                browser.open("queues?path=/queues/orders", "1 to 20 of 1,000");
+
+                browser.signIn();
+                browser.fill(".below input", "\"order\":99");
+                browser.awaitText("Requeue these 11…");
+                browser.save(Browser.IMAGES.resolve("console-queues.png"), "#page", MARGIN);
+                browser.clickInRow(order(991), "Requeue…");
+                browser.confirm("Requeue 1 dead letter");
+                soon().until(() -> List.copyOf(shipped).equals(List.of(order(991))));
+
+                // A dead letter that arrives while the operator reads the question must not be purged.
+                browser.fill(".below input", "coffee");
+                browser.awaitText("Purge these 100…");
+                browser.click("Purge these 100…");
+                orders.put(order(LETTERS));
+                soon().until(() -> orders.status().deadLetters() == LETTERS);
+                browser.confirm("Purge 100 dead letters");
+
+                browser.fill(".below input", "");
+                browser.awaitText("1 to 20 of 900");
+                browser.click("Requeue all…");
+                browser.confirm("Requeue 900 dead letters");
+                soon().until(() -> shipped.size() == 900 && orders.size() == 0);
+                assertThat(shipped).doesNotHaveDuplicates();
+                assertThat(orders.deadLetters()).map(DeadLetter::value).containsExactly(order(LETTERS));
+                assertThat(browser.errors()).isEmpty();
+            }
+        }
+
+        private static String order(int number) {
+            return "{\"order\":%d,\"item\":\"%s\"}".formatted(number, number % 10 == 0 ? "coffee" : "tea");
+        }
+
+        @Test
+        void anOperatorTakesAnInstanceOutOfServiceAndBack() {
+            ServiceDiscovery discovery = ServiceDiscovery.on(client, "/services");
+            try (ServiceRegistration first =
+                            discovery.register(ServiceInstance.of("inventory", "inventory-1", "10.0.0.11", 8080)
+                                    .withZone("eu-1")
+                                    .withPayload("{\"version\":\"2.4.0\"}"));
+                    ServiceRegistration second =
+                            discovery.register(ServiceInstance.of("inventory", "inventory-2", "10.0.0.12", 8080)
+                                    .withState(InstanceState.STARTING));
+                    ServiceRegistration unused =
+                            discovery.register(ServiceInstance.of("orders", "orders-1", "10.0.0.21", 8080))) {
+                browser.open("services", "2 services with 3 instances");
+                assertThat(browser.text())
+                        .contains("1 of 2 up", "10.0.0.11:8080", "version 2.4.0", "zone eu-1", "Starting");
+                browser.signIn();
+                browser.clickInRow("inventory-1", "Take out…");
+                browser.awaitText("No other instance is up");
+                browser.confirm("Take this instance out of service");
+                soon().until(first::isDisabled);
+                browser.awaitText("Out of service");
+                browser.checkOnEachScreen("services");
+
+                // An instance that is still starting stays out of service once it is ready.
+                browser.clickInRow("inventory-2", "Take out…");
+                browser.confirm("Take this instance out of service");
+                soon().until(second::isDisabled);
+                second.setState(InstanceState.UP);
+                browser.clickInRow("inventory-1", "Put back…");
+                browser.confirm("Put this instance back in service");
+                assertThat(discovery.queryForInstances("inventory"))
+                        .filteredOn(instance -> instance.state() == InstanceState.UP)
+                        .map(ServiceInstance::id)
+                        .containsExactly("inventory-1");
+                browser.awaitText("1 of 2 up");
+            }
+        }
+
+        @Test
+        void whatTheOperatorMayNotReadIsNotShownAsEmpty() {
+            var operatorOnly =
+                    List.of(new Acl(Perms.ALL, new AclId("digest", "operator:7jWRZ6rRChO2XKqMVWLii1hb7YQ=")));
+            client.create("/vault", "secret".getBytes(UTF_8), CreateOptions.DEFAULT.withAcl(operatorOnly));
+            for (String page : List.of("jobs", "queues", "services")) {
+                browser.open(page + "?root=/vault", "Sign in");
+                assertThat(browser.text()).contains("/vault").doesNotContain("No " + page + " were found");
+                browser.signIn();
+                browser.awaitText("No " + page + " were found below /vault.");
+            }
+        }
+
+        @Test
+        void anOperatorEditsTheTree() {
+            TreeEditing.run(browser, client);
+        }
+    }
+}

@@ -1,0 +1,34 @@
+package dev.baton.integration.console;
+
+import static org.awaitility.Awaitility.await;
+
+import dev.baton.integration.harness.Terminal;
+import dev.baton.testing.harness.Ports;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.time.Duration;
+
+/** Runs {@code baton console} on a thread. */
+final class LocalConsole implements AutoCloseable {
+    private final int port = Ports.free();
+    private final Thread thread;
+
+    LocalConsole(Terminal terminal, String name) {
+        thread = new Thread(() -> terminal.run("console", "--port", Integer.toString(port), "--name", name), "console");
+        thread.start();
+        await("the console").atMost(Duration.ofSeconds(60)).ignoreExceptions().until(() -> {
+            new Socket(InetAddress.getLoopbackAddress(), port).close();
+            return true;
+        });
+    }
+
+    String url() {
+        return "http://127.0.0.1:" + port;
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+        await("the end of the console").atMost(Duration.ofSeconds(60)).until(() -> !thread.isAlive());
+    }
+}
