@@ -14,6 +14,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The job {{ $labels.path }} is failing, hung or not starting. Run baton jobs {{ $labels.path }}.
+          runbook_url: docs/how-to/monitor.md#jobs
       # Only NaN differs from itself, and min returns NaN only if all instances report it.
       - alert: JobStateUnknown
         expr: min by (job, path) (baton_job_overdue_seconds) != min by (job, path) (baton_job_overdue_seconds)
@@ -21,15 +22,18 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: No instance can read the state of the job {{ $labels.path }}. Check their connections and permissions.
+          runbook_url: docs/how-to/monitor.md#jobs
       - alert: OutboxStuck
         expr: max by (job, table) (baton_outbox_oldest_age_seconds) > 300
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: Committed items wait in {{ $labels.table }}. The log says whether a queue is full or the ensemble is down.
+          runbook_url: docs/how-to/use-an-outbox.md#when-rows-wait
       - alert: OutboxStateUnknown
         expr: max by (job, table) (baton_outbox_rows) != max by (job, table) (baton_outbox_rows)
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: No instance can read {{ $labels.table }}. Check the database and the permissions on the table.
+          runbook_url: docs/how-to/use-an-outbox.md#when-rows-wait

@@ -10,18 +10,21 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: All Baton servers of {{ $labels.job }} are down or cannot be scraped.
+          runbook_url: docs/runbook/no-quorum.md
       - alert: NoQuorum
         expr: max by (job) (baton_ready) == 0
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: No Baton member is serving clients. The 'members' admin command shows which are missing.
+          runbook_url: docs/runbook/no-quorum.md
       - alert: MemberNotReady
         expr: baton_ready == 0
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: A member is not serving clients. Its /health/ready endpoint gives the reason.
+          runbook_url: docs/runbook/member-missing.md
       # A member without evidence about another one reports NaN, which max ignores.
       - alert: MemberUnreachable
         expr: max by (job, member) (baton_member_reachable) == 0
@@ -29,56 +32,73 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: No other member can reach member {{ $labels.member }}.
+          runbook_url: docs/runbook/member-missing.md
       - alert: FollowerBehind
         expr: synced_followers < quorum_size - 1
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: Not all voters are in sync with the leader. If another member fails, the ensemble can lose its quorum.
+          runbook_url: docs/runbook/member-missing.md
       # A member also looks for the leader once when it starts, which is not an election.
       - alert: FrequentElections
         expr: increase(looking_count[15m]) - resets(looking_count[15m]) > 3
         labels: {severity: warning}
         annotations:
           summary: Leader elections are happening repeatedly. Look for slow disks, long pauses and network faults.
+          runbook_url: docs/runbook/member-missing.md
       - alert: SlowDisk
         expr: baton_condition{condition="disk-slow"} == 1
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: The disk is slow to sync the transaction log, and writes wait for it.
+          runbook_url: docs/runbook/slow-writes.md
       - alert: DiskFull
         expr: baton_condition{condition="disk-low"} == 1 or on (job, instance) predict_linear(baton_disk_free_bytes[1h], 4 * 3600) < 0
         for: 10m
         labels: {severity: critical}
         annotations:
           summary: A disk has less than 10% left, or will be full within four hours. The server stops when it cannot write.
+          runbook_url: docs/runbook/disk-full.md
       - alert: RequestsWait
         expr: outstanding_requests > 500
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: Many requests are waiting for a response.
+          runbook_url: docs/runbook/slow-writes.md
       - alert: SessionsExpire
         expr: rate(stale_sessions_expired[5m]) > 1
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: Many sessions are expiring. Look for long client pauses and packet loss.
+          runbook_url: docs/runbook/sessions-expire.md
       - alert: FileDescriptors
         expr: open_file_descriptor_count / max_file_descriptor_count > 0.85
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: The server is running out of file descriptors, and will refuse new connections when it does.
+          runbook_url: docs/runbook/too-many-connections.md
       - alert: HeapFull
         expr: jvm_memory_bytes_used{area="heap"} / jvm_memory_bytes_max{area="heap"} > 0.9
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: The heap is nearly full. Delete znodes or give the JVM more memory.
+          runbook_url: docs/runbook/memory.md
       - alert: DataDiffers
         expr: baton_condition{condition="data-differs"} == 1 or on (job, instance) increase(digest_mismatches_count[10m]) > 0
         labels: {severity: critical}
         annotations:
           summary: The data of this member differs from that of others. Run baton status.
+          runbook_url: docs/runbook/data-differs.md
+      - alert: CertificateExpires
+        expr: baton_certificate_expiry_seconds < 14 * 86400
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A certificate of this member expires within 14 days, or has expired. New TLS connections then fail.
+          runbook_url: docs/runbook/certificates.md

@@ -135,6 +135,8 @@ backup:
   claimName: ""
   schedule: "0 * * * *"
   keep: 48
+  # With monitoring.prometheusRule, an alert fires when the last backup is older than this. It needs kube-state-metrics.
+  maxAgeHours: 3
   resources:
     requests:
       cpu: 100m

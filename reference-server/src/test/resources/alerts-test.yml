@@ -146,3 +146,11 @@ tests:
     promql_expr_test:
       - {expr: *firing, eval_time: 10m, exp_samples: []}
       - {expr: *firing, eval_time: 12m, exp_samples: [{labels: '{alertname="DataDiffers"}', value: 1}]}
+  - name: a certificate has 14 days left, and is renewed
+    interval: 1m
+    input_series:
+      - {series: 'baton_certificate_expiry_seconds{job="zk",instance="1"}', values: 1210200-60x20 7776000x5}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 14m, exp_samples: []}
+      - {expr: *firing, eval_time: 18m, exp_samples: [{labels: '{alertname="CertificateExpires"}', value: 1}]}
+      - {expr: *firing, eval_time: 23m, exp_samples: []}

@@ -1,4 +1,21 @@
 {{- /* "monitoring" is a link to the server's own alert rules and dashboards. A packaged chart contains the files. */ -}}
+{{- /* The servers know nothing of the CronJob, so this rule reads the series of kube-state-metrics. */ -}}
+{{- define "baton.backupAlerts" -}}
+{{- $cronJob := printf "{namespace=%q, cronjob=\"%s-backup\"}" .Release.Namespace (include "baton.name" .) -}}
+name: baton-backup
+rules:
+  # Until the first success, the age is that of the CronJob. Without any series the rule fires too, since nobody would notice a failure.
+  - alert: BackupStale
+    expr: >-
+      absent(time() - (max(kube_cronjob_status_last_successful_time{{ $cronJob }}) or max(kube_cronjob_created{{ $cronJob }}))
+      < {{ int .Values.backup.maxAgeHours }} * 3600)
+    for: 15m
+    labels: {severity: warning, job: {{ include "baton.job" . | quote }}, namespace: {{ .Release.Namespace | quote }}}
+    annotations:
+      summary: No backup has succeeded in the last {{ int .Values.backup.maxAgeHours }} hours, or kube-state-metrics does not report the CronJob.
+      runbook_url: docs/runbook/kubernetes.md#if-backups-fail
+{{- end }}
+
 {{- with .Values.monitoring.serviceMonitor }}
 {{- if .enabled }}
 ---
@@ -31,6 +48,9 @@ spec:
     {{- $_ := set . "expr" $scoped }}
     {{- $_ := set . "labels" (merge (dict "namespace" $.Release.Namespace) (.labels | default dict)) }}
   {{- end }}
+{{- end }}
+{{- if $.Values.backup.enabled }}
+  {{- $_ := set $rules "groups" (append $rules.groups (include "baton.backupAlerts" $ | fromYaml)) }}
 {{- end }}
 ---
 apiVersion: monitoring.coreos.com/v1

@@ -232,30 +232,57 @@ class ChartIT {
                         .asText())
                 .isEqualTo(Files.readString(MONITORING.resolve("dashboard.json")));
         JsonNode alerts = YAML.readTree(MONITORING.resolve("alerts.yml").toFile());
-        for (String field : List.of("alert", "summary")) {
+        for (String field : List.of("alert", "summary", "runbook_url")) {
             assertThat(find(manifests, "PrometheusRule", "baton").findValuesAsText(field))
-                    .isEqualTo(alerts.findValuesAsText(field));
+                    .containsAll(alerts.findValuesAsText(field));
         }
     }
 
-    @Test
-    void theAlertsApplyOnlyToTheirOwnRelease() throws IOException {
+    private void testAlerts(String test) throws IOException {
         assumeTrue(Programs.isInstalled("promtool"), "the tests of the alerts need promtool of Prometheus");
         JsonNode rules =
                 find(render(CHART, "everything"), "PrometheusRule", "baton").path("spec");
         YAML.writeValue(dir.resolve("rules.yml").toFile(), rules);
-        Path test = Files.writeString(dir.resolve("test.yml"), """
-                rule_files: [rules.yml]
-                tests:
-                  - input_series:
-                      - {series: 'baton_ready{job="data/baton"}', values: 0x5}
-                      - {series: 'baton_ready{job="other/baton"}', values: 0x5}
-                    promql_expr_test:
-                      - expr: count by (job, namespace) (ALERTS{alertname="NoQuorum"})
-                        eval_time: 4m
-                        exp_samples: [{labels: '{job="data/baton", namespace="data"}', value: 1}]
-                """);
-        assertThat(Programs.run("promtool", "test", "rules", test.toString()).success())
+        Path file = Files.writeString(dir.resolve("test.yml"), "rule_files: [rules.yml]\ntests:\n" + test);
+        assertThat(Programs.run("promtool", "test", "rules", file.toString()).success())
                 .contains("SUCCESS");
+    }
+
+    @Test
+    void theAlertsApplyOnlyToTheirOwnRelease() throws IOException {
+        testAlerts("""
+                - input_series:
+                    - {series: 'baton_ready{job="data/baton"}', values: 0x5}
+                    - {series: 'baton_ready{job="other/baton"}', values: 0x5}
+                  promql_expr_test:
+                    - expr: count by (job, namespace) (ALERTS{alertname="NoQuorum"})
+                      eval_time: 4m
+                      exp_samples: [{labels: '{job="data/baton", namespace="data"}', value: 1}]
+                """);
+    }
+
+    @Test
+    void anAlertFiresWhenBackupsAreStale() throws IOException {
+        testAlerts("""
+                - name: the only success is after an hour, and another release succeeds all the time
+                  interval: 1m
+                  input_series:
+                    - {series: 'kube_cronjob_created{namespace="data",cronjob="baton-backup"}', values: 0x300}
+                    - {series: 'kube_cronjob_status_last_successful_time{namespace="data",cronjob="baton-backup"}', values: _x60 3600x240}
+                    - {series: 'kube_cronjob_status_last_successful_time{namespace="other",cronjob="baton-backup"}', values: 0+60x300}
+                  promql_expr_test:
+                    - {expr: &firing 'count by (alertname, job) (ALERTS{alertstate="firing"})', eval_time: 4h, exp_samples: []}
+                    - {expr: *firing, eval_time: 4h20m, exp_samples: &stale [{labels: '{alertname="BackupStale", job="data/baton"}', value: 1}]}
+                - name: no backup has ever succeeded
+                  interval: 1m
+                  input_series:
+                    - {series: 'kube_cronjob_created{namespace="data",cronjob="baton-backup"}', values: 0x300}
+                  promql_expr_test:
+                    - {expr: *firing, eval_time: 3h, exp_samples: []}
+                    - {expr: *firing, eval_time: 3h20m, exp_samples: *stale}
+                - name: there is no kube-state-metrics
+                  promql_expr_test:
+                    - {expr: *firing, eval_time: 20m, exp_samples: *stale}
+                """);
     }
 }

@@ -250,6 +250,7 @@ class KubernetesIT {
             createBackupClaim();
             load.during("new options", 3, () -> follow("Change options or memory"));
             load.during("backups", 3, () -> follow("Take a backup"));
+            assertThat(follow("If backups fail")).contains("backup-now");
         }
         assertThat(run("kubectl get secret baton-auth -o jsonpath={.data}")).isEqualTo(secret);
 

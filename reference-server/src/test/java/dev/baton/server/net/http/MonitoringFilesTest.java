@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
@@ -20,6 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.opentest4j.TestAbortedException;
 
 /** The dashboard and the alert rules query only series that a server has, and each alert fires when it should. */
@@ -54,6 +57,8 @@ class MonitoringFilesTest {
                 .map(MatchResult::group)
                 .forEach(queried::add));
         assertThat(queried).contains("baton_ready", "quorum_size").doesNotContain("rate", "by");
+        // Only a server with TLS has this series, so SecureEnsembleTest looks for it.
+        queried.remove("baton_certificate_expiry_seconds");
         assertThat(series(dir)).containsAll(queried);
     }
 
@@ -62,6 +67,29 @@ class MonitoringFilesTest {
         Set<String> alerts = found(Files.readString(FILES.resolve("alerts.yml")), "- alert: (\\w+)");
         assertThat(found(Files.readString(ALERT_TESTS), "alertname=\"(\\w+)")).isEqualTo(alerts);
         assertThat(Files.readString(Path.of("../docs/runbook/README.md"))).contains(alerts);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "monitoring/alerts.yml",
+                "../client-bindings/monitoring/applications-alerts.yml",
+                "../tools/helm/baton/templates/monitoring.yaml"
+            })
+    void eachAlertLinksToAnExistingSection(Path rules) throws IOException {
+        List<String> parts = List.of(Files.readString(rules).split("- alert: "));
+        assertThat(parts).hasSizeGreaterThan(1);
+        for (String rule : parts.subList(1, parts.size())) {
+            Set<String> urls = found(rule, "runbook_url: (docs/\\S+)");
+            assertThat(urls).as("runbook_url of %s", rule).hasSize(1);
+            String[] url = urls.iterator().next().split("#", 2);
+            String page = Files.readString(Path.of("..", url[0]));
+            if (url.length > 1) {
+                assertThat(found(page, "(?m)^#+ (.+)"))
+                        .map(heading -> heading.toLowerCase(Locale.ROOT).replace(' ', '-'))
+                        .contains(url[1]);
+            }
+        }
     }
 
     @Test
