@@ -6,6 +6,16 @@ keepRetiredPods: false
 # The pods mount their volumes but run no server. Use this to restore a backup.
 maintenance: false
 
+# The values that a parent chart shares with its subcharts. Any others are meant for those, and are refused without a parent.
+global:
+  # Replaces the registry in image.repository.
+  imageRegistry: ""
+  # Added to image.pullSecrets. Each entry is a name, or {name: NAME}.
+  imagePullSecrets: []
+  # The class of volumes that have no className. The second is the older name.
+  defaultStorageClass: ""
+  storageClass: ""
+
 image:
   repository: baton
   # Defaults to the chart's appVersion.
@@ -17,12 +27,27 @@ image:
 fullnameOverride: ""
 clusterDomain: cluster.local
 
-# The sizes and classes cannot change in an upgrade. The runbook explains how to enlarge a volume.
+# For every resource and pod. Volume claims cannot change in an upgrade, so they have storage.labels and storage.annotations instead.
+commonLabels: {}
+commonAnnotations: {}
+
+# For all pods. Baton itself never calls the Kubernetes API.
+serviceAccount:
+  create: true
+  # Defaults to the name of the StatefulSet, or to "default" if create is false.
+  name: ""
+  annotations: {}
+  automountServiceAccountToken: false
+
+# Nothing here can change in an upgrade. The runbook explains how to enlarge or relabel the volumes.
 storage:
   size: 10Gi
   # Defaults to the cluster's default class.
   className: ""
-  # Gives the transaction log a volume of its own. This cannot be changed after the installation.
+  # For the claims of the data and of the log.
+  labels: {}
+  annotations: {}
+  # Gives the transaction log a volume of its own.
   log:
     enabled: false
     size: 10Gi
@@ -82,18 +107,20 @@ podDisruptionBudget:
 nodeSpread: preferred
 # Spreads the members evenly over the zones that exist. "required" needs the label topology.kubernetes.io/zone on the nodes.
 zoneSpread: preferred
-# These two replace the rules that nodeSpread and zoneSpread generate.
+# A podAntiAffinity here replaces the rule of nodeSpread. A nodeAffinity also applies to the backup pods.
 affinity: {}
+# Replaces the rule of zoneSpread.
 topologySpreadConstraints: []
-nodeSelector: {}
-tolerations: []
-priorityClassName: ""
 
 # How long a restarted member must be ready before a rollout continues. Clients and DNS caches catch up meanwhile.
 minReadySeconds: 10
 # How long a member may take to load its data.
 startupTimeoutSeconds: 600
 
+# For the server pods and the backup pods.
+nodeSelector: {}
+tolerations: []
+priorityClassName: ""
 podLabels: {}
 podAnnotations: {}
 # On OpenShift, set runAsUser, runAsGroup and fsGroup to null.
@@ -110,9 +137,13 @@ securityContext:
   readOnlyRootFilesystem: true
   capabilities:
     drop: [ALL]
+
+# For the server pods only. The containers are used as written, so give each its own image and securityContext.
 extraEnv: []
 extraVolumes: []
 extraVolumeMounts: []
+initContainers: []
+sidecars: []
 
 monitoring:
   # These two need the Prometheus Operator. Add the labels that your Prometheus selects.
@@ -137,6 +168,9 @@ backup:
   keep: 48
   # With monitoring.prometheusRule, an alert fires when the last backup is older than this. It needs kube-state-metrics.
   maxAgeHours: 3
+  # Added to podLabels and podAnnotations. For example, keep a mesh from injecting a sidecar that would never let the job finish.
+  podLabels: {}
+  podAnnotations: {}
   resources:
     requests:
       cpu: 100m

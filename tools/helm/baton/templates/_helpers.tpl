@@ -21,16 +21,41 @@ app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end }}
 
-{{/* Takes the root context, the suffix of the name, and optionally more labels. */}}
+{{/* Takes the chart's own labels as YAML, followed by maps from the values, of which a later one overrides an earlier one. */}}
+{{- define "baton.mergeLabels" -}}
+{{- $own := first . | fromYaml }}
+{{- $all := deepCopy $own }}
+{{- range rest . }}
+  {{- range $key, $value := . }}
+    {{- if and (hasKey $own $key) (ne (get $own $key) $value) }}
+      {{- fail (printf "The label %s cannot be changed, because the chart sets it." $key) }}
+    {{- end }}
+    {{- $_ := set $all $key $value }}
+  {{- end }}
+{{- end }}
+{{- toYaml $all }}
+{{- end }}
+
+{{/* Takes the root context and the suffix of the name, and optionally the resource's own labels and annotations. */}}
 {{- define "baton.metadata" -}}
 {{- $root := index . 0 -}}
+{{- $optional := concat (slice . 2) (list dict dict) -}}
 name: {{ include "baton.name" $root }}{{ index . 1 }}
 namespace: {{ $root.Release.Namespace | quote }}
-labels:
-  {{- include "baton.labels" $root | nindent 2 }}
-  {{- range slice . 2 }}
-  {{- with . }}{{ toYaml . | nindent 2 }}{{ end }}
-  {{- end }}
+labels: {{- include "baton.mergeLabels" (list (include "baton.labels" $root) $root.Values.commonLabels (index $optional 0)) | nindent 2 }}
+{{- with mergeOverwrite dict $root.Values.commonAnnotations (index $optional 1) }}
+annotations: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- end }}
+
+{{/* Takes the root context, the component, the name of the main container, and more labels and annotations. */}}
+{{- define "baton.podMetadata" -}}
+{{- $root := index . 0 -}}
+{{- $own := printf "%s\napp.kubernetes.io/component: %s" (include "baton.releaseLabels" $root) (index . 1) -}}
+{{- /* The runbook's kubectl commands name no container, and a mesh may put its own first. */ -}}
+{{- $main := dict "kubectl.kubernetes.io/default-container" (index . 2) -}}
+labels: {{- include "baton.mergeLabels" (list $own $root.Values.commonLabels $root.Values.podLabels (index . 3)) | nindent 2 }}
+annotations: {{- mergeOverwrite $main $root.Values.commonAnnotations $root.Values.podAnnotations (index . 4) | toYaml | nindent 2 }}
 {{- end }}
 
 {{- define "baton.domain" -}}
@@ -116,17 +141,25 @@ labels:
 {{- end }}
 {{- end }}
 
+{{- define "baton.serviceAccount" -}}
+{{ .Values.serviceAccount.name | default (ternary (include "baton.name" .) "default" .Values.serviceAccount.create) }}
+{{- end }}
+
 {{/* What the server pods and the backup pods have in common. */}}
 {{- define "baton.podSettings" -}}
-automountServiceAccountToken: false
+serviceAccountName: {{ include "baton.serviceAccount" . | quote }}
+automountServiceAccountToken: {{ .Values.serviceAccount.automountServiceAccountToken }}
 # Otherwise Kubernetes defines BATON_... variables for the Services, and the command line reads that prefix.
 enableServiceLinks: false
 securityContext: {{- toYaml .Values.podSecurityContext | nindent 2 }}
-{{- with .Values.image.pullSecrets }}
+{{- with concat (.Values.global.imagePullSecrets | default list) (.Values.image.pullSecrets | default list) }}
 imagePullSecrets:
   {{- range . }}
-  - name: {{ . | quote }}
+  - name: {{ if kindIs "map" . }}{{ .name | quote }}{{ else }}{{ . | quote }}{{ end }}
   {{- end }}
+{{- end }}
+{{- with .Values.priorityClassName }}
+priorityClassName: {{ . | quote }}
 {{- end }}
 {{- with .Values.nodeSelector }}
 nodeSelector: {{- toYaml . | nindent 2 }}
@@ -137,7 +170,12 @@ tolerations: {{- toYaml . | nindent 2 }}
 {{- end }}
 
 {{- define "baton.containerSettings" -}}
-image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+{{- $repository := .Values.image.repository }}
+{{- with .Values.global.imageRegistry }}
+  {{- /* As for Docker, the first component is a registry if it has a dot or a port, or is localhost. */}}
+  {{- $repository = printf "%s/%s" (trimSuffix "/" .) (regexReplaceAll "^([^/]*[.:][^/]*|localhost)/" $repository "") }}
+{{- end -}}
+image: "{{ $repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 securityContext: {{- toYaml .Values.securityContext | nindent 2 }}
 terminationMessagePolicy: FallbackToLogsOnError

@@ -1,6 +1,11 @@
 {{- define "baton.backupPod" -}}
 {{- $root := index . 0 -}}
 {{ include "baton.podSettings" $root }}
+{{- /* The rest of the affinity keeps the servers apart, and could leave no node for this pod. */}}
+{{- with $root.Values.affinity.nodeAffinity }}
+affinity:
+  nodeAffinity: {{- toYaml . | nindent 4 }}
+{{- end }}
 restartPolicy: Never
 containers:
   - name: backup
@@ -39,6 +44,7 @@ exit 1
 {{- end }}
 
 {{- if .Values.backup.enabled }}
+{{- $podMetadata := include "baton.podMetadata" (list . "backup" "backup" .Values.backup.podLabels .Values.backup.podAnnotations) }}
 apiVersion: batch/v1
 kind: CronJob
 metadata: {{- include "baton.metadata" (list . "-backup") | nindent 2 }}
@@ -47,15 +53,13 @@ spec:
   suspend: {{ .Values.maintenance }}
   concurrencyPolicy: Forbid
   jobTemplate:
+    metadata: {{- omit (include "baton.metadata" (list . "") | fromYaml) "name" "namespace" | toYaml | nindent 6 }}
     spec:
       backoffLimit: 2
       # A job that hangs would otherwise block all later ones.
       activeDeadlineSeconds: 3600
       template:
-        metadata:
-          labels:
-            {{- include "baton.releaseLabels" . | nindent 12 }}
-            app.kubernetes.io/component: backup
+        metadata: {{- $podMetadata | nindent 10 }}
         spec:
           {{- include "baton.backupPod" (list . (include "baton.saveBackup" .)) | nindent 10 }}
 {{- if .Values.maintenance }}
@@ -63,7 +67,10 @@ spec:
 # Gives access to the backups during a restore.
 apiVersion: v1
 kind: Pod
-metadata: {{- include "baton.metadata" (list . "-backups" (dict "app.kubernetes.io/component" "backup")) | nindent 2 }}
+metadata:
+  name: {{ include "baton.name" . }}-backups
+  namespace: {{ .Release.Namespace | quote }}
+  {{- $podMetadata | nindent 2 }}
 spec: {{- include "baton.backupPod" (list . (include "baton.idle" .)) | nindent 2 }}
 {{- end }}
 {{- end }}

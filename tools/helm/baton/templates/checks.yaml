@@ -1,4 +1,4 @@
-{{- /* Renders nothing. It rejects values that would lose data or contradict each other. */ -}}
+{{- /* Renders nothing. It rejects values that would lose data, contradict each other or have no effect. */ -}}
 {{- $name := include "baton.name" . }}
 {{- if not (regexMatch "^[a-z]([-a-z0-9]*[a-z0-9])?$" $name) }}
   {{- fail (printf "%q is not a valid name for a Service. Choose a release name or a fullnameOverride that starts with a letter and contains only lowercase letters, digits and hyphens." $name) }}
@@ -28,14 +28,41 @@
 {{- if and .Values.backup.enabled (not .Values.backup.claimName) }}
   {{- fail "backup.enabled needs backup.claimName, an existing PersistentVolumeClaim for the backups." }}
 {{- end }}
-{{- if and .Values.console.ingress.host (not .Values.console.enabled) }}
-  {{- fail "console.ingress.host needs console.enabled=true." }}
-{{- end }}
 {{- if and .Values.console.enabled .Values.networkPolicy.enabled (not .Values.networkPolicy.consoleFrom) }}
   {{- fail "console.enabled needs networkPolicy.consoleFrom, or the NetworkPolicy would block every visitor." }}
 {{- end }}
 {{- if not (dig "limits" "memory" "" .Values.resources) }}
   {{- fail "resources.limits.memory is required, because the heap size is derived from it." }}
+{{- end }}
+
+{{- /* Each row has a value, whether it is set, whether it can take effect, and what it needs for that. */}}
+{{- with .Values }}
+{{- range list
+  (list "tls.clientAuth" (ne .tls.clientAuth "none") .tls.enabled "tls.enabled=true")
+  (list "tls.allowPlaintext" .tls.allowPlaintext .tls.enabled "tls.enabled=true")
+  (list "tls.certManager.extraDnsNames" .tls.certManager.extraDnsNames .tls.certManager.issuerRef "tls.certManager.issuerRef")
+  (list "networkPolicy.clientsFrom" .networkPolicy.clientsFrom .networkPolicy.enabled "networkPolicy.enabled=true")
+  (list "networkPolicy.metricsFrom" .networkPolicy.metricsFrom .networkPolicy.enabled "networkPolicy.enabled=true")
+  (list "networkPolicy.consoleFrom" .networkPolicy.consoleFrom .networkPolicy.enabled "networkPolicy.enabled=true")
+  (list "storage.log.size" (ne .storage.log.size "10Gi") .storage.log.enabled "storage.log.enabled=true")
+  (list "storage.log.className" .storage.log.className .storage.log.enabled "storage.log.enabled=true")
+  (list "backup.claimName" .backup.claimName .backup.enabled "backup.enabled=true")
+  (list "serviceAccount.annotations" .serviceAccount.annotations .serviceAccount.create "serviceAccount.create=true")
+  (list "console.ingress.host" .console.ingress.host .console.enabled "console.enabled=true")
+  (list "console.ingress" (values .console.ingress | compact) .console.ingress.host "console.ingress.host")
+  (list "nodeSpread" (eq .nodeSpread "required") (not .affinity.podAntiAffinity) "an empty affinity.podAntiAffinity")
+  (list "zoneSpread" (eq .zoneSpread "required") (not .topologySpreadConstraints) "empty topologySpreadConstraints")
+  (list "enabled" (eq (toString .enabled) "false") false "a parent chart that names it as the condition of this dependency") }}
+  {{- if and (index . 1) (not (index . 2)) }}
+    {{- fail (printf "%s would have no effect: it needs %s." (index . 0) (index . 3)) }}
+  {{- end }}
+{{- end }}
+{{- end }}
+{{- /* A subchart also receives the global values that are meant for its siblings, so it must accept them. */}}
+{{- if not (contains "/charts/" .Template.BasePath) }}
+  {{- range omit .Values.global "imageRegistry" "imagePullSecrets" "storageClass" "defaultStorageClass" | keys }}
+    {{- fail (printf "global.%s would have no effect: values.yaml lists the global values of this chart." .) }}
+  {{- end }}
 {{- end }}
 
 {{- /* lookup finds nothing under `helm template` and Argo CD. Each pod therefore repeats this check when it starts. */}}

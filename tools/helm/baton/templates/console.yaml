@@ -15,11 +15,7 @@ spec:
 ---
 apiVersion: networking.k8s.io/v1
 kind: Ingress
-metadata:
-  {{- include "baton.metadata" (list $ "-console") | nindent 2 }}
-  {{- with .annotations }}
-  annotations: {{- toYaml . | nindent 4 }}
-  {{- end }}
+metadata: {{- include "baton.metadata" (list $ "-console" dict .annotations) | nindent 2 }}
 spec:
   {{- with .className }}
   ingressClassName: {{ . | quote }}

@@ -1,10 +1,6 @@
 apiVersion: v1
 kind: Service
-metadata:
-  {{- include "baton.metadata" (list . "") | nindent 2 }}
-  {{- with .Values.service.annotations }}
-  annotations: {{- toYaml . | nindent 4 }}
-  {{- end }}
+metadata: {{- include "baton.metadata" (list . "" dict .Values.service.annotations) | nindent 2 }}
 spec:
   type: {{ .Values.service.type }}
   selector: {{- include "baton.serverLabels" . | nindent 4 }}

@@ -7,10 +7,7 @@ data:
 ---
 apiVersion: apps/v1
 kind: StatefulSet
-metadata:
-  {{- include "baton.metadata" (list . "") | nindent 2 }}
-  annotations:
-    baton.dev/members: {{ .Values.members | quote }}
+metadata: {{- include "baton.metadata" (list . "" dict (dict "baton.dev/members" (toString .Values.members))) | nindent 2 }}
 spec:
   serviceName: {{ include "baton.name" . }}-members
   replicas: {{ include "baton.pods" . }}
@@ -26,20 +23,16 @@ spec:
   selector:
     matchLabels: {{- include "baton.serverLabels" . | nindent 6 }}
   template:
-    metadata:
-      labels: {{- merge (include "baton.serverLabels" . | fromYaml) .Values.podLabels | toYaml | nindent 8 }}
-      {{- with .Values.podAnnotations }}
-      annotations: {{- toYaml . | nindent 8 }}
-      {{- end }}
+    metadata: {{- include "baton.podMetadata" (list . "server" "baton" dict dict) | nindent 6 }}
     spec:
       {{- include "baton.podSettings" . | nindent 6 }}
       terminationGracePeriodSeconds: 30
-      {{- with .Values.priorityClassName }}
-      priorityClassName: {{ . | quote }}
-      {{- end }}
       affinity:
-        {{- if .Values.affinity }}
-        {{- toYaml .Values.affinity | nindent 8 }}
+        {{- with omit .Values.affinity "podAntiAffinity" }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+        {{- if .Values.affinity.podAntiAffinity }}
+        podAntiAffinity: {{- toYaml .Values.affinity.podAntiAffinity | nindent 10 }}
         {{- else if eq .Values.nodeSpread "required" }}
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
@@ -65,6 +58,9 @@ spec:
           labelSelector:
             matchLabels: {{- include "baton.serverLabels" . | nindent 14 }}
         {{- end }}
+      {{- with .Values.initContainers }}
+      initContainers: {{- toYaml . | nindent 8 }}
+      {{- end }}
       containers:
         - name: baton
           {{- include "baton.containerSettings" . | nindent 10 }}
@@ -114,7 +110,7 @@ spec:
             httpGet: {path: /health/started, port: metrics}
             periodSeconds: 2
             timeoutSeconds: 2
-            failureThreshold: {{ div .Values.startupTimeoutSeconds 2 }}
+            failureThreshold: {{ div (add1 .Values.startupTimeoutSeconds) 2 }}
           # Liveness does not depend on a quorum: restarting a member that waits for the others never helps.
           livenessProbe:
             httpGet: {path: /health/live, port: metrics}
@@ -137,6 +133,9 @@ spec:
             {{- with .Values.extraVolumeMounts }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
+        {{- with .Values.sidecars }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
       volumes:
         {{- include "baton.volumes" . | nindent 8 }}
         {{- with .Values.extraVolumes }}
@@ -152,9 +151,14 @@ spec:
       kind: PersistentVolumeClaim
       metadata:
         name: {{ $name }}
+        {{- /* Without commonLabels and commonAnnotations: Kubernetes would refuse every upgrade that changes them. */}}
+        labels: {{- include "baton.mergeLabels" (list (include "baton.serverLabels" $) $.Values.storage.labels) | nindent 10 }}
+        {{- with $.Values.storage.annotations }}
+        annotations: {{- toYaml . | nindent 10 }}
+        {{- end }}
       spec:
         accessModes: [ReadWriteOnce]
-        {{- with $claim.className }}
+        {{- with coalesce $claim.className $.Values.global.defaultStorageClass $.Values.global.storageClass }}
         storageClassName: {{ . | quote }}
         {{- end }}
         resources:

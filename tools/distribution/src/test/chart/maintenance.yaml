@@ -1,5 +1,6 @@
 members: 1
 maintenance: true
+serviceAccount: {create: false}
 auth: {existingSecret: mine}
 tls: {enabled: true, existingSecret: certificates, allowPlaintext: true}
 networkPolicy: {enabled: false}

@@ -25,6 +25,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.networking.v1.Ingress;
@@ -37,7 +38,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -60,6 +65,7 @@ class ChartIT {
     private static final List<Class<?>> SCHEMAS = List.of(
             StatefulSet.class,
             Service.class,
+            ServiceAccount.class,
             ConfigMap.class,
             Secret.class,
             Pod.class,
@@ -104,8 +110,17 @@ class ChartIT {
     }
 
     private static List<JsonNode> render(String chart, String values) throws IOException {
-        String text = Programs.run("helm", "template", "baton", chart, "--namespace", "data", "--values", file(values))
-                .success();
+        return parse(template(chart, values).success());
+    }
+
+    private static Programs.Result template(String chart, String values, String... options) {
+        return Programs.run(Stream.concat(
+                        Stream.of("helm", "template", "baton", chart, "--namespace", "data", "--values", file(values)),
+                        Stream.of(options))
+                .toArray(String[]::new));
+    }
+
+    private static List<JsonNode> parse(String text) throws IOException {
         return YAML.readerFor(JsonNode.class).<JsonNode>readValues(text).readAll().stream()
                 .filter(JsonNode::isObject)
                 .toList();
@@ -197,10 +212,155 @@ class ChartIT {
             tls.enabled=true            | tls.existingSecret
             backup.enabled=true         | backup.claimName
             console.enabled=true        | networkPolicy.consoleFrom
+            global.imageregistry=x      | global.imageregistry would have no effect
+            affinity.podAntiAffinity.x=y,nodeSpread=required | nodeSpread would have no effect
+            podLabels.app\\.kubernetes\\.io/name=x | The label app.kubernetes.io/name cannot be changed
             """)
     void wrongValuesAreRejected(String value, String message) {
         assertThat(Programs.run("helm", "template", CHART, "--set", value).failure())
                 .contains(message);
+    }
+
+    /** Changes each value that the schema accepts, first with the defaults and then with every feature enabled. */
+    @Test
+    void noValueIsIgnored() throws IOException {
+        Map<String, JsonNode> schemas = new TreeMap<>();
+        collectValues("", YAML.readTree(Path.of(CHART, "values.schema.json").toFile()), schemas);
+        Set<String> effective = new TreeSet<>();
+        Set<String> ignoredByDefault = ignoredValues("defaults", schemas, effective);
+
+        assertThat(ignoredValues("everything", schemas, effective)).isEmpty();
+        assertThat(ignoredByDefault)
+                .as("only the details of a feature that is switched off may wait for it")
+                .allMatch(name -> name.matches("(backup|monitoring\\.\\w+)\\.(?!enabled|claimName)\\w+"));
+        assertThat(schemas.keySet().stream().filter(name -> !effective.contains(name)))
+                .as("refused both times, because they need a second change or a parent chart")
+                .containsExactly("backup.enabled", "console.enabled", "enabled", "tls.enabled", "tls.existingSecret");
+    }
+
+    private static void collectValues(String prefix, JsonNode schema, Map<String, JsonNode> values) {
+        if (!prefix.equals("global.")) {
+            assertThat(schema.path("additionalProperties").asBoolean(true))
+                    .as("'%s' accepts unknown keys", prefix)
+                    .isFalse();
+        }
+        for (Map.Entry<String, JsonNode> value : schema.path("properties").properties()) {
+            if (value.getValue().has("properties")) {
+                collectValues(prefix + value.getKey() + ".", value.getValue(), values);
+            } else {
+                values.put(prefix + value.getKey(), value.getValue());
+            }
+        }
+    }
+
+    /** Returns the values whose change is accepted but changes nothing, and adds those that have an effect to a set. */
+    private static Set<String> ignoredValues(String values, Map<String, JsonNode> schemas, Set<String> effective) {
+        // A generated Secret would make every rendering differ.
+        String secret = "--set-json=auth.existingSecret=\"fixed\"";
+        String before = template(CHART, values, secret).success();
+        Set<String> ignored = new TreeSet<>();
+        for (Map.Entry<String, JsonNode> value : schemas.entrySet()) {
+            String name = value.getKey();
+            boolean noticed = false;
+            for (String example : examples(value.getValue())) {
+                Programs.Result result = template(CHART, values, secret, "--set-json=" + name + "=" + example);
+                noticed |= result.code() != 0;
+                if (result.code() == 0 && !result.success().equals(before)) {
+                    effective.add(name);
+                    noticed = true;
+                    break;
+                }
+            }
+            if (!noticed) {
+                ignored.add(name);
+            }
+        }
+        return ignored;
+    }
+
+    /** Returns JSON values that a schema accepts, of which at least one differs from the current value. */
+    private static List<String> examples(JsonNode schema) {
+        if (schema.has("enum")) {
+            return List.of(schema.at("/enum/0").toString(), schema.at("/enum/1").toString());
+        }
+        JsonNode type = schema.path("type");
+        return switch (type.isArray() ? type.get(0).asText() : type.asText()) {
+            case "boolean" -> List.of("true", "false");
+            case "integer" -> List.of("77");
+            case "string" -> List.of("\"changed\"");
+            case "array" -> List.of("[\"changed\"]");
+            default -> List.of("{\"changed\": \"yes\"}");
+        };
+    }
+
+    @Test
+    void commonValuesReachEveryResourceAndPod() throws IOException {
+        List<JsonNode> manifests =
+                parse(template(CHART, "everything", "--set=maintenance=true,affinity.nodeAffinity.x=y")
+                        .success());
+        JsonNode server = find(manifests, "StatefulSet", "baton").at("/spec/template");
+        JsonNode job = find(manifests, "CronJob", "baton-backup").at("/spec/jobTemplate");
+        List<JsonNode> pods = List.of(server, job.at("/spec/template"), find(manifests, "Pod", "baton-backups"));
+
+        assertThat(Stream.of(manifests, pods, List.of(job)).flatMap(List::stream))
+                .allSatisfy(resource -> {
+                    assertThat(resource.at("/metadata/labels/cost-center").asText())
+                            .isEqualTo("42");
+                    assertThat(resource.at("/metadata/annotations/example~1owner")
+                                    .asText())
+                            .isEqualTo("data");
+                });
+        assertThat(pods)
+                .map(pod -> pod.at("/metadata/labels/team").asText())
+                .containsExactly("data", "backups", "backups");
+        assertThat(pods).allSatisfy(pod -> {
+            assertThat(pod.at("/metadata/annotations/example~1note").asText()).isEqualTo("1");
+            assertThat(pod.at("/spec/containers/0/image").asText()).isEqualTo("mirror.example/baton:1.2.3");
+            assertThat(pod.at("/spec/imagePullSecrets").findValuesAsText("name"))
+                    .containsExactly("mirror", "other", "registry");
+            assertThat(pod.at("/spec/serviceAccountName").asText()).isEqualTo("coordination");
+            for (String field : List.of(
+                    "nodeSelector",
+                    "tolerations",
+                    "priorityClassName",
+                    "affinity/nodeAffinity",
+                    "securityContext",
+                    "containers/0/securityContext",
+                    "containers/0/imagePullPolicy")) {
+                assertThat(pod.at("/spec/" + field).toString())
+                        .as(field)
+                        .isNotEmpty()
+                        .isEqualTo(server.at("/spec/" + field).toString());
+            }
+        });
+        assertThat(server.at("/spec/affinity").has("podAntiAffinity"))
+                .as("nodeSpread beside a nodeAffinity")
+                .isTrue();
+    }
+
+    @Test
+    void anUpgradeCanChangeTheCommonLabels() throws IOException {
+        JsonNode before = find(render(CHART, "defaults"), "StatefulSet", "baton");
+        String options = "--set=commonLabels.a=b,commonAnnotations.a=b,podLabels.c=d";
+        JsonNode after = find(parse(template(CHART, "defaults", options).success()), "StatefulSet", "baton");
+        for (String immutable : List.of("/spec/selector", "/spec/volumeClaimTemplates")) {
+            assertThat(after.at(immutable).toString())
+                    .isNotEmpty()
+                    .isEqualTo(before.at(immutable).toString());
+        }
+    }
+
+    @Test
+    void aParentChartCanHaveGlobalValuesForOtherCharts() throws IOException {
+        Files.createSymbolicLink(Files.createDirectory(dir.resolve("charts")).resolve("baton"), Path.of(CHART));
+        Files.writeString(dir.resolve("Chart.yaml"), "{apiVersion: v2, name: parent, version: 1.0.0}");
+        Files.writeString(dir.resolve("values.yaml"), """
+                global: {imageRegistry: mirror.example, imagePullSecrets: null, storageClass: ssd, postgresql: {port: 1}}
+                baton: {enabled: true}
+                """);
+        JsonNode set = find(render(dir.toString(), "defaults"), "StatefulSet", "baton");
+        assertThat(set.findValue("image").asText()).startsWith("mirror.example/baton:");
+        assertThat(set.findValue("storageClassName").asText()).isEqualTo("ssd");
     }
 
     @ParameterizedTest

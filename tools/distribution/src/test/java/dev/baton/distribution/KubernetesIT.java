@@ -344,7 +344,7 @@ class KubernetesIT {
         run("helm template other $CHART --values "
                 + Path.of("src/test/chart/everything.yaml").toAbsolutePath()
                 + " --set monitoring.serviceMonitor.enabled=false,monitoring.prometheusRule.enabled=false"
-                + " --set tls.certManager.issuerRef=null,tls.existingSecret=x"
+                + " --set tls.certManager.issuerRef=null,tls.certManager.extraDnsNames=null,tls.existingSecret=x"
                 + " | kubectl create --dry-run=server --validate=strict --warnings-as-errors -f -");
         run(INSTALL
                 + "--set members=1,storage.log.enabled=true,auth.existingSecret=mine,backup.enabled=true,backup.claimName=backups"
