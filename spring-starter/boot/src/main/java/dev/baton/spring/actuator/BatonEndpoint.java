@@ -158,7 +158,8 @@ public final class BatonEndpoint {
 
     private static void addLease(Map<String, Object> description, @Nullable FencedLease lease) {
         if (lease != null) {
-            description.put("fencingToken", lease.fencingToken());
+            // A string, because JavaScript would round a token above 2^53.
+            description.put("fencingToken", Long.toString(lease.fencingToken()));
             description.put("remainingLease", lease.remainingLease().toString());
         }
     }

@@ -80,7 +80,7 @@ class BatonEndpointAutoConfigurationTest {
                     .satisfies(lock -> assertThat(lock)
                             .hasFieldOrPropertyWithValue("path", "/locks/orders:" + id)
                             .hasFieldOrPropertyWithValue("state", "HELD")
-                            .hasFieldOrPropertyWithValue("fencingToken", CurrentLease.fencingToken())
+                            .hasFieldOrPropertyWithValue("fencingToken", Long.toString(CurrentLease.fencingToken()))
                             .hasFieldOrProperty("remainingLease"));
             return seen;
         }

@@ -80,7 +80,7 @@ final class Target {
         object.put("zxid", BackupCommand.hex(tree.zxid()));
         object.put("znodes", tree.size());
         object.put("directory", to.toString());
-        object.put("tokensAbove", history.zxid());
+        object.put("tokensAbove", Long.toString(history.zxid()));
         if (servers != null) {
             object.put("servers", lines);
         }

@@ -137,7 +137,8 @@ public final class LocksCommand implements Callable<Integer> {
                         held -> "0x" + Long.toHexString(held.holder().sessionId()))
                 .field("service", held -> held.owner(LockOwner::service))
                 .field("instance", held -> held.owner(LockOwner::instance))
-                .field("fencingToken", held -> held.holder().fencingToken())
+                // A string, because JavaScript and jq would round a token above 2^53.
+                .field("fencingToken", held -> Long.toString(held.holder().fencingToken()))
                 .field("znode", held -> held.holder().participantPath());
     }
 }
