@@ -142,6 +142,7 @@ public final class BatonCommand implements AutoCloseable {
 
     private final Settings settings;
     private final @Nullable BatonCommand shell;
+    private final Thread commandThread = Thread.currentThread();
     private @Nullable BatonClient client;
     private volatile @Nullable ProgressLine progress;
     private volatile Consumer<String> eventPrinter = this::printLine;
@@ -213,6 +214,9 @@ public final class BatonCommand implements AutoCloseable {
 
     /** Returns the progress line for long-running work. It is erased as soon as the command prints anything else. */
     public ProgressLine progress() {
+        if (shell != null) {
+            return shell.progress();
+        }
         ProgressLine line = progress;
         if (line == null) {
             line = new ProgressLine(commandLine().getErr(), settings.terminal());
@@ -221,9 +225,19 @@ public final class BatonCommand implements AutoCloseable {
         return line;
     }
 
+    /**
+     * Makes the progress line name the servers if the command prints nothing for a while from now on. Does nothing on
+     * other threads, such as those on which the console answers its visitors.
+     */
+    public void expectResponse() {
+        if (Thread.currentThread().equals(commandThread)) {
+            progress().expect("a response from " + servers());
+        }
+    }
+
     /** Erases the progress line, if there is one. */
     public void endProgress() {
-        ProgressLine line = progress;
+        ProgressLine line = shell == null ? progress : shell.progress;
         if (line != null) {
             line.end();
         }
@@ -256,6 +270,7 @@ public final class BatonCommand implements AutoCloseable {
         if (!settings.terminal().readLine().strip().matches("(?i)y(es)?")) {
             throw new CommandException(ExitCode.FAILED, "Canceled. Nothing was changed.");
         }
+        expectResponse();
     }
 
     /**
@@ -302,6 +317,7 @@ public final class BatonCommand implements AutoCloseable {
 
     /** Prints a plain line, regardless of the output format. */
     public void printLine(String text) {
+        endProgress();
         commandLine().getOut().println(text);
         commandLine().getOut().flush();
     }
@@ -415,6 +431,7 @@ public final class BatonCommand implements AutoCloseable {
         } else if (client.sessionId() == 0) {
             checkListener(client);
         }
+        expectResponse();
         return Objects.requireNonNull(client);
     }
 
@@ -425,6 +442,7 @@ public final class BatonCommand implements AutoCloseable {
         Duration wait = timeout(CONNECT_TIMEOUT);
         client = BatonClient.connect(clientOptions(auth()));
         checkListener(client);
+        expectResponse();
         if (!client.awaitConnected(wait)) {
             throw new CommandException(
                     ExitCode.NOT_CONNECTED,
@@ -432,6 +450,8 @@ public final class BatonCommand implements AutoCloseable {
                             + " s. Run 'baton status' to see why, or specify other"
                             + " servers with --connect or BATON_CONNECT.");
         }
+        // Nothing may be left to draw over the prompt of the shell.
+        endProgress();
     }
 
     /** Returns the options for a client that connects to this command's servers with the given credentials. */

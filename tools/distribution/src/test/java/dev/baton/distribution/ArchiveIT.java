@@ -296,10 +296,10 @@ class ArchiveIT {
                 time("lock /held -- echo mine", "Waiting for /held: held by ", process -> held.release(), "mine", 0);
                 time("status", "UNREACHABLE", "UNREACHABLE", 7);
                 time("status --watch", "UNREACHABLE", ArchiveIT::pressControlC, "UNREACHABLE", 130);
-                time(add.formatted(1), "Waiting up to 2 s", "Refused: the new member is not serving", 1);
+                time(add.formatted(1), "Waiting for the new member", "Refused: the new member is not serving", 1);
                 time(
                         add.formatted(silent.getLocalPort()),
-                        "Waiting up to 2 s",
+                        "Waiting for the new member",
                         "Refused: the new member is not serving",
                         1);
                 time("backup save --data-dir member1 files.zip", PROGRESS, "files.zip", 0);

@@ -100,6 +100,7 @@ public final class BackupCommand {
         }
         while (true) {
             saveOrNote(dataDir, logDir, target, keep);
+            noteNextBackup(every);
             TimeUnit.MILLISECONDS.sleep(every.toMillis());
         }
     }
@@ -160,6 +161,7 @@ public final class BackupCommand {
         String ensemble = baton.client().getConfig().text();
         baton.close();
         try (BackupObserver observer = BackupObserver.start(ensemble, number, dataDir, memberConfig)) {
+            baton.progress().waitFor("a leader to accept the observer and send its data");
             observer.awaitData(baton.timeout(DATA_TIMEOUT));
             baton.printNote("Following the ensemble. " + dataDir + " is in sync.");
             boolean savedLastState = false;
@@ -178,9 +180,15 @@ public final class BackupCommand {
                         savedLastState = saveOrNote(dataDir, dataDir, target, null);
                     }
                 }
+                noteNextBackup(every);
                 observer.awaitEnd(every);
             }
         }
+    }
+
+    /** Prints a note, since the progress line would repeat itself in a service's log for as long as it runs. */
+    private void noteNextBackup(Duration every) {
+        baton.printNote("The next backup is due at " + Instant.now().plus(every).truncatedTo(ChronoUnit.SECONDS) + ".");
     }
 
     private static void checkRepeated(Path target, @Nullable Integer keep) {

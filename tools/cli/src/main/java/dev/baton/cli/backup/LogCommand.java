@@ -10,7 +10,6 @@ import dev.baton.cli.output.Table;
 import dev.baton.server.backup.Change;
 import dev.baton.server.backup.Difference;
 import dev.baton.server.backup.History;
-import dev.baton.server.backup.ProgressListener;
 import dev.baton.server.tree.ZnodeLifetime;
 import dev.baton.wire.path.ZnodePath;
 import java.io.IOException;
@@ -70,10 +69,11 @@ public final class LogCommand {
                     String path)
             throws IOException {
         requireValid(path);
-        try (History history = source.open(ProgressListener.NONE)) {
+        try (History history = source.open(baton.progress())) {
             Predicate<Change> isLater = since == null ? change -> true : Moment.parse(baton, since)::precedes;
             boolean findsBursts = !expand && baton.printer().format() == OutputFormat.TABLE;
             LogLines lines = new LogLines(max == null ? LINES_MAX : max, findsBursts, isLater);
+            baton.progress().begin("Searching the log");
             history.forEachChangeWithPrevious(0, history.range().lastZxid(), (change, zxidBefore) -> {
                 if (path == null || ZnodePath.isWithin(change.path(), path)) {
                     lines.add(change, zxidBefore);
@@ -91,9 +91,10 @@ public final class LogCommand {
             footer = {"", "Example:", "  baton log blame --from /var/lib/zookeeper /config/timeout"})
     int blame(@Mixin Source source, @Parameters(paramLabel = "PATH") String path) throws IOException {
         requireValid(path);
-        try (History history = source.open(ProgressListener.NONE)) {
+        try (History history = source.open(baton.progress())) {
             LogLines lines = new LogLines(
                     Integer.MAX_VALUE, false, change -> change.path().equals(path));
+            baton.progress().begin("Searching the log");
             history.forEachChangeWithPrevious(0, history.range().lastZxid(), lines::add);
             return print(lines, history, source) ? ExitCode.OK : ExitCode.NO_ZNODE;
         }
@@ -199,7 +200,7 @@ public final class LogCommand {
         Moment first = Moment.parse(baton, both[0]);
         Moment second = Moment.parse(baton, both[1]);
         String top = path == null ? "/" : path;
-        try (History history = source.open(ProgressListener.NONE)) {
+        try (History history = source.open(baton.progress())) {
             List<Difference> differences = Difference.between(
                     history.at(first.zxidIn(history)).subtree(top),
                     history.at(second.zxidIn(history)).subtree(top));

@@ -54,8 +54,8 @@ final class SnapshotDownload {
                 baton.tls(),
                 (int) baton.timeout(WAIT).toMillis());
         try {
+            baton.progress().begin("Waiting for a snapshot from " + url);
             HttpURLConnection http = admin.open("GET", "snapshot?streaming=true");
-            baton.progress().begin("Waiting for the snapshot", 0, () -> 0);
             int status = http.getResponseCode();
             String zxid = http.getHeaderField("last_zxid");
             if (status != HttpURLConnection.HTTP_OK || zxid == null) {

@@ -74,7 +74,7 @@ public final class DoctorCommand implements Callable<Integer> {
             findings.add(HeapCheck.of(baton, ensemble.members()));
             findings.add(RootAclCheck.of(baton, sessionServers(ensemble)));
         } else {
-            baton.progress().begin("Checking", 0, () -> 0);
+            baton.progress().begin("Checking");
             findings.addAll(new ConfigCheck(config, ServerProcess.find(config)).findings(!noData));
         }
         Table<Finding> table = new Table<Finding>()

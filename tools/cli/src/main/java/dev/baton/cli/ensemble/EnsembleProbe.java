@@ -154,7 +154,20 @@ public final class EnsembleProbe {
      * wrong thing if they mistook a slow member for a missing one.
      */
     public static EnsembleState runPatiently(BatonCommand baton) throws InterruptedException {
-        return new EnsembleProbe(baton, false, unused -> baton.timeout(WAIT)).run(List.of());
+        return runPatiently(baton, ServerAddress.parse(baton.servers()));
+    }
+
+    /** Like {@link #runPatiently(BatonCommand)}, but starts with the given servers instead of the connect string. */
+    public static EnsembleState runPatiently(BatonCommand baton, List<ServerAddress> first)
+            throws InterruptedException {
+        return new EnsembleProbe(baton, false, unused -> baton.timeout(WAIT)).run(first);
+    }
+
+    /** Returns the IDs of the voters that a server has read from its own file, or none if it does not tell. */
+    public static Set<Long> votersInFileOf(BatonCommand baton, ServerAddress server) {
+        String config =
+                new ServerQueries(baton, baton.timeout(WAIT)).config(server).text();
+        return config == null ? Set.of() : voterIds(Member.ofConfig(config));
     }
 
     /** Like {@link #runPatiently}, but fails if no server is listening. */
@@ -168,13 +181,9 @@ public final class EnsembleProbe {
 
     /** Like {@link #run(BatonCommand)}, but also queries the given servers. */
     public static EnsembleState run(BatonCommand baton, List<ServerAddress> others) throws InterruptedException {
-        return new EnsembleProbe(baton, false, baton::timeout).run(others);
-    }
-
-    /** Like {@link #run(BatonCommand, List)}, but ignores the {@code --timeout} option. */
-    public static EnsembleState runWithDefaultTimeouts(BatonCommand baton, List<ServerAddress> others)
-            throws InterruptedException {
-        return new EnsembleProbe(baton, false, UnaryOperator.identity()).run(others);
+        return new EnsembleProbe(baton, false, baton::timeout)
+                .run(Stream.concat(ServerAddress.parse(baton.servers()).stream(), others.stream())
+                        .toList());
     }
 
     /**
@@ -187,12 +196,12 @@ public final class EnsembleProbe {
     public static EnsembleState runBriefly(BatonCommand baton, List<Member> lastList) throws InterruptedException {
         EnsembleProbe probe = new EnsembleProbe(baton, true, baton::timeout);
         probe.list = lastList;
-        return probe.run(List.of());
+        return probe.run(ServerAddress.parse(baton.servers()));
     }
 
-    private EnsembleState run(List<ServerAddress> others) throws InterruptedException {
-        ServerAddress.parse(baton.servers()).forEach(this::ask);
-        others.forEach(this::ask);
+    private EnsembleState run(List<ServerAddress> first) throws InterruptedException {
+        baton.expectResponse();
+        first.forEach(this::ask);
         askMembers();
         long start = System.nanoTime();
         long latestEnd = start + timeout.apply(WAIT).toNanos();

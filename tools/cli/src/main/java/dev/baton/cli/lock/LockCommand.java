@@ -99,6 +99,8 @@ public final class LockCommand implements Callable<Integer> {
             return mutex.acquire(maxWait);
         } finally {
             reporter.stop();
+            // From here on, the terminal belongs to the command.
+            baton.endProgress();
         }
     }
 

@@ -5,6 +5,7 @@ import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.ServerAddress;
 import dev.baton.cli.ensemble.Member;
+import dev.baton.cli.net.AdminClient;
 import dev.baton.cli.net.FourLetterWord;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -23,6 +24,8 @@ import picocli.CommandLine.Parameters;
         description = "Shows the leader, or transfers leadership.",
         footer = {"", "Examples:", "  baton leader", "  baton leader move 3"})
 public final class LeaderCommand implements Callable<Integer> {
+    static final String HANDING_OVER = "Waiting for the leader to hand over";
+
     private static final Duration WAIT = Duration.ofSeconds(5);
 
     private final BatonCommand baton;
@@ -73,8 +76,9 @@ public final class LeaderCommand implements Callable<Integer> {
             baton.printer().print("Nothing to do: " + first + " is not the leader.", Map.of("moved", false));
             return ExitCode.OK;
         }
-        Map<String, @Nullable Object> answer =
-                Leader.find(baton).requireAdmin().post("move_leader" + (to == null ? "" : "?to=" + to));
+        AdminClient admin = Leader.find(baton).requireAdmin();
+        baton.progress().begin(HANDING_OVER);
+        Map<String, @Nullable Object> answer = admin.post("move_leader" + (to == null ? "" : "?to=" + to));
         answer.remove("command");
         answer.remove("error");
         baton.printer()
@@ -90,6 +94,7 @@ public final class LeaderCommand implements Callable<Integer> {
      * members nor fails without a quorum.
      */
     private boolean leads(ServerAddress server) {
+        baton.progress().expect("a response from " + server);
         try {
             return FourLetterWord.ask(server, "srvr", baton.tls(), (int)
                             baton.timeout(WAIT).toMillis())

@@ -5,7 +5,6 @@ import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.ServerAddress;
 import dev.baton.cli.ensemble.EnsembleProbe;
-import dev.baton.cli.ensemble.EnsembleState;
 import dev.baton.cli.ensemble.Member;
 import dev.baton.cli.ensemble.MemberState;
 import dev.baton.cli.output.Table;
@@ -147,38 +146,25 @@ public final class MemberCommand implements Callable<Integer> {
         Member joining = change.joining();
         ServerAddress address = joining == null ? null : joining.client();
         List<ServerAddress> others = address == null ? List.of() : List.of(address);
-        boolean isAnnounced = false;
+        String joined = "the new member to join, for up to " + wait.toSeconds() + " s";
         if (!wait.isZero()) {
-            // Probe once with the default timeouts, so that the operator is told promptly why the command is waiting.
-            // The probes in the loop below honor --timeout, and so can wait a long time for an unresponsive server.
-            EnsembleState early = EnsembleProbe.runWithDefaultTimeouts(baton, others);
-            isAnnounced = announce(change, early.members(), wait);
+            // Say so before the first probe, which can wait for an unresponsive server as long as --timeout allows.
+            baton.progress().waitFor(joined);
         }
         while (true) {
             List<MemberState> states = EnsembleProbe.run(baton, others).members();
             String reason = change.refusal(states);
             if (reason == null) {
+                baton.progress().begin("Waiting for the ensemble to commit the change");
                 return;
             }
             if (!reason.equals(change.reasonToWait(states)) || System.nanoTime() - start >= wait.toNanos()) {
                 throw new CommandException(ExitCode.FAILED, "Refused: " + reason);
             }
-            isAnnounced = isAnnounced || announce(change, states, wait);
+            String firstSentence = reason.replaceFirst("\\.( .*)?$", "");
+            baton.progress().waitFor(joined + " (" + firstSentence + ")");
             TimeUnit.MILLISECONDS.sleep(PROBE_MILLIS);
         }
-    }
-
-    /**
-     * Tells the operator if the command has to wait for the new member, and why. Returns whether such a note was
-     * printed.
-     */
-    private boolean announce(MemberChange change, List<MemberState> states, Duration wait) {
-        String reason = change.reasonToWait(states);
-        if (reason == null || !reason.equals(change.refusal(states))) {
-            return false;
-        }
-        baton.printNote("Waiting up to " + wait.toSeconds() + " s: " + reason);
-        return true;
     }
 
     /**

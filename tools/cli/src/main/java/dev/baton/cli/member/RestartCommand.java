@@ -4,6 +4,7 @@ import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.Interval;
+import dev.baton.cli.ServerAddress;
 import dev.baton.cli.ensemble.EnsembleProbe;
 import dev.baton.cli.ensemble.EnsembleState;
 import dev.baton.cli.ensemble.Member;
@@ -15,8 +16,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -27,7 +31,8 @@ import picocli.CommandLine.Option;
         description = {
             "Restarts the members one at a time, the leader last.",
             "Runs your command for each member, and waits until that member is back in sync.",
-            "A Baton leader transfers leadership before it is restarted."
+            "A Baton leader transfers leadership before it is restarted.",
+            "If the edited files remove members, it names the servers that you can stop."
         },
         footer = {"", "Example:", "  baton restart --rolling --exec 'ssh {host} systemctl restart baton'"})
 public final class RestartCommand implements Callable<Integer> {
@@ -66,24 +71,75 @@ public final class RestartCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException, IOException {
-        List<MemberState> members = membersOf(EnsembleProbe.require(baton));
+        List<MemberState> members = membersOf(askLeader(EnsembleProbe.require(baton)));
         members.sort(Comparator.comparing(MemberState::isLeader));
         if (dryRun) {
             members.forEach(member -> baton.printLine(commandOf(member)));
             return ExitCode.OK;
         }
         requireSpare(members);
+        List<MemberState> removed = List.of();
         int done = 0;
         for (MemberState member : members) {
-            MemberState before = handOver(member);
+            MemberState before = handOver(member, members);
             double started = startOf(before, millis());
-            awaitSync(members.size());
-            baton.printNote("[" + ++done + "/" + members.size() + "] " + commandOf(member));
-            execute(member);
-            awaitRestart(member, started, members.size());
+            removed = awaitSync(members);
+            if (!removed.contains(member)) {
+                baton.printNote("[" + (members.indexOf(member) + 1) + "/" + members.size() + "] " + commandOf(member));
+                done++;
+                execute(member);
+                removed = awaitRestart(member, started, members);
+            }
         }
-        baton.printer().print("Restarted " + done + " members.", Map.of("count", done));
+        Long staying = removed.isEmpty() ? memberOfUnfinishedShrink(members) : null;
+        if (staying != null) {
+            removed = finishShrink(staying, members);
+        }
+        List<String> addresses =
+                removed.stream().map(member -> member.address().toString()).toList();
+        String advice = removed.isEmpty()
+                ? ""
+                : " These servers are no longer members, so you can stop them: " + String.join(", ", addresses) + ".";
+        baton.printer()
+                .print(
+                        "Restarted " + done + " members." + advice,
+                        new TreeMap<>(Map.of("count", done, "removed", addresses)));
         return ExitCode.OK;
+    }
+
+    /**
+     * Returns a member of a shorter list that is in the files of all its members, or null if there is none. Such a list
+     * is not in force yet if the leadership has gone to a server that it omits.
+     */
+    private @Nullable Long memberOfUnfinishedShrink(List<MemberState> members) {
+        Map<Long, Set<Long>> lists = new TreeMap<>();
+        for (MemberState state : members) {
+            Member member = state.member();
+            if (member != null && member.voter() && !state.isRelayed()) {
+                lists.put(member.id(), EnsembleProbe.votersInFileOf(baton, state.address()));
+            }
+        }
+        return lists.values().stream()
+                .filter(list -> list.size() < lists.size() && list.stream().allMatch(id -> list.equals(lists.get(id))))
+                .flatMap(Set::stream)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private List<MemberState> finishShrink(long staying, List<MemberState> members) throws InterruptedException {
+        try {
+            moveLeader(Leader.of(baton, probe(members)).requireAdmin(), "?to=" + staying);
+        } catch (CommandException e) {
+            baton.printNote("The leader still has the old list of members. Run 'baton leader move " + staying
+                    + "' before you stop the removed servers. " + e.getMessage());
+            return List.of();
+        }
+        return awaitSync(members);
+    }
+
+    private void moveLeader(AdminClient admin, String query) {
+        baton.progress().begin(LeaderCommand.HANDING_OVER);
+        baton.printNote("Member " + admin.post("move_leader" + query).get("leader") + " is now the leader.");
     }
 
     private void execute(MemberState member) throws InterruptedException, IOException {
@@ -103,8 +159,26 @@ public final class RestartCommand implements Callable<Integer> {
         return new CommandException(ExitCode.FAILED, reason + " The remaining members have not been restarted.");
     }
 
-    private List<MemberState> members() throws InterruptedException {
-        return membersOf(EnsembleProbe.runPatiently(baton));
+    /** Also queries the given members, because a restarted server may no longer list the leader. */
+    private EnsembleState probe(List<MemberState> members) throws InterruptedException {
+        Stream<ServerAddress> known = members.stream().map(MemberState::address);
+        return askLeader(EnsembleProbe.runPatiently(
+                baton,
+                Stream.concat(ServerAddress.parse(baton.servers()).stream(), known)
+                        .toList()));
+    }
+
+    /**
+     * Repeats a probe through the leader, if that is possible. Each server lists the members in its own file, and while
+     * the files differ, only the leader's list is in force.
+     */
+    private EnsembleState askLeader(EnsembleState ensemble) throws InterruptedException {
+        MemberState leader = MemberState.findLeader(ensemble.members()).orElse(null);
+        if (leader == null || leader.isRelayed() || leader.isStandalone()) {
+            return ensemble;
+        }
+        EnsembleState again = EnsembleProbe.runPatiently(baton, List.of(leader.address()));
+        return again.namedMembers().isEmpty() ? ensemble : again;
     }
 
     /**
@@ -145,15 +219,15 @@ public final class RestartCommand implements Callable<Integer> {
      * Asks a Baton leader to hand over leadership; restarting any other leader causes an election. Returns the state of
      * the member before its restart.
      */
-    private MemberState handOver(MemberState member) throws InterruptedException {
-        MemberState now = find(member, EnsembleProbe.runPatiently(baton).members());
+    private MemberState handOver(MemberState member, List<MemberState> members) throws InterruptedException {
+        MemberState now = find(member, probe(members).members());
         if (now == null) {
             return member;
         }
         AdminClient admin = now.admin();
         if (now.isLeader() && admin != null) {
             try {
-                baton.printNote("Member " + admin.post("move_leader").get("leader") + " is now the leader.");
+                moveLeader(admin, "");
             } catch (CommandException e) {
                 baton.printNote("Cannot transfer leadership, so restarting the leader will cause an election: "
                         + e.getMessage());
@@ -172,53 +246,67 @@ public final class RestartCommand implements Callable<Integer> {
     /**
      * Waits until all members are in sync. After a leader change, a member with a slow disk needs many seconds for
      * this. Until then, restarting another member can stop all writes.
+     *
+     * @param members the members at the start of this command
+     * @return those of them that have been removed since
      */
-    private void awaitSync(int count) throws InterruptedException {
+    private List<MemberState> awaitSync(List<MemberState> members) throws InterruptedException {
         long deadline = System.nanoTime() + maxWait.toNanos();
-        while (!isInSync(members(), count)) {
-            if (System.nanoTime() > deadline) {
-                throw stopped("Not all members are in sync after " + maxWait.toSeconds() + " s. See 'baton status'.");
+        while (true) {
+            EnsembleState ensemble = probe(members);
+            String awaited = awaitedForSync(ensemble, members);
+            if (awaited == null) {
+                return removedFrom(ensemble, members);
             }
-            TimeUnit.MILLISECONDS.sleep(PROBE_MILLIS);
+            keepWaiting(awaited, deadline);
         }
     }
 
     /**
-     * Waits until a member has restarted, and all members are in sync. The restart command may exit before the restart
-     * takes place.
+     * Like {@link #awaitSync}, but first waits until a member has restarted. The restart command may exit before the
+     * restart takes place.
      *
      * @param started when the member last started, as {@link #startOf} returns it
      */
-    private void awaitRestart(MemberState member, double started, int count) throws InterruptedException {
+    private List<MemberState> awaitRestart(MemberState member, double started, List<MemberState> members)
+            throws InterruptedException {
         long deadline = System.nanoTime() + maxWait.toNanos();
         boolean restarted = false;
-        boolean pending = false;
-        boolean noted = false;
         int steady = 0;
-        while (steady < STEADY_PROBES) {
-            if (System.nanoTime() > deadline) {
-                throw stopped(member.address() + (pending ? " has not restarted after " : " is not in sync after ")
-                        + maxWait.toSeconds() + " s.");
-            }
-            TimeUnit.MILLISECONDS.sleep(PROBE_MILLIS);
+        TimeUnit.MILLISECONDS.sleep(PROBE_MILLIS);
+        while (true) {
             double begun = millis();
-            List<MemberState> members = members();
-            MemberState now = find(member, members);
-            double lastStart = now == null ? Double.NaN : startOf(now, begun);
+            EnsembleState ensemble = probe(members);
+            MemberState now = find(member, membersOf(ensemble));
             // The member has restarted if it was seen down or has a later start time. An unknown start time is NaN,
             // which makes that comparison false.
-            restarted = restarted || now == null || !now.isServing() || lastStart > started;
-            pending = !Double.isNaN(started) && !restarted;
-            steady = !pending && isInSync(members, count) ? steady + 1 : 0;
-            if (!restarted && !noted) {
-                noted = true;
-                baton.printNote(
-                        pending
-                                ? "Waiting for " + member.address() + " to restart."
-                                : member.address() + " is already serving. Cannot verify that it"
-                                        + " restarted, because its admin port is unreachable.");
+            restarted = restarted || now == null || !now.isServing() || startOf(now, begun) > started;
+            String awaited = restarted || Double.isNaN(started)
+                    ? awaitedForSync(ensemble, members)
+                    : member.address() + " to restart";
+            if (awaited != null) {
+                steady = 0;
+                keepWaiting(awaited, deadline);
+            } else if (++steady < STEADY_PROBES) {
+                TimeUnit.MILLISECONDS.sleep(PROBE_MILLIS);
+            } else {
+                baton.endProgress();
+                if (!restarted) {
+                    baton.printNote(member.address() + " is serving. Cannot verify that it restarted, because its"
+                            + " admin port is unreachable.");
+                }
+                return removedFrom(ensemble, members);
             }
         }
+    }
+
+    private void keepWaiting(String awaited, long deadline) throws InterruptedException {
+        if (System.nanoTime() - deadline > 0) {
+            throw stopped(
+                    "Gave up waiting for " + awaited + " after " + maxWait.toSeconds() + " s. See 'baton status'.");
+        }
+        baton.progress().waitFor(awaited);
+        TimeUnit.MILLISECONDS.sleep(PROBE_MILLIS);
     }
 
     /**
@@ -234,14 +322,37 @@ public final class RestartCommand implements Callable<Integer> {
         return System.nanoTime() / 1e6;
     }
 
-    private static boolean isInSync(List<MemberState> members, int count) {
-        MemberState leader = MemberState.findLeader(members).orElse(null);
-        return leader != null
-                && members.size() >= count
-                && members.stream().allMatch(state -> {
-                    boolean isUsable = state.isServing() && !state.isBlocked() && !state.isServingOutOfReach();
-                    long lag = isUsable ? state.lag(leader) : -1;
-                    return lag >= 0 && lag <= LAG_MAX;
-                });
+    /**
+     * Returns the members that the ensemble no longer lists. A restarted member that becomes the leader commits the list
+     * in its file, so this can happen halfway through. A member that is merely down remains listed.
+     */
+    private static List<MemberState> removedFrom(EnsembleState ensemble, List<MemberState> members) {
+        List<Long> listed = ensemble.namedMembers().stream().map(Member::id).toList();
+        return members.stream()
+                .filter(state -> !listed.isEmpty()
+                        && state.member() != null
+                        && !listed.contains(state.member().id()))
+                .toList();
+    }
+
+    /** Returns what must still happen before another member can restart safely, or null if nothing. */
+    private static @Nullable String awaitedForSync(EnsembleState ensemble, List<MemberState> members) {
+        List<MemberState> states = membersOf(ensemble);
+        MemberState leader = MemberState.findLeader(states).orElse(null);
+        if (leader == null) {
+            return "a leader";
+        }
+        for (MemberState state : states) {
+            if (!state.isServing() || state.isBlocked() || state.isServingOutOfReach()) {
+                return state.address() + " to serve clients";
+            }
+            long lag = state.lag(leader);
+            if (lag < 0 || lag > LAG_MAX) {
+                return state.address() + " to catch up with the leader";
+            }
+        }
+        // A probe that could not read the list does not know of every member.
+        int expected = members.size() - removedFrom(ensemble, members).size();
+        return states.size() < expected ? "a response from all " + expected + " members" : null;
     }
 }

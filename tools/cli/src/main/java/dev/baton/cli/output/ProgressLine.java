@@ -9,11 +9,20 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Shows the current step of a long-running operation on one terminal line. Without a terminal, it prints nothing. */
+/**
+ * Shows what a command is doing or waiting for. On a terminal, it redraws one line. Otherwise it prints a line when a
+ * step turns out to be slow, and repeats it now and then. One thread starts the steps; any thread may end them.
+ */
 public final class ProgressLine implements ProgressListener {
     private static final long REDRAW_MILLIS = 250;
+    private static final long REPEAT_MILLIS = 30_000;
+
+    /** How long a step may take before it appears in a log, or a wait that is normally short appears at all. */
+    private static final long QUIET_MILLIS = 3_000;
+
     private static final String ERASE = "\r\033[K";
 
     private final PrintWriter err;
@@ -21,21 +30,21 @@ public final class ProgressLine implements ProgressListener {
     private final AtomicReference<@Nullable Drawing> drawing = new AtomicReference<>();
 
     /** The width of the terminal, or -1 before the first step. */
-    private int columns = -1;
+    private volatile int columns = -1;
 
     /**
      * Controls the thread that draws the progress line. Counting down {@code stop} stops the thread, which completes
      * {@code erased} once it has erased the line.
      */
-    private record Drawing(CountDownLatch stop, CompletableFuture<Void> erased) {}
+    private record Drawing(String step, CountDownLatch stop, CompletableFuture<Void> erased) {}
 
     public ProgressLine(PrintWriter err, Terminal terminal) {
         this.err = err;
         this.terminal = terminal;
     }
 
-    /** Returns whether progress is visible. If not, a command need not compute the total amount of work. */
-    public boolean isShown() {
+    /** Returns whether the line is on a terminal. If not, a command need not compute the total amount of work. */
+    public boolean isOnTerminal() {
         if (columns < 0) {
             columns = terminal.columns(Terminal.Stream.ERROR);
         }
@@ -44,12 +53,39 @@ public final class ProgressLine implements ProgressListener {
 
     @Override
     public void begin(String step, long total, LongSupplier done) {
-        end();
-        if (isShown()) {
-            CountDownLatch stop = new CountDownLatch(1);
-            drawing.set(new Drawing(
-                    stop, CompletableFuture.runAsync(() -> draw(step, total, done, stop), ProgressLine::startThread)));
+        show(step, total, done, isOnTerminal() ? 0 : QUIET_MILLIS);
+    }
+
+    /** Starts a step whose amount of work is unknown. */
+    public void begin(String step) {
+        begin(step, 0, () -> 0);
+    }
+
+    /** Says immediately what the command is waiting for. A loop can call this repeatedly with the same text. */
+    public void waitFor(String what) {
+        String step = "Waiting for " + what;
+        Drawing current = drawing.get();
+        if (current == null || !current.step().equals(step)) {
+            show(step, 0, () -> 0, 0);
         }
+    }
+
+    /** Starts a wait that is shown only if it lasts unusually long. Does nothing during another step. */
+    public void expect(String what) {
+        if (drawing.get() == null) {
+            show("Waiting for " + what, 0, () -> 0, QUIET_MILLIS);
+        }
+    }
+
+    private void show(String step, long total, LongSupplier done, long delayMillis) {
+        end();
+        CountDownLatch stop = new CountDownLatch(1);
+        long start = System.nanoTime();
+        Supplier<String> text = () -> text(step, total, done.getAsLong(), Duration.ofNanos(System.nanoTime() - start));
+        drawing.set(new Drawing(
+                step,
+                stop,
+                CompletableFuture.runAsync(() -> draw(text, delayMillis, stop), ProgressLine::startThread)));
     }
 
     private static void startThread(Runnable task) {
@@ -67,18 +103,31 @@ public final class ProgressLine implements ProgressListener {
         }
     }
 
-    private void draw(String step, long total, LongSupplier done, CountDownLatch stop) {
-        long start = System.nanoTime();
-        try {
+    private void draw(Supplier<String> text, long delayMillis, CountDownLatch stop) {
+        if (delayMillis > 0 && isStoppedWithin(delayMillis, stop)) {
+            return;
+        }
+        if (isOnTerminal()) {
             do {
-                String text = text(step, total, done.getAsLong(), Duration.ofNanos(System.nanoTime() - start));
+                String line = text.get();
                 // Truncate, because a line that wraps could not be erased.
-                write(ERASE + text.substring(0, Math.min(text.length(), columns - 1)));
-            } while (!stop.await(REDRAW_MILLIS, TimeUnit.MILLISECONDS));
+                write(ERASE + line.substring(0, Math.min(line.length(), columns - 1)));
+            } while (!isStoppedWithin(REDRAW_MILLIS, stop));
+            write(ERASE);
+        } else {
+            do {
+                write(text.get() + System.lineSeparator());
+            } while (!isStoppedWithin(REPEAT_MILLIS, stop));
+        }
+    }
+
+    private static boolean isStoppedWithin(long millis, CountDownLatch stop) {
+        try {
+            return stop.await(millis, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+            return true;
         }
-        write(ERASE);
     }
 
     private void write(String text) {

@@ -60,6 +60,9 @@ public final class Completions {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return List.of();
+        } finally {
+            // The progress line would overwrite what the operator types next.
+            baton.endProgress();
         }
     }
 }

@@ -46,11 +46,11 @@ public final class ShellCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         ShellLines lines = new ShellLines(baton, commands);
         if (System.console() == null) {
-            baton.client();
+            baton.connect(baton.servers());
             return runInput(lines);
         }
         try {
-            baton.client();
+            baton.connect(baton.servers());
         } catch (CommandException e) {
             baton.printNote(e.getMessage() + " The shell keeps trying to connect.");
         }

@@ -88,6 +88,7 @@ final class Publication {
     private Optional<Acknowledgements> await(long number) throws InterruptedException {
         Duration timeout = baton.timeout(WAIT);
         long begun = System.nanoTime();
+        baton.progress().begin("Waiting for the instances to apply version " + number);
         try {
             while (true) {
                 Acknowledgements answers = store.awaitApplied(number, 1, POLL_INTERVAL);

@@ -111,6 +111,7 @@ public final class ImportCommand extends ZnodeCommand {
             return;
         }
         // A pipe can be read only once, so copy it to a file that only this user can read.
+        baton.progress().begin("Waiting for the end of the input");
         Path copy = Files.createTempFile("baton-import", ".ndjson");
         try (InputStream in = file.equals("-") ? System.in : Files.newInputStream(Path.of(file))) {
             try (OutputStream out = Files.newOutputStream(copy)) {
@@ -124,7 +125,7 @@ public final class ImportCommand extends ZnodeCommand {
 
     private void importFile(BatonClient client, Path export) throws InterruptedException, IOException {
         long total = 0;
-        if (baton.progress().isShown()) {
+        if (baton.progress().isOnTerminal()) {
             try (Stream<String> lines = Files.lines(export, StandardCharsets.ISO_8859_1)) {
                 total = lines.count();
             }

@@ -86,15 +86,13 @@ public final class Subtree {
 
     /** Shows the progress of the next walk as one step. */
     public void show(ProgressLine progress, String step) {
-        if (progress.isShown()) {
-            long total;
-            try {
-                total = client.countDescendants(root) + 1L;
-            } catch (NoNodeException | NoAuthException | UnimplementedException e) {
-                total = 0;
-            }
-            progress.begin(step, total, visited::get);
+        long total;
+        try {
+            total = progress.isOnTerminal() ? client.countDescendants(root) + 1L : 0;
+        } catch (NoNodeException | NoAuthException | UnimplementedException e) {
+            total = 0;
         }
+        progress.begin(step, total, visited::get);
     }
 
     /** Passes each znode down to the given depth to the visitor. The caller must then call {@link #requireComplete}. */

@@ -254,7 +254,7 @@ public final class Writes {
             } catch (NoNodeException | NotEmptyException | OutcomeUnknownException e) {
                 // Another client is changing the subtree, or a reply was lost. Fall back to the client, which retries
                 // but reports no progress.
-                baton.progress().begin("Deleting the rest of " + root, 0, () -> 0);
+                baton.progress().begin("Deleting the rest of " + root);
                 client.delete(root, DeleteOptions.DEFAULT.withChildren());
             }
         }

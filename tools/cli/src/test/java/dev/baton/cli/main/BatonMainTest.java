@@ -14,12 +14,14 @@ import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.Writer;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -180,6 +182,35 @@ class BatonMainTest {
     void aTimeoutLetsACommandWaitForTheStartOfAServer() {
         assertThat(run("get", "/a", "--connect", NOWHERE, "--timeout", "0.2")).isEqualTo(ExitCode.NOT_CONNECTED);
         assertThat(err.toString()).containsSubsequence("connection refused. Waiting", "within 0.2 s");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "get /a",
+                "status",
+                "doctor",
+                "kick 10.0.0.1",
+                "leader move",
+                "leader move --if-leader",
+                "member remove 4",
+                "restart --rolling --exec true",
+                "lock /a -- true",
+                "import -",
+                "backup save ."
+            })
+    @Tag("extended")
+    void withoutATerminalACommandSaysWhatItWaitsFor(String command) throws IOException {
+        try (ServerSocket silent = new ServerSocket(0)) {
+            String address = "127.0.0.1:" + silent.getLocalPort();
+            Map<String, String> environment =
+                    Map.of("BATON_CONNECT", address, "BATON_ADMIN", "http://" + address, "BATON_TIMEOUT", "5");
+            assertThat(run(new Settings(environment, Path.of("/nonexistent")), command.split(" ")))
+                    .isNotEqualTo(ExitCode.OK);
+            assertThat(err.toString())
+                    .containsPattern("Waiting for .*" + address)
+                    .doesNotContain("\r", "\033");
+        }
     }
 
     private String statusAt(int columns, Map<String, String> environment) {

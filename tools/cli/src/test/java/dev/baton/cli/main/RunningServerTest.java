@@ -540,7 +540,7 @@ class RunningServerTest {
     }
 
     @Test
-    void longWorkShowsItsProgressOnlyOnATerminal() throws InterruptedException {
+    void longWorkRedrawsItsProgressOnlyOnATerminal() throws InterruptedException {
         for (int columns : List.of(0, 80)) {
             terminal = stream -> stream == Terminal.Stream.ERROR ? columns : 0;
             createChildren("/p", 300);
@@ -557,7 +557,7 @@ class RunningServerTest {
                         .as(line)
                         .matches(
                                 columns == 0
-                                        ? ""
+                                        ? "(.*: \\d+ (%|s elapsed).*\\R)*" // only on a busy machine
                                         : "(?s).*" + (names + ",").replace(",", ": \\d+ %.*") + Pattern.quote(ERASE));
             });
             assertThat(client.countDescendants("/p")).isEqualTo(300);
@@ -681,7 +681,7 @@ class RunningServerTest {
             try (ServerSocket silent = new ServerSocket(ports[5])) {
                 assertThat(silent.isBound()).isTrue();
                 adding = CompletableFuture.supplyAsync(() -> run(0, "member add --wait " + second + options));
-                awaitNote("Waiting up to 60 s: the new member is not serving");
+                awaitNote("Waiting for the new member to join, for up to 60 s");
             }
             try (BatonServer two = member(2, first + "\n" + second)) {
                 assertThat(adding.join()).containsPattern("(?m)^2 .* voter .*:" + two.clientPort());

@@ -1,6 +1,7 @@
 package dev.baton.cli.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.baton.cli.ExitCode;
@@ -27,24 +28,31 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs commands that do not restart the member. The runbook's tests restart real ones. */
 class RestartCommandTest {
     @TempDir
     Path dir;
 
+    private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
     private final List<PortReservation> ports = new ArrayList<>();
 
@@ -77,7 +85,7 @@ class RestartCommandTest {
     private int restart(Settings settings, String waitSeconds, String command) {
         return BatonMain.run(
                 settings,
-                new PrintWriter(new StringWriter()),
+                new PrintWriter(out, true),
                 new PrintWriter(err, true),
                 "restart",
                 "--rolling",
@@ -94,7 +102,7 @@ class RestartCommandTest {
     void aCommandWithoutEffectIsAnError() {
         assertThat(restart(true, "true")).isEqualTo(ExitCode.FAILED);
         assertThat(err.toString())
-                .contains("Waiting for 127.0.0.1:", " has not restarted after 2 s. The remaining members");
+                .contains("Waiting for 127.0.0.1:", " to restart after 2 s.", "The remaining members");
     }
 
     @Test
@@ -121,7 +129,7 @@ class RestartCommandTest {
                     Map.of("BATON_CONNECT", server.connectString(), "BATON_ADMIN", url), Path.of("/nonexistent"));
 
             assertThat(restart(settings, "2", "true")).isEqualTo(ExitCode.FAILED);
-            assertThat(err.toString()).contains(" has not restarted after 2 s.");
+            assertThat(err.toString()).contains(" to restart after 2 s.");
         } finally {
             admin.stop(0);
         }
@@ -176,6 +184,64 @@ class RestartCommandTest {
         }
     }
 
+    /** Follows the runbook from five members to three. The test restarts a member when the command asks for it. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @Tag("extended")
+    void aRestartThatRemovesMembersFinishes(boolean adminAnswers) throws Exception {
+        int adminPort = reservePort();
+        IntFunction<ServerOptions> base = id -> ServerOptions.DEFAULT
+                .with(AdminOptions.ENABLED, adminAnswers)
+                .with(AdminOptions.HOST, "127.0.0.1")
+                .with(AdminOptions.PORT, id == 1 ? adminPort : 0);
+        List<EnsembleMember> five =
+                IntStream.rangeClosed(1, 5).mapToObj(this::memberConfig).toList();
+        Map<Integer, BatonServer> servers = new TreeMap<>();
+        try {
+            for (int id = 1; id <= 5; id++) {
+                servers.put(id, start(base.apply(id), EnsembleConfig.of(five), id));
+            }
+            for (BatonServer server : servers.values()) {
+                awaitSession(server);
+            }
+            Settings settings = new Settings(
+                    Map.of(
+                            "BATON_CONNECT",
+                            servers.get(1).connectString(),
+                            "BATON_ADMIN",
+                            "http://127.0.0.1:" + adminPort),
+                    Path.of("/nonexistent"));
+            String command = "cd " + dir + "; touch ask{member}; while [ -e ask{member} ]; do sleep 0.1; done";
+            CompletableFuture<Integer> exit = CompletableFuture.supplyAsync(() -> restart(settings, "60", command));
+            List<Integer> restarted = new ArrayList<>();
+            await().atMost(Duration.ofMinutes(3)).pollInSameThread().until(() -> {
+                for (int id = 1; id <= 5; id++) {
+                    if (Files.exists(dir.resolve("ask" + id))) {
+                        servers.get(id).close();
+                        servers.put(
+                                id, start(base.apply(id), EnsembleConfig.of(id <= 3 ? five.subList(0, 3) : five), id));
+                        restarted.add(id);
+                        Files.delete(dir.resolve("ask" + id));
+                    }
+                }
+                return exit.isDone();
+            });
+
+            assertThat(exit.join()).as("%s", err).isEqualTo(ExitCode.OK);
+            assertThat(restarted).contains(1, 2, 3);
+            String advice = "you can stop them: " + servers.get(4).connectString() + ", "
+                    + servers.get(5).connectString();
+            if (adminAnswers) {
+                assertThat(out.toString()).as("%s", err).contains(advice);
+            } else {
+                // Without a handover, the election decides whether a member that stays becomes the leader.
+                assertThat(out + "" + err).containsAnyOf(advice, "Run 'baton leader move ");
+            }
+        } finally {
+            servers.values().forEach(BatonServer::close);
+        }
+    }
+
     @Test
     void aRemovedServerThatStillRunsIsNoMember() {
         Member member = Member.parse("server.1=zk1:2888:3888;2181");
@@ -202,8 +268,11 @@ class RestartCommandTest {
     }
 
     private BatonServer start(EnsembleConfig members, int id) {
-        return BatonServer.start(ServerOptions.DEFAULT
-                .withDataDir(dir.resolve(Integer.toString(id)))
+        return start(ServerOptions.DEFAULT, members, id);
+    }
+
+    private BatonServer start(ServerOptions base, EnsembleConfig members, int id) {
+        return BatonServer.start(base.withDataDir(dir.resolve(Integer.toString(id)))
                 .withEnsembleConfig(members, id)
                 .withClientAddressOf(members.member(id)));
     }
