@@ -148,8 +148,8 @@ public final class MemberCommand implements Callable<Integer> {
         List<ServerAddress> others = address == null ? List.of() : List.of(address);
         String joined = "the new member to join, for up to " + wait.toSeconds() + " s";
         if (!wait.isZero()) {
-            // Say so before the first probe, which can wait for an unresponsive server as long as --timeout allows.
-            baton.progress().waitFor(joined);
+            // The first probe may lead to a refusal, or wait for an unresponsive server as long as --timeout allows.
+            baton.progress().begin("Waiting for " + joined);
         }
         while (true) {
             List<MemberState> states = EnsembleProbe.run(baton, others).members();

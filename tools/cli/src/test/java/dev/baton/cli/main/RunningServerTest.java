@@ -51,6 +51,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -664,6 +665,7 @@ class RunningServerTest {
     }
 
     @Test
+    @Tag("extended")
     void aNewMemberCanStartAfterTheCommandThatAddsIt() throws IOException, InterruptedException {
         int[] ports = new int[6];
         for (int i = 0; i < ports.length; i++) {

@@ -35,7 +35,8 @@ public final class Terminal {
         StringWriter text = new StringWriter();
         PrintWriter out = new PrintWriter(text, true);
         exitCode = BatonMain.run(settings, out, out, words);
-        return text.toString();
+        // On a busy machine, any step can last long enough to be reported. Deliberate waits start at 0 s, and remain.
+        return text.toString().replaceAll("(?m)^.+: ([1-9]\\d* s elapsed|\\d+ %(, .* left)?)\\R", "");
     }
 
     public int exitCode() {
