@@ -75,13 +75,28 @@ groups:
         annotations:
           summary: Many sessions are expiring. Look for long client pauses and packet loss.
           runbook_url: docs/runbook/sessions-expire.md
-      - alert: FileDescriptors
-        expr: open_file_descriptor_count / max_file_descriptor_count > 0.85
+      - alert: LimitNear
+        expr: baton_condition{condition=~".*-near-limit"} == 1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The server is running out of file descriptors, and will refuse new connections when it does.
-          runbook_url: docs/runbook/too-many-connections.md
+          summary: More than 75% of a limit is in use ({{ $labels.condition }}). The server refuses work at the limit.
+          runbook_url: docs/runbook/limits.md
+      # The condition lasts for a minute after a refusal, so a single one does not raise this alert.
+      - alert: LimitReached
+        expr: baton_condition{condition=~".*-at-limit"} == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: The server is refusing work ({{ $labels.condition }}). Run baton status.
+          runbook_url: docs/runbook/limits.md
+      - alert: PortBlocked
+        expr: baton_condition{condition="port-blocked"} == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: This member cannot reach the quorum or election port of a running member. baton status names the address.
+          runbook_url: docs/runbook/no-quorum.md
       - alert: HeapFull
         expr: jvm_memory_bytes_used{area="heap"} / jvm_memory_bytes_max{area="heap"} > 0.9
         for: 15m

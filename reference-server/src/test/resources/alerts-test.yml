@@ -123,14 +123,24 @@ tests:
     promql_expr_test:
       - {expr: *firing, eval_time: 15m, exp_samples: []}
       - {expr: *firing, eval_time: 28m, exp_samples: [{labels: '{alertname="SessionsExpire"}', value: 1}]}
-  - name: file descriptors run out
+  - name: the znodes grow to their limit
     interval: 1m
     input_series:
-      - {series: 'open_file_descriptor_count{job="zk",instance="1"}', values: 800x10 900x10}
-      - {series: 'max_file_descriptor_count{job="zk",instance="1"}', values: 1000x21}
+      - {series: 'baton_condition{job="zk",instance="1",condition="znode-memory-near-limit"}', values: 0x9 1x20}
+      - {series: 'baton_condition{job="zk",instance="1",condition="znode-memory-at-limit"}', values: 0x19 1x10}
     promql_expr_test:
-      - {expr: *firing, eval_time: 15m, exp_samples: []}
-      - {expr: *firing, eval_time: 17m, exp_samples: [{labels: '{alertname="FileDescriptors"}', value: 1}]}
+      - {expr: *firing, eval_time: 14m, exp_samples: []}
+      - {expr: *firing, eval_time: 21m, exp_samples: [{labels: '{alertname="LimitNear"}', value: 1}]}
+      - expr: *firing
+        eval_time: 23m
+        exp_samples: [{labels: '{alertname="LimitNear"}', value: 1}, {labels: '{alertname="LimitReached"}', value: 1}]
+  - name: a port is blocked
+    interval: 1m
+    input_series:
+      - {series: 'baton_condition{job="zk",instance="1",condition="port-blocked"}', values: 0x9 1x10}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 11m, exp_samples: []}
+      - {expr: *firing, eval_time: 13m, exp_samples: [{labels: '{alertname="PortBlocked"}', value: 1}]}
   - name: the heap is full
     interval: 1m
     input_series:

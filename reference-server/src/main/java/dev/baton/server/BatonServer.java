@@ -251,7 +251,7 @@ public final class BatonServer implements AutoCloseable {
             throw e;
         }
         info.serving(acceptor);
-        eventLoop.executor().execute(() -> driver.sampleRegularly(info::syncMicros));
+        eventLoop.executor().execute(() -> driver.sampleRegularly(info::sample));
         certificates.start();
         if (http != null) {
             http.serve(commands, eventLoop.executor());

@@ -6,6 +6,7 @@ import java.util.Map;
 /** The result code in a reply header. Servers never send the codes marked "client-side". */
 public enum ErrorCode {
     OK(0),
+    /** Baton's server has no memory left for the data of a write. Apache ZooKeeper does not send this code. */
     SYSTEM_ERROR(-1),
     /** In a failed transaction, marks an operation that was not executed because an earlier one failed. */
     RUNTIME_INCONSISTENCY(-2),
@@ -63,8 +64,8 @@ public enum ErrorCode {
         return code;
     }
 
-    /** Returns the constant for a wire code, or {@link #SYSTEM_ERROR} if the code is unknown. */
+    /** Returns the constant for a wire code, or {@link #API_ERROR} if the code is unknown. */
     public static ErrorCode of(int code) {
-        return BY_CODE.getOrDefault(code, SYSTEM_ERROR);
+        return BY_CODE.getOrDefault(code, API_ERROR);
     }
 }

@@ -3,15 +3,21 @@ package dev.baton.client.error;
 import dev.baton.data.ErrorCode;
 import java.io.Serial;
 
-/** Thrown when a change would exceed a subtree's quota or the server's memory limit for znodes. */
+/**
+ * Thrown when a change would exceed a subtree's quota ({@link ErrorCode#QUOTA_EXCEEDED}) or the server's memory limit
+ * for znodes ({@link ErrorCode#SYSTEM_ERROR}).
+ */
 public final class QuotaExceededException extends ServerErrorException {
     @Serial
     private static final long serialVersionUID = 1L;
 
-    QuotaExceededException(ErrorContext context, int opIndex) {
+    QuotaExceededException(ErrorCode code, ErrorContext context, int opIndex) {
         super(
-                ErrorCode.QUOTA_EXCEEDED,
-                "the subtree's quota or a server memory limit has been reached; raise it or delete data",
+                code,
+                code == ErrorCode.QUOTA_EXCEEDED
+                        ? "the subtree's quota has been reached; raise it or delete data"
+                        : "the server's memory limit for znodes, or for this session's ephemeral znodes, has been"
+                                + " reached; delete data or increase the server's heap",
                 context,
                 opIndex);
     }

@@ -52,7 +52,7 @@ public sealed class ServerErrorException extends BatonException
             case UNIMPLEMENTED -> new UnimplementedException(context, opIndex);
             case NO_WATCHER -> new NoWatcherException(context, opIndex);
             case NOT_READ_ONLY -> new NotReadOnlyException(context, opIndex);
-            case QUOTA_EXCEEDED -> new QuotaExceededException(context, opIndex);
+            case QUOTA_EXCEEDED, SYSTEM_ERROR -> new QuotaExceededException(code, context, opIndex);
             default -> new ServerErrorException(code, describe(code), context, opIndex);
         };
     }

@@ -170,12 +170,12 @@ public final class ServerDriver {
     /**
      * Takes a sample for the {@link Trends} at the end of each interval, until the driver stops.
      *
-     * @param syncMicros supplies the recent log sync latency in microseconds, for {@link Server#sample}
+     * @param sampler calls {@link Server#sample}
      */
-    public void sampleRegularly(LongSupplier syncMicros) {
+    public void sampleRegularly(Consumer<Server> sampler) {
         Runnable sample = () -> {
-            input(machine -> machine.sample(syncMicros.getAsLong()));
-            sampleRegularly(syncMicros);
+            input(sampler);
+            sampleRegularly(sampler);
         };
         if (!stopped) {
             sampleTimer = executor.schedule(

@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Monitors the free space on a directory's disk. It reports when space is low, and extrapolates from the last hour when
- * the disk will be full. Confined to the log thread.
+ * the disk will be full. Confined to the log thread, except for {@link #freeBytes}.
  */
 final class DiskSpace {
     /** The maximum interval between checks. The log thread also calls {@link #check} after each sync. */
@@ -32,6 +32,7 @@ final class DiskSpace {
     private final ArrayDeque<Sample> samples = new ArrayDeque<>();
     private boolean measured;
     private long measuredNanos;
+    private volatile long freeBytes = -1;
 
     /** The free percentage that was last reported, or 100 if there is enough space. */
     private int reportedPercent = PERCENT;
@@ -56,6 +57,7 @@ final class DiskSpace {
         if (total <= 0) {
             return;
         }
+        freeBytes = free;
         sample(now, free);
         int percent = (int) (free * (double) PERCENT / total);
         // Report low space again each time the free percentage halves. The strict comparison keeps 0% from being
@@ -66,6 +68,11 @@ final class DiskSpace {
             reportedPercent = low ? percent : PERCENT;
             listener.diskSpace(directory.toString(), percent, low, secondsLeft(now, free));
         }
+    }
+
+    /** Returns the free space at the last check, or -1 if it is unknown. */
+    long freeBytes() {
+        return freeBytes;
     }
 
     private void sample(long now, long free) {

@@ -431,4 +431,12 @@ public final class FileStorage implements Storage {
             throw new StorageException("Cannot close the data files in " + dir.root() + ": " + e, e);
         }
     }
+
+    /**
+     * Returns the free space that was last measured on the data disk or the log disk, whichever has less, or -1. Any
+     * thread can call this method.
+     */
+    public long freeBytes() {
+        return space.stream().mapToLong(DiskSpace::freeBytes).min().orElseThrow();
+    }
 }

@@ -27,12 +27,18 @@ public final class DescriptorBudget {
     private static final Logger LOG = LoggerFactory.getLogger(DescriptorBudget.class);
     private static final long RECOUNT_NANOS = 100_000_000L;
 
+    /** With more connections, listing the descriptors regularly would delay requests. */
+    private static final int CHEAP_COUNT_MAX = 1_000;
+
     private final int reserved;
     private final LongSupplier free;
     private final LongSupplier clock;
     private long admittedUnseen;
     private boolean refusing;
     private long countedNanos;
+
+    /** The descriptors that were not connections when {@link #used} last counted them. */
+    private long otherCount;
 
     /** @param reserved the number of descriptors to keep free */
     public DescriptorBudget(int reserved) {
@@ -50,6 +56,22 @@ public final class DescriptorBudget {
         return system instanceof UnixOperatingSystemMXBean unix
                 ? unix.getMaxFileDescriptorCount() - unix.getOpenFileDescriptorCount()
                 : Long.MAX_VALUE;
+    }
+
+    /** Returns the number of descriptors at which connections are refused, or 0 if the platform does not tell. */
+    public long max() {
+        return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+                ? unix.getMaxFileDescriptorCount() - reserved
+                : 0;
+    }
+
+    /** Returns about how many descriptors are open, given the number of connections. */
+    public long used(int connections) {
+        if (connections < CHEAP_COUNT_MAX
+                && ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
+            otherCount = Math.max(0, unix.getOpenFileDescriptorCount() - connections);
+        }
+        return otherCount + connections;
     }
 
     /** Returns whether a connection that was just accepted may be kept. */

@@ -14,14 +14,19 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tracks when the server's certificates expire, and logs a warning once a day for each that does so soon. Thread-safe. */
+/**
+ * Tells the state machine when the server's certificates expire, and logs a warning once a day for each that does so
+ * soon. Thread-safe.
+ */
 public final class CertificateMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateMonitor.class);
     private static final long WARNING_DAYS = 30;
+    private static final long CHECKS_PER_DAY = TimeUnit.DAYS.toMinutes(1);
 
     private final Map<Path, TlsMaterial> byFile = new ConcurrentHashMap<>();
     private final ServerEventLoop eventLoop;
@@ -39,42 +44,65 @@ public final class CertificateMonitor {
         byFile.putIfAbsent(material.keyFile(), material);
     }
 
-    /** Checks the certificates immediately and then once a day. The files may change, and reading them can block. */
+    /** Checks the certificates immediately and then once a minute. The files may change, and reading them can block. */
     public void start() {
         if (!byFile.isEmpty()) {
-            threads.newThread(this::check).start();
+            startCheck(0);
         }
     }
 
-    private void check() {
-        SortedMap<Path, Instant> expiries = expiries();
+    private void startCheck(long number) {
+        threads.newThread(() -> check(number)).start();
+    }
+
+    private void check(long number) {
+        SortedMap<Path, Dates> dates = dates();
         eventLoop.executor().execute(() -> {
-            expiries.forEach((file, expiry) -> {
-                Duration left = Duration.between(Instant.now(), expiry);
-                long days = left.isNegative() ? -1 : left.toDays();
-                if (days <= WARNING_DAYS) {
-                    driver.report(events -> events.certificateExpires(file.toString(), days));
-                }
-            });
-            eventLoop.executor().schedule(this::start, 1, TimeUnit.DAYS);
+            driver.input(server ->
+                    server.certificates(firstMillis(dates, Dates::renewal), firstMillis(dates, Dates::expiry)));
+            if (number % CHECKS_PER_DAY == 0) {
+                dates.forEach(this::warn);
+            }
+            eventLoop.executor().schedule(() -> startCheck(number + 1), 1, TimeUnit.MINUTES);
         });
+    }
+
+    private void warn(Path file, Dates dates) {
+        Duration left = Duration.between(Instant.now(), dates.expiry());
+        long days = left.isNegative() ? -1 : left.toDays();
+        if (days <= WARNING_DAYS) {
+            driver.report(events -> events.certificateExpires(file.toString(), days));
+        }
+    }
+
+    private static long firstMillis(Map<Path, Dates> dates, Function<Dates, Instant> date) {
+        return dates.values().stream()
+                .map(date)
+                .mapToLong(Instant::toEpochMilli)
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     /** Returns when the first certificate expires, or null if there is none. This method can block. */
     @Nullable
     Instant firstExpiry() {
-        return expiries().values().stream().min(Comparator.naturalOrder()).orElse(null);
+        return dates().values().stream()
+                .map(Dates::expiry)
+                .min(Comparator.naturalOrder())
+                .orElse(null);
     }
 
-    private SortedMap<Path, Instant> expiries() {
-        SortedMap<Path, Instant> expiries = new TreeMap<>();
+    private record Dates(Instant renewal, Instant expiry) {}
+
+    private SortedMap<Path, Dates> dates() {
+        SortedMap<Path, Dates> dates = new TreeMap<>();
         byFile.forEach((file, material) -> {
             try {
-                expiries.put(file, material.expires());
+                dates.put(file, new Dates(material.renewal(), material.expires()));
             } catch (TlsMaterialException e) {
                 LOG.warn("the certificate cannot be read file={} cause={}", file, e.getMessage());
             }
         });
-        return expiries;
+        return dates;
     }
 }

@@ -119,10 +119,18 @@ public final class LocalServerInfo implements ServerInfo {
         acceptor = clients;
     }
 
-    /** Returns the 99th percentile of recent log sync times in microseconds, for {@link Server#sample}. */
-    public long syncMicros() {
+    /** Takes a sample, for which it supplies what the state machine cannot measure. */
+    public void sample(Server server) {
+        ClientAcceptor clients = acceptor;
+        if (clients != null) {
+            clients.measureLimits(server);
+        }
         ServerView.Summary millis = logSyncTimes();
-        return millis.count() == 0 ? SideMessage.Sample.NONE : TimeUnit.MILLISECONDS.toMicros(millis.p99());
+        Runtime runtime = Runtime.getRuntime();
+        server.sample(
+                millis.count() == 0 ? SideMessage.Sample.NONE : TimeUnit.MILLISECONDS.toMicros(millis.p99()),
+                new SideMessage.Resources(
+                        runtime.totalMemory() - runtime.freeMemory(), runtime.maxMemory(), storage.freeBytes()));
     }
 
     private int clientPort() {

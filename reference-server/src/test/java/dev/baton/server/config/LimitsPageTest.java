@@ -45,7 +45,7 @@ class LimitsPageTest {
             case WORK ->
                 List.of(
                         "the JVM, connections, and closing a session",
-                        "Closing one session may take %d MiB of 1 GiB, at 512 bytes and the path for each ephemeral znode. Further ones fail with `QUOTAEXCEEDED`."
+                        "Closing one session may take %d MiB of 1 GiB, at 512 bytes and the path for each ephemeral znode. Further ones fail with `SYSTEMERROR`."
                                 .formatted(budget.transactionBytesMax() >> 20));
             case RECENT_ENTRIES ->
                 List.of(
@@ -64,7 +64,7 @@ class LimitsPageTest {
                         "sessions, about %d,000 for 1 GiB".formatted(budget.sessionsMax() / 1_000),
                         "The server closes the connection of a new session. Existing sessions can resume.");
             case TREE ->
-                List.of("znodes and their ACLs (`treeHeapPercent`)", "Writes that add data fail with `QUOTAEXCEEDED`.");
+                List.of("znodes and their ACLs (`treeHeapPercent`)", "Writes that add data fail with `SYSTEMERROR`.");
             case RESERVE ->
                 List.of("the reserve of [a full server](#a-full-server)", "Locks and small updates fail too.");
             case WATCHES -> List.of("watches", "The server closes the connection with the most watches.");

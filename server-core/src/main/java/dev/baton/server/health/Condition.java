@@ -1,27 +1,74 @@
 package dev.baton.server.health;
 
-import java.util.Locale;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
- * A health condition that a member reports about itself, such as a nearly full disk. The order of the constants is part
- * of the quorum protocol.
+ * A health condition that a member reports about itself, such as a nearly full disk.
+ *
+ * @param number identifies the condition in the quorum protocol
+ * @param label the name used in API responses and metrics, for example {@code disk-low}
  */
-public enum Condition {
+public record Condition(int number, String label) implements Comparable<Condition> {
     /** The disk that holds the snapshots or the transaction log has less than 10% free space. */
-    DISK_LOW,
+    public static final Condition DISK_LOW = new Condition(0, "disk-low");
+
     /** An fsync of the transaction log was slow within the last minute, or fsync latency has been high for minutes. */
-    DISK_SLOW,
+    public static final Condition DISK_SLOW = new Condition(1, "disk-slow");
+
     /** The digest of the data tree differs from another member's. */
-    DATA_DIFFERS,
+    public static final Condition DATA_DIFFERS = new Condition(2, "data-differs");
+
     /**
      * The member still has its role, but has not heard from its leader or, if it is the leader, from enough followers.
      */
-    NO_CONTACT,
-    /** The member is a leader with {@code leaderServes=no}. This is not a fault. */
-    NO_CLIENTS;
+    public static final Condition NO_CONTACT = new Condition(3, "no-contact");
 
-    /** Returns the name used in API responses and metrics, for example {@code disk-low}. */
-    public String label() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    /** The member is a leader with {@code leaderServes=no}. This is not a fault. */
+    public static final Condition NO_CLIENTS = new Condition(4, "no-clients");
+
+    /** The member knows that another one is running, but cannot reach its quorum port or its election port. */
+    public static final Condition PORT_BLOCKED = new Condition(5, "port-blocked");
+
+    /** One of the member's TLS certificates is due for renewal. */
+    public static final Condition CERTIFICATE_EXPIRING = new Condition(6, "certificate-expiring");
+
+    /** One of the member's TLS certificates has expired. */
+    public static final Condition CERTIFICATE_EXPIRED = new Condition(7, "certificate-expired");
+
+    private static final int FIRST_OF_LIMITS = 16;
+
+    private static final List<Condition> ALL = Stream.concat(
+                    Stream.of(
+                            DISK_LOW,
+                            DISK_SLOW,
+                            DATA_DIFFERS,
+                            NO_CONTACT,
+                            NO_CLIENTS,
+                            PORT_BLOCKED,
+                            CERTIFICATE_EXPIRING,
+                            CERTIFICATE_EXPIRED),
+                    Arrays.stream(Limit.values()).flatMap(limit -> Stream.of(at(limit), near(limit))))
+            .toList();
+
+    /** Returns all conditions, ordered by number. */
+    public static List<Condition> all() {
+        return ALL;
+    }
+
+    /** Returns the condition that a limit is used up, or has made the member refuse work within the last minute. */
+    public static Condition at(Limit limit) {
+        return new Condition(FIRST_OF_LIMITS + 2 * limit.ordinal(), limit.label() + "-at-limit");
+    }
+
+    /** Returns the condition that more than {@link Limit#NEAR_PERCENT} percent of a limit is in use. */
+    public static Condition near(Limit limit) {
+        return new Condition(FIRST_OF_LIMITS + 2 * limit.ordinal() + 1, limit.label() + "-near-limit");
+    }
+
+    @Override
+    public int compareTo(Condition other) {
+        return Integer.compare(number, other.number);
     }
 }

@@ -32,7 +32,7 @@ public record Verdict(List<Finding> findings, @Nullable Integer spare) {
         UNKNOWN,
         /** Clients are served, but an operator should act. */
         WARNING,
-        /** Clients are not being served, or may read incorrect data. */
+        /** Clients are not being served, a limit refuses work for all of them, or they may read incorrect data. */
         ERROR;
 
         /** Returns the name used in API responses. */
@@ -46,7 +46,12 @@ public record Verdict(List<Finding> findings, @Nullable Integer spare) {
      *
      * @param detail the evidence or the consequence; may be empty
      */
-    public record Finding(Level level, String sentence, String detail) {}
+    public record Finding(Level level, String sentence, String detail) {
+        /** Returns the sentence and the detail as one text. */
+        public String text() {
+            return detail.isEmpty() ? sentence : sentence + (sentence.endsWith(".") ? " " : ". ") + detail;
+        }
+    }
 
     /** Returns the level of the most important finding. */
     public Level level() {
@@ -68,10 +73,11 @@ public record Verdict(List<Finding> findings, @Nullable Integer spare) {
     /** Assesses the health of a standalone server that is serving clients. */
     public static Verdict ofStandalone(MemberHealth server) {
         List<Finding> findings = ofConditions(List.of(server));
-        if (findings.isEmpty()) {
-            findings.add(allAvailable(List.of(server)));
-        }
-        return new Verdict(withSuffix(findings, "A standalone server has no spare member."), 0);
+        return new Verdict(
+                findings.isEmpty()
+                        ? List.of(allAvailable(List.of(server), "standalone server, tolerates no failure"))
+                        : findings,
+                0);
     }
 
     /**
@@ -117,33 +123,40 @@ public record Verdict(List<Finding> findings, @Nullable Integer spare) {
             findings.add(
                     new Finding(Level.UNKNOWN, "The state of " + names(unknown) + " is unknown.", problems(unknown)));
         }
-        if (findings.isEmpty()) {
-            findings.add(allAvailable(members));
-        }
-        if (!unknownVoters.isEmpty()) {
+        // Voters that cannot reach each other cannot replace a leader, however many of them are up.
+        if (!unknownVoters.isEmpty()
+                || members.stream()
+                        .anyMatch(member ->
+                                member.voter() && member.isAvailable() && member.has(Condition.PORT_BLOCKED))) {
             return new Verdict(sorted(findings), null);
         }
         int spare = spareOf(quorum, available);
         boolean degraded = available.size() < voterIds(members).size();
-        return new Verdict(withSuffix(findings, spareSentence(spare, degraded)), spare);
+        String tolerance = toleranceOf(spare, degraded);
+        return new Verdict(
+                findings.isEmpty()
+                        ? List.of(allAvailable(members, tolerance))
+                        : withSuffix(findings, "The ensemble " + tolerance + "."),
+                spare);
     }
 
     /**
-     * Returns the finding to report when all members are available. It says "Fine" only if every member has reported on
+     * Returns the finding to report when all members are available. It says "Healthy" only if every member has reported on
      * its disks and data.
      */
-    private static Finding allAvailable(List<MemberHealth> members) {
+    private static Finding allAvailable(List<MemberHealth> members, String tolerance) {
         List<MemberHealth> silent = select(members, member -> member.conditions() == null);
         return silent.isEmpty()
-                ? new Finding(Level.GOOD, "Fine.", "")
+                ? new Finding(Level.GOOD, "Healthy: " + tolerance, "")
                 : new Finding(
                         Level.GOOD,
-                        members.size() == 1 ? "The server is available." : "All members are available.",
+                        "Available: " + tolerance,
                         "No disk or data status is available for " + names(silent)
                                 + ". Only Baton servers report them.");
     }
 
-    private static List<Finding> ofConditions(List<MemberHealth> members) {
+    /** Returns the findings about the conditions that the members report, most important first. */
+    public static List<Finding> ofConditions(List<MemberHealth> members) {
         List<Finding> findings = new ArrayList<>();
         List<MemberHealth> differing = select(members, member -> member.has(Condition.DATA_DIFFERS));
         if (!differing.isEmpty()) {
@@ -156,21 +169,63 @@ public record Verdict(List<Finding> findings, @Nullable Integer spare) {
                                     Level.ERROR, "Members have different data: clients can read wrong values.", detail)
                             : new Finding(Level.WARNING, "The data of " + names(differing) + " differs.", detail));
         }
-        List<MemberHealth> full = select(members, member -> member.has(Condition.DISK_LOW));
-        if (!full.isEmpty()) {
-            findings.add(new Finding(
+        for (Limit limit : Limit.values()) {
+            List<MemberHealth> reached = select(members, member -> member.has(Condition.at(limit)));
+            List<MemberHealth> near =
+                    select(members, member -> member.has(Condition.near(limit)) && !reached.contains(member));
+            add(
+                    findings,
+                    reached,
+                    limit.affectsAll ? Level.ERROR : Level.WARNING,
+                    "The limit on " + limit.subject + " is reached on %s: " + limit.effect + ".",
+                    limit.remedy);
+            add(
+                    findings,
+                    near,
                     Level.WARNING,
-                    "Disk space is low on " + names(full) + ".",
-                    "A server stops when it cannot write its log. See 'The disk is full' in the runbook."));
+                    "The limit on " + limit.subject + " is nearly reached on %s.",
+                    "At the limit, " + limit.effect + ". " + limit.remedy);
         }
-        List<MemberHealth> slow = select(members, member -> member.has(Condition.DISK_SLOW));
-        if (!slow.isEmpty()) {
-            findings.add(new Finding(
-                    Level.WARNING,
-                    "The disk is slow on " + names(slow) + ".",
-                    "Writes wait for a slow disk unless a quorum has faster ones. See 'Slow writes' in the runbook."));
+        List<MemberHealth> blocked = select(members, member -> member.has(Condition.PORT_BLOCKED));
+        add(
+                findings,
+                blocked,
+                Level.WARNING,
+                "A port between the members is blocked for %s.",
+                (problems(blocked) + " Check the firewall and the server.N entries with 'baton doctor'.").strip());
+        add(
+                findings,
+                select(members, member -> member.has(Condition.CERTIFICATE_EXPIRED)),
+                Level.ERROR,
+                "A certificate has expired on %s: new TLS connections fail.",
+                "See 'Certificates' in the runbook.");
+        add(
+                findings,
+                select(members, member -> member.has(Condition.DISK_LOW)),
+                Level.WARNING,
+                "Disk space is low on %s.",
+                "A server stops when it cannot write its log. See 'The disk is full' in the runbook.");
+        add(
+                findings,
+                select(members, member -> member.has(Condition.CERTIFICATE_EXPIRING)),
+                Level.WARNING,
+                "A certificate expires soon on %s.",
+                "New TLS connections will then fail. See 'Certificates' in the runbook.");
+        add(
+                findings,
+                select(members, member -> member.has(Condition.DISK_SLOW)),
+                Level.WARNING,
+                "The disk is slow on %s.",
+                "Writes wait for a slow disk unless a quorum has faster ones. See 'Slow writes' in the runbook.");
+        return sorted(findings);
+    }
+
+    /** Adds a finding if any members are affected. Their names replace {@code %s} in the sentence. */
+    private static void add(
+            List<Finding> findings, List<MemberHealth> affected, Level level, String sentence, String detail) {
+        if (!affected.isEmpty()) {
+            findings.add(new Finding(level, sentence.replace("%s", names(affected)), detail));
         }
-        return findings;
     }
 
     /** Sorts the findings by importance, and appends a suffix to the first one unless it is an error. */
@@ -189,12 +244,9 @@ public record Verdict(List<Finding> findings, @Nullable Integer spare) {
                 .toList();
     }
 
-    private static String spareSentence(int spare, boolean degraded) {
-        return switch (spare) {
-            case 0 -> degraded ? "No other member may fail." : "No member may fail.";
-            case 1 -> degraded ? "One more may fail." : "One member may fail.";
-            default -> spare + (degraded ? " more may fail." : " members may fail.");
-        };
+    private static String toleranceOf(int spare, boolean degraded) {
+        String count = List.of("no", "one", "two", "three", "four").get(spare);
+        return "tolerates " + count + (degraded ? " further" : "") + (spare > 1 ? " failures" : " failure");
     }
 
     /** Returns a sentence for each member that has a problem. */

@@ -7,6 +7,7 @@ import dev.baton.data.CreateMode;
 import dev.baton.data.ErrorCode;
 import dev.baton.data.Perms;
 import dev.baton.server.auth.AccessControl;
+import dev.baton.server.health.Limit;
 import dev.baton.server.tree.SequenceCounter;
 import dev.baton.server.tree.StoredStat;
 import dev.baton.server.tree.ZnodeLifetime;
@@ -18,7 +19,6 @@ import dev.baton.wire.op.CreateRequest;
 import dev.baton.wire.op.OpCode;
 import dev.baton.wire.path.ZnodePath;
 import java.util.List;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Prepares the four create operations. The order of the checks decides which error a client sees. */
@@ -28,7 +28,7 @@ final class CreatePreparer {
     private final QuotaChecker quotas;
     private final TreeLimit treeLimit;
     private final PrepareOptions options;
-    private final BiConsumer<TxnContext, String> onLimit;
+    private final LimitListener onLimit;
 
     CreatePreparer(
             PendingChanges pending,
@@ -36,7 +36,7 @@ final class CreatePreparer {
             QuotaChecker quotas,
             TreeLimit treeLimit,
             PrepareOptions options,
-            BiConsumer<TxnContext, String> onLimit) {
+            LimitListener onLimit) {
         this.pending = pending;
         this.access = access;
         this.quotas = quotas;
@@ -77,19 +77,20 @@ final class CreatePreparer {
                 && pending.closingBytesOf(context.sessionId()) + path.length() > options.ephemeralBytesMax()) {
             // Closing a session must always succeed, so don't let a session own more ephemeral znodes than can be
             // deleted at once.
-            onLimit.accept(
+            onLimit.refused(
+                    Limit.EPHEMERALS_PER_SESSION,
                     context,
                     "refusing an ephemeral znode: deleting this session's ephemeral znodes would already take "
                             + options.ephemeralBytesMax()
                             + " bytes. Use more sessions or shorter paths, or increase the heap");
-            refused = ErrorCode.QUOTA_EXCEEDED;
+            refused = TreeLimit.REFUSAL;
         }
         long owner = ownerOf(request, mode, context);
         int dataLength = request.data() == null ? 0 : request.data().length;
         if (refused == null
                 && treeLimit.refusesCreate(
                         path, ZnodeLifetime.of(owner), dataLength, acl, parent.childCount(), context)) {
-            refused = ErrorCode.QUOTA_EXCEEDED;
+            refused = TreeLimit.REFUSAL;
         }
         return refused != null ? error(refused) : create(path, request, owner, acl, parent, context);
     }

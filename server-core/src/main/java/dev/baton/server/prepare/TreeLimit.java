@@ -1,12 +1,13 @@
 package dev.baton.server.prepare;
 
 import dev.baton.data.Acl;
+import dev.baton.data.ErrorCode;
+import dev.baton.server.health.Limit;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.tree.Quotas;
 import dev.baton.server.tree.ZnodeKind;
 import dev.baton.server.tree.ZnodeLifetime;
 import java.util.List;
-import java.util.function.BiConsumer;
 
 /**
  * Rejects writes that would grow the tree once it has reached its share of the heap. Every member holds the same tree,
@@ -19,13 +20,19 @@ import java.util.function.BiConsumer;
  * that arrived above both.
  */
 final class TreeLimit {
+    /**
+     * The error for a write that the server has no memory for. {@code QUOTA_EXCEEDED} would be closer, but clients from
+     * before ZooKeeper 3.7 do not know it, and kazoo 2.8 loses its connection thread over an unknown code.
+     */
+    static final ErrorCode REFUSAL = ErrorCode.SYSTEM_ERROR;
+
     private static final int RESERVE_PARTS = 3;
     private static final int SLIGHT_GROWTH_BYTES = 1 << 10;
 
     private final DataTree tree;
     private final long ceiling;
     private final long part;
-    private final BiConsumer<TxnContext, String> onLimit;
+    private final LimitListener onLimit;
 
     /** The growth that has been accepted but not applied, so that a burst of writes cannot use up the reserve. */
     private long pendingBytes;
@@ -33,7 +40,7 @@ final class TreeLimit {
     /** The part of {@link #pendingBytes} that belongs to the transaction being prepared. */
     private long unsealedBytes;
 
-    TreeLimit(DataTree tree, PrepareOptions options, BiConsumer<TxnContext, String> onLimit) {
+    TreeLimit(DataTree tree, PrepareOptions options, LimitListener onLimit) {
         this.tree = tree;
         this.ceiling = options.treeBytesMax();
         this.part = options.reserveBytes() / RESERVE_PARTS;
@@ -96,7 +103,8 @@ final class TreeLimit {
             pendingBytes += bytes;
             unsealedBytes += bytes;
         } else {
-            onLimit.accept(
+            onLimit.refused(
+                    Limit.ZNODE_MEMORY,
                     context,
                     "refusing a write: the znodes have reached their limit of " + ceiling
                             + " bytes of heap. Delete znodes ('baton du /' shows the largest subtrees),"

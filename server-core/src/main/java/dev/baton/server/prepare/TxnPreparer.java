@@ -5,6 +5,7 @@ import dev.baton.data.AclId;
 import dev.baton.data.ErrorCode;
 import dev.baton.data.Perms;
 import dev.baton.server.auth.AccessControl;
+import dev.baton.server.health.Limit;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.tree.Quotas;
 import dev.baton.server.tree.StoredStat;
@@ -72,7 +73,7 @@ public final class TxnPreparer {
     private final DataTree tree;
     private final PrepareOptions options;
     private final TxnSize size;
-    private final BiConsumer<TxnContext, String> onLimit;
+    private final LimitListener onLimit;
     private final PendingChanges pending;
     private final AccessControl access;
     private final QuotaChecker quotas;
@@ -93,7 +94,7 @@ public final class TxnPreparer {
             QuotaListener quotaListener,
             @Nullable EnsembleView ensemble,
             BiConsumer<TxnContext, RuntimeException> onInternalError,
-            BiConsumer<TxnContext, String> onLimit) {
+            LimitListener onLimit) {
         this.size = new TxnSize(options.txnBytesMax());
         this.tree = tree;
         this.onLimit = onLimit;
@@ -125,7 +126,8 @@ public final class TxnPreparer {
             }
             if (!size.fits()) {
                 pending.rollback();
-                onLimit.accept(
+                onLimit.refused(
+                        Limit.REQUEST_SIZE,
                         context,
                         "refusing a write: its transaction would exceed " + options.txnBytesMax()
                                 + " bytes. Split it, use shorter ACLs, or increase jute.maxbuffer on all members");
@@ -260,12 +262,15 @@ public final class TxnPreparer {
     private Txn multi(Multi.Request request, TxnContext context) {
         List<OpRequest> ops = request.ops();
         if (ops.size() > options.multiOpsMax()) {
-            onLimit.accept(
-                    context, "refusing a multi: it has more than " + options.multiOpsMax() + " operations. Split it");
+            onLimit.refused(
+                    Limit.REQUEST_SIZE,
+                    context,
+                    "refusing a multi: it has more than " + options.multiOpsMax() + " operations. Split it");
             return error(ErrorCode.BAD_ARGUMENTS);
         }
         if (recountsOf(request) > STATISTICS_WRITES_MAX) {
-            onLimit.accept(
+            onLimit.refused(
+                    Limit.REQUEST_SIZE,
                     context,
                     "refusing a multi: it updates quota statistics more than " + STATISTICS_WRITES_MAX
                             + " times. Split it");
@@ -317,7 +322,8 @@ public final class TxnPreparer {
     private Txn single(OpRequest request, TxnContext context) {
         if (request instanceof CreateRequest create && isOversizedQuota(create.path(), create.data())
                 || request instanceof SetData.Request set && isOversizedQuota(set.path(), set.data())) {
-            onLimit.accept(
+            onLimit.refused(
+                    Limit.REQUEST_SIZE,
                     context,
                     "refusing a write: znodes below " + Quotas.ROOT + " are limited to " + QUOTA_DATA_BYTES_MAX
                             + " bytes and " + QUOTA_DEPTH_MAX + " levels. Use 'baton setquota' on a shorter path");
@@ -409,7 +415,7 @@ public final class TxnPreparer {
         if (newLength > oldLength
                 && treeLimit.refusesGrowth(
                         path, ZnodeLifetime.of(stat.ephemeralOwner()), oldLength, newLength, context)) {
-            return error(ErrorCode.QUOTA_EXCEEDED);
+            return error(TreeLimit.REFUSAL);
         }
         int version = stat.version() + 1;
         StoredStat after = StatChanges.withData(stat, version, context.zxid(), context.wallMillis());
@@ -438,7 +444,7 @@ public final class TxnPreparer {
             return error(ErrorCode.BAD_VERSION);
         }
         if (treeLimit.refusesAcl(acl, context)) {
-            return error(ErrorCode.QUOTA_EXCEEDED);
+            return error(TreeLimit.REFUSAL);
         }
         pending.setAcl(context.zxid(), node, StatChanges.withAcl(node.live(), aversion + 1), acl);
         return new SetAclTxn(path, acl, aversion + 1);

@@ -2,6 +2,7 @@ package dev.baton.server.statemachine;
 
 import dev.baton.server.auth.AccessControl;
 import dev.baton.server.auth.Authenticator;
+import dev.baton.server.health.Limit;
 import dev.baton.server.op.Handlers;
 import dev.baton.server.prepare.PrepareOptions;
 import dev.baton.server.prepare.PreparedTxn;
@@ -78,10 +79,10 @@ final class ClientService {
                         context.limits.memory().transactionBytesMax(),
                         context.limits.memory().max(Share.TREE),
                         context.limits.memory().max(Share.RESERVE)),
-                (quotaPath, hard) -> context.out.report(events -> events.quotaExceeded(quotaPath, hard)),
+                this::quotaExceeded,
                 context.isStandalone() ? null : context,
                 (txn, cause) -> context.out.report(events -> events.requestFailed(txn.sessionId(), cause)),
-                (txn, problem) -> context.reportLimit(txn.sessionId(), null, problem));
+                (limit, txn, problem) -> context.reportLimit(limit, txn.sessionId(), null, problem));
         memory = new ReplyMemory(context, watches);
         Handlers handlers = new Handlers(tree, access, watches, context.limits.cachedChildrenMin());
         replies = new ReplyWriter(context, handlers, memory);
@@ -104,6 +105,22 @@ final class ClientService {
         snapshots = new SnapshotScheduler(context, state, this::oldStateBytesMax);
         configZnode = new ConfigZnode(context, watches);
         entries = new EntryValidator(features.reconfig());
+    }
+
+    private void quotaExceeded(String quotaPath, boolean hard) {
+        if (hard) {
+            context.usage.refused(Limit.QUOTA);
+        }
+        context.out.report(events -> events.quotaExceeded(quotaPath, hard));
+    }
+
+    /** Measures the memory for watches and ephemeral znodes. Takes time proportional to the number of sessions. */
+    void measureLimits() {
+        MemoryBudget budget = context.limits.memory();
+        context.usage.measured(
+                Limit.WATCH_MEMORY, watches.sizeBytes(), budget.allowed(Share.WATCHES, tree.heapBytes()));
+        context.usage.measured(
+                Limit.EPHEMERALS_PER_SESSION, Demand.of(tree).closingBytes(), budget.transactionBytesMax());
     }
 
     /** Returns the memory that running snapshots may currently use for the old state of changed znodes. */
@@ -134,6 +151,7 @@ final class ClientService {
             sessionManager.beginLearning();
         }
         sessionManager.continueDelayedHandshakes().forEach(requests::admitDeferred);
+        measureLimits();
         checkHeap();
     }
 

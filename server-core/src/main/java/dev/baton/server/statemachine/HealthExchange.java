@@ -2,11 +2,11 @@ package dev.baton.server.statemachine;
 
 import dev.baton.server.health.Condition;
 import dev.baton.server.health.Presence;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,8 +31,8 @@ final class HealthExchange {
             long bits = presence.ordinal();
             if (conditions != null) {
                 bits |= HAS_CONDITIONS;
-                for (Condition condition : Condition.values()) {
-                    bits |= conditions.contains(condition) ? FIRST_CONDITION << condition.ordinal() : 0;
+                for (Condition condition : conditions) {
+                    bits |= FIRST_CONDITION << condition.number();
                 }
             }
             return bits;
@@ -40,9 +40,9 @@ final class HealthExchange {
 
         /** Decodes a member's state, tolerating conditions and presence values added by later versions. */
         static State decode(long bits) {
-            Set<Condition> conditions = EnumSet.noneOf(Condition.class);
-            for (Condition condition : Condition.values()) {
-                if ((bits & (FIRST_CONDITION << condition.ordinal())) != 0) {
+            Set<Condition> conditions = new TreeSet<>();
+            for (Condition condition : Condition.all()) {
+                if ((bits & (FIRST_CONDITION << condition.number())) != 0) {
                     conditions.add(condition);
                 }
             }

@@ -8,6 +8,7 @@ import dev.baton.server.health.Verdict;
 import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.statemachine.SideMessage.StateChange.State;
 import dev.baton.server.zab.LearnerStatus;
+import dev.baton.server.zab.PeerConnectionType;
 import dev.baton.server.zab.RoleChange;
 import dev.baton.server.zab.Severity;
 import dev.baton.server.zab.TransitionReason;
@@ -16,7 +17,6 @@ import dev.baton.server.zab.ZabMachine;
 import dev.baton.server.zab.ZabPhase;
 import dev.baton.server.zab.election.PeerState;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -26,6 +26,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +61,9 @@ final class MemberMonitor {
      * still starting.
      */
     private static final long JOIN_GRACE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** The time within which a new leader and its learners are expected to hear from each other on the quorum port. */
+    private static final long CONNECT_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     /** While there is no leader, how long after its last message a member is still considered reachable. */
     private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -106,6 +111,12 @@ final class MemberMonitor {
         /** Whether the last attempt to open the election connection failed. */
         private boolean refused;
 
+        /** Why the last attempt to follow the member failed before it answered on its quorum port, or null. */
+        private @Nullable String quorumFailure;
+
+        /** Whether the member's last message to this leader was a vote, so it is running but does not follow. */
+        private boolean voting;
+
         /** Whether this leader has reported that the member is joining. */
         private boolean joining;
 
@@ -147,6 +158,14 @@ final class MemberMonitor {
     /** When this member last started or stopped serving clients. */
     private long sinceNanos;
 
+    /** When this member's role or phase last changed. */
+    private long roleNanos;
+
+    /** Whether this member has chosen a leader, and has not heard from its master's quorum port yet. */
+    private boolean connecting;
+
+    private long certificateRenewalMillis = NEVER;
+    private long certificateExpiryMillis = NEVER;
     private long leaderHeardNanos;
     private long nextReportNanos;
     private long nextShareNanos = Long.MIN_VALUE;
@@ -194,8 +213,15 @@ final class MemberMonitor {
         if (leaderLeft && !peer(master).lost) {
             markLost(master, textOf(next.reason()));
         }
+        boolean unanswered =
+                next.reason() == TransitionReason.LEADER_LOST || next.reason() == TransitionReason.LEADER_SILENT;
+        if (connecting && unanswered && peer(master).quorumFailure == null) {
+            peer(master).quorumFailure = textOf(next.reason());
+        }
         boolean served = isServing();
         role = next;
+        roleNanos = context.nowNanos;
+        connecting = hasLeader() && next.phase() == ZabPhase.DISCOVERY;
         exchange.clear();
         master = zab.master() == RoleChange.NO_LEADER ? next.leader() : zab.master();
         if (served != isServing()) {
@@ -207,6 +233,8 @@ final class MemberMonitor {
                 peer.heard = false;
                 peer.served = false;
                 peer.joining = false;
+                peer.voting = false;
+                peer.quorumFailure = null;
                 peer.presenceNanos = sinceNanos;
                 peer.clearLost(sinceNanos);
             }
@@ -216,6 +244,8 @@ final class MemberMonitor {
     void onElectionConnectionOpened(long member) {
         peer(member).connected = true;
         peer(member).refused = false;
+        // The member may have restarted.
+        peer(member).quorumFailure = null;
     }
 
     void onElectionConnectionClosed(long member) {
@@ -223,17 +253,32 @@ final class MemberMonitor {
     }
 
     /** Records why an attempt to connect to a member has failed. */
-    void unreachable(long member, String failure) {
-        peer(member).failure = failure;
-        peer(member).refused = !peer(member).connected;
+    void unreachable(long member, PeerConnectionType type, String failure) {
+        Peer peer = peer(member);
+        if (type == PeerConnectionType.QUORUM) {
+            peer.quorumFailure = failure;
+        } else {
+            peer.failure = failure;
+            peer.refused = !peer.connected;
+        }
         check();
     }
 
-    /** Records that a message has arrived from a member. */
-    void heard(long member) {
+    void certificates(long renewalMillis, long expiryMillis) {
+        certificateRenewalMillis = renewalMillis;
+        certificateExpiryMillis = expiryMillis;
+    }
+
+    /** Records that a message has arrived from a member: a vote on the election port, or else on the quorum port. */
+    void heard(long member, boolean isVote) {
         Peer sender = peer(member);
         sender.heard = true;
         sender.heardNanos = context.nowNanos;
+        sender.voting = isVote && isLeading();
+        if (!isVote && member == master) {
+            connecting = false;
+            sender.quorumFailure = null;
+        }
         if (isLearning() && member == master) {
             leaderHeardNanos = context.nowNanos;
             if (sender.lost) {
@@ -284,6 +329,7 @@ final class MemberMonitor {
     private void onDisconnect(long member, String reason) {
         Peer peer = peer(member);
         peer.failure = reason;
+        peer.voting = false;
         LearnerStatus learner = learners().get(member);
         boolean served = peer.served || learner != null && learner.serving();
         boolean expected = zab.status().isLeaderMoving();
@@ -312,7 +358,11 @@ final class MemberMonitor {
         if (isLearning()) {
             return peer(master).lost ? NEVER : leaderHeardNanos + leaderSilenceNanos;
         }
-        return hasLeader() ? NEVER : Math.max(nextReportNanos, sinceNanos + noLeaderGraceNanos(isQuorumReachable()));
+        if (hasLeader() && !connecting) {
+            return NEVER;
+        }
+        long due = Math.max(nextReportNanos, sinceNanos + noLeaderGraceNanos(isQuorumReachable()));
+        return connecting ? Math.max(due, roleNanos + CONNECT_NANOS_MAX) : due;
     }
 
     private long noLeaderGraceNanos(boolean quorum) {
@@ -461,12 +511,15 @@ final class MemberMonitor {
         SortedSet<Long> reachable = new TreeSet<>();
         SortedMap<Long, String> unreachable = new TreeMap<>();
         for (long member : others()) {
-            Peer peer = peer(member);
-            if (isReachable(peer)) {
+            String failure = failureWithoutLeader(member);
+            if (failure == null) {
                 reachable.add(member);
             } else {
-                unreachable.put(member, peer.connected ? NO_ANSWER : peer.failure);
+                unreachable.put(member, failure);
             }
+        }
+        if (isUnfollowed()) {
+            unreachable.put(self, "no member has connected (" + quorumPortOf(self) + ")");
         }
         ServerEvents.NoLeader state = new ServerEvents.NoLeader(
                 reachable,
@@ -484,6 +537,89 @@ final class MemberMonitor {
 
     private boolean isQuorumReachable() {
         return QuorumVerifier.of(zab.ensembleConfig()).isQuorum(sid -> sid == self || isReachable(peer(sid)));
+    }
+
+    // ---- ports ----
+
+    /** Returns whether this member has been without a leader for longer than an election takes. */
+    private boolean isStuck() {
+        return !isServing() && context.nowNanos - sinceNanos >= ELECTION_NANOS_MAX;
+    }
+
+    /** Returns whether this member has been elected, but no learner has arrived at its quorum port. */
+    private boolean isUnfollowed() {
+        return isStuck()
+                && role.role() == PeerState.LEADING
+                && context.nowNanos - roleNanos >= CONNECT_NANOS_MAX
+                && learners().isEmpty();
+    }
+
+    /** Returns why and where this member, which is not serving, cannot reach another one, or null if it can. */
+    private @Nullable String failureWithoutLeader(long member) {
+        return isReachable(peer(member)) ? blockedPortOf(member) : electionFailureOf(member);
+    }
+
+    /** Returns why and where this member cannot reach another one that it knows to be running, or null. */
+    private @Nullable String blockedPortOf(long member) {
+        Peer peer = peer(member);
+        if (isServing()) {
+            // Clients notice nothing yet, but these two voters cannot elect the next leader together.
+            boolean blocked = peer.refused
+                    && peer.presence == Presence.SERVING
+                    && context.nowNanos - peer.presenceNanos >= ELECTION_NANOS_MAX
+                    && zab.ensembleConfig().isVoter(self)
+                    && zab.ensembleConfig().isVoter(member);
+            return blocked ? electionFailureOf(member) : null;
+        }
+        String failure = peer.quorumFailure;
+        if (failure == null && connecting && member == master && context.nowNanos - roleNanos >= CONNECT_NANOS_MAX) {
+            // Don't wait for the attempt to time out, which takes initLimit if a firewall drops the packets.
+            failure = NO_ANSWER;
+        }
+        // Without enough voters, a would-be leader turns learners away although its port is open.
+        return failure != null && isStuck() && isReachable(peer) && isQuorumReachable()
+                ? failure + " (" + quorumPortOf(member) + ")"
+                : null;
+    }
+
+    private String electionFailureOf(long member) {
+        Peer peer = peer(member);
+        return (peer.connected ? NO_ANSWER : peer.failure) + " (election port "
+                + addressesOf(member, EnsembleMember.Address::electionPort) + ")";
+    }
+
+    private String quorumPortOf(long member) {
+        return mayUseObserverMaster(self)
+                ? "observerMasterPort " + addressesOf(member, address -> context.zabConfig.observerMasterPort())
+                : "quorum port " + addressesOf(member, EnsembleMember.Address::quorumPort);
+    }
+
+    private String addressesOf(long member, ToIntFunction<EnsembleMember.Address> port) {
+        EnsembleMember listed = zab.ensembleConfig().members().get(member);
+        return listed == null
+                ? "unknown"
+                : listed.addresses().stream()
+                        .map(address -> address.host() + ":" + port.applyAsInt(address))
+                        .collect(Collectors.joining("|"));
+    }
+
+    /** See {@link ServerView#networkProblem}. */
+    @Nullable
+    String networkProblem() {
+        List<String> problems = new ArrayList<>();
+        if (isUnfollowed()) {
+            problems.add("was elected, but no member has connected to its " + quorumPortOf(self));
+        }
+        for (long member : others()) {
+            // A member whose disk hangs does not vote, so it gets no replies.
+            String failure = isStuck() && !context.isDiskHung() && !context.isCatchingUp()
+                    ? failureWithoutLeader(member)
+                    : blockedPortOf(member);
+            if (failure != null) {
+                problems.add("cannot reach member " + member + ": " + failure);
+            }
+        }
+        return problems.isEmpty() ? null : String.join("; ", problems);
     }
 
     // ---- members ----
@@ -531,14 +667,20 @@ final class MemberMonitor {
     private Evidence evidenceOf(long member, SortedMap<Long, LearnerStatus> learners) {
         Peer peer = peer(member);
         if (!isServing()) {
-            return withoutLeader(peer);
+            return withoutLeader(member);
         }
         LearnerStatus learner = learners.get(member);
         if (learner != null) {
             return ofLearner(learner);
         }
         if (isLeading()) {
-            return mayUseObserverMaster(member) ? ofRemoteObserver(member, learners) : Evidence.missing(peer.failure);
+            if (mayUseObserverMaster(member)) {
+                return ofRemoteObserver(member, learners);
+            }
+            return Evidence.missing(
+                    peer.voting && isReachable(peer)
+                            ? "running, but not connected to " + quorumPortOf(self)
+                            : peer.failure);
         }
         boolean masterIsSilent = peer(master).lost;
         if (member == master) {
@@ -554,14 +696,16 @@ final class MemberMonitor {
                 : Evidence.unknown("only the leader hears from it, and this member has no current report");
     }
 
-    private Evidence withoutLeader(Peer peer) {
-        if (!isReachable(peer)) {
-            if (peer.connected && context.isDiskHung()) {
-                // The peer's silence proves nothing here. Other members send votes only in reply to this member's vote,
-                // and this member won't vote until its disk has caught up.
-                return Evidence.unknown("no messages are expected from it while this member is not voting");
-            }
-            return Evidence.missing(peer.connected ? NO_ANSWER : peer.failure);
+    private Evidence withoutLeader(long member) {
+        Peer peer = peer(member);
+        if (!isReachable(peer) && peer.connected && context.isDiskHung()) {
+            // The peer's silence proves nothing here. Other members send votes only in reply to this member's vote,
+            // and this member won't vote until its disk has caught up.
+            return Evidence.unknown("no messages are expected from it while this member is not voting");
+        }
+        String failure = failureWithoutLeader(member);
+        if (failure != null) {
+            return Evidence.missing(failure);
         }
         // Votes are resent at growing intervals, so a short silence doesn't mean that the member is down.
         long silentNanos = context.nowNanos - peer.heardNanos;
@@ -629,7 +773,7 @@ final class MemberMonitor {
 
     /** Returns the conditions that this member reports about itself. */
     Set<Condition> conditions() {
-        Set<Condition> conditions = EnumSet.noneOf(Condition.class);
+        Set<Condition> conditions = new TreeSet<>();
         if (context.disks.isLow()) {
             conditions.add(Condition.DISK_LOW);
         }
@@ -645,6 +789,15 @@ final class MemberMonitor {
         if (context.refusesClients()) {
             conditions.add(Condition.NO_CLIENTS);
         }
+        if (others().stream().anyMatch(member -> blockedPortOf(member) != null)) {
+            conditions.add(Condition.PORT_BLOCKED);
+        }
+        if (context.wallMillis >= certificateExpiryMillis) {
+            conditions.add(Condition.CERTIFICATE_EXPIRED);
+        } else if (context.wallMillis >= certificateRenewalMillis) {
+            conditions.add(Condition.CERTIFICATE_EXPIRING);
+        }
+        context.usage.addConditionsTo(conditions);
         return conditions;
     }
 
@@ -693,7 +846,8 @@ final class MemberMonitor {
                 zab.ensembleConfig().isVoter(self),
                 answersClients ? Presence.SERVING : Presence.MISSING,
                 conditions(),
-                null);
+                // Without a leader, the other members are listed with their own problems.
+                isServing() || isUnfollowed() ? networkProblem() : null);
         List<MemberHealth> all = new ArrayList<>(List.of(own));
         view().forEach(member -> all.add(member.health()));
         if (!context.isServing()) {

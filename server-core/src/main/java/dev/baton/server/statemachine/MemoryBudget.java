@@ -1,5 +1,6 @@
 package dev.baton.server.statemachine;
 
+import dev.baton.server.health.Limit;
 import dev.baton.server.tree.DataTree;
 import java.util.Arrays;
 import java.util.stream.DoubleStream;
@@ -81,9 +82,6 @@ public final class MemoryBudget {
 
     /** The part of {@link Share#WORK} that one transaction may take, as a percentage of the heap. */
     private static final int TRANSACTION_PERCENT = 10;
-
-    /** A heap is considered too small once the demand exceeds this percentage of a limit. */
-    private static final int COMFORTABLE_PERCENT = 75;
 
     /** The heap used per session by the tree, the leader's expiry timers and a snapshot, but not by its connection. */
     private static final int SESSION_BYTES = 384;
@@ -183,7 +181,7 @@ public final class MemoryBudget {
 
     /** Returns the size beyond which the tree alone makes this heap {@linkplain #isTight tight}. */
     long comfortableTreeBytes() {
-        return max(Share.TREE) * COMFORTABLE_PERCENT / 100;
+        return max(Share.TREE) * Limit.NEAR_PERCENT / 100;
     }
 
     /** Returns whether a server with this budget would refuse some writes, sessions or watches. */
@@ -193,7 +191,7 @@ public final class MemoryBudget {
 
     /** Returns whether the demand is so close to a limit, or beyond it, that the operator should enlarge the heap. */
     public boolean isTight(Demand demand) {
-        return load(demand) * 100 > COMFORTABLE_PERCENT;
+        return load(demand) * 100 > Limit.NEAR_PERCENT;
     }
 
     /** Returns the demand as a fraction of the limit that it is closest to. */
@@ -212,7 +210,7 @@ public final class MemoryBudget {
 
     /** Tells the operator what the demand is, and the smallest heap that is not {@linkplain #isTight tight} for it. */
     public String advice(Demand demand) {
-        double neededMib = load(demand) * 100 / COMFORTABLE_PERCENT * heapBytes / MIB;
+        double neededMib = load(demand) * 100 / Limit.NEAR_PERCENT * heapBytes / MIB;
         long steps = Math.max(1, (long) Math.ceil(neededMib / HEAP_STEP_MIB));
         return "The data needs a heap of at least " + steps * HEAP_STEP_MIB + " MiB (znodes: "
                 + demand.treeBytes / MIB + " MiB, watches: " + demand.watchBytes / MIB + " MiB, sessions: "

@@ -20,7 +20,7 @@ public interface PeerListener {
     void peerDown(long peer, PeerConnectionType type);
 
     /** Records why an attempt to connect to another member failed, as a short phrase for the operator. */
-    void unreachable(long peer, String reason);
+    void unreachable(long peer, PeerConnectionType type, String reason);
 
     /**
      * Reports that two servers appear to have the same ID, because they keep replacing each other's election

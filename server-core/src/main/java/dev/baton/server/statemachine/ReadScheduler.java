@@ -2,6 +2,7 @@ package dev.baton.server.statemachine;
 
 import dev.baton.server.auth.AccessControl;
 import dev.baton.server.auth.Identities;
+import dev.baton.server.health.Limit;
 import dev.baton.server.op.ReplyBuilder;
 import dev.baton.server.statemachine.MemoryBudget.Share;
 import dev.baton.server.watch.WatchManager;
@@ -131,6 +132,7 @@ final class ReadScheduler {
             ClientConnection most =
                     Collections.max(context.connections.all(), Comparator.comparingLong(ClientConnection::watchBytes));
             context.reportLimit(
+                    Limit.WATCH_MEMORY,
                     most.sessionId(),
                     most.channel,
                     "closing the connection: watches take more than " + max + " bytes, and this client has the most ("

@@ -1,5 +1,6 @@
 package dev.baton.server.statemachine;
 
+import dev.baton.server.health.Limit;
 import dev.baton.server.statemachine.MemoryBudget.Share;
 import dev.baton.server.watch.WatchManager;
 import java.util.ArrayDeque;
@@ -304,6 +305,7 @@ final class ReplyMemory {
         ClientConnection connection = channel.connection;
         context.counters.outboundOverflowCount++;
         context.reportLimit(
+                Limit.REPLY_MEMORY,
                 connection == null ? 0 : connection.sessionId(),
                 channel,
                 "closing the connection: the client has not read " + channel.outboundBytes()

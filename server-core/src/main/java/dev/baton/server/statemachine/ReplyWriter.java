@@ -2,6 +2,7 @@ package dev.baton.server.statemachine;
 
 import dev.baton.data.ErrorCode;
 import dev.baton.server.auth.Identities;
+import dev.baton.server.health.Limit;
 import dev.baton.server.op.Handlers;
 import dev.baton.server.op.MultiResults;
 import dev.baton.server.op.ReplyBuilder;
@@ -89,7 +90,7 @@ final class ReplyWriter implements ClientConnection.EventWriter {
         if (err == ReplyBuilder.TOO_LARGE || err == ReplyBuilder.NO_ROOM && reservedBytes > memory.replyBytesMax()) {
             // The reply can never fit. Send an error instead of closing the connection, which would cause a retry.
             err = ErrorCode.MARSHALLING_ERROR.code();
-            context.reportLimit(connection.sessionId(), connection.channel, tooLarge(request));
+            context.reportLimit(Limit.REPLY_MEMORY, connection.sessionId(), connection.channel, tooLarge(request));
         } else if (err == ReplyBuilder.NO_ROOM) {
             if (cannotWait) {
                 memory.disconnect(connection.channel);

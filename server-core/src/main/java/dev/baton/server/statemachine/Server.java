@@ -2,6 +2,7 @@ package dev.baton.server.statemachine;
 
 import dev.baton.server.auth.CheckedProof;
 import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.health.Limit;
 import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.statemachine.ServerView.Mode;
 import dev.baton.server.storage.RecoveredState;
@@ -396,8 +397,8 @@ public final class Server implements PeerListener {
     }
 
     @Override
-    public void unreachable(long peer, String reason) {
-        monitor.unreachable(peer, reason);
+    public void unreachable(long peer, PeerConnectionType type, String reason) {
+        monitor.unreachable(peer, type, reason);
     }
 
     @Override
@@ -407,7 +408,7 @@ public final class Server implements PeerListener {
 
     @Override
     public void received(long peer, PeerMessage message) {
-        monitor.heard(peer);
+        monitor.heard(peer, message instanceof PeerMessage.Election);
         if (message instanceof PeerMessage.Side side) {
             receivedSide(peer, side);
             return;
@@ -537,9 +538,25 @@ public final class Server implements PeerListener {
      *
      * @param syncMicros the 99th percentile of the recent disk syncs, or {@link SideMessage.Sample#NONE}
      */
-    public void sample(long syncMicros) {
-        trends.sample(syncMicros);
+    public void sample(long syncMicros, SideMessage.Resources resources) {
+        trends.sample(syncMicros, resources);
         context.disks.sample(syncMicros);
+        service.measureLimits();
+    }
+
+    /** Records the use of a limit that the network layer enforces. A maximum of 0 means that there is no limit. */
+    public void limitMeasured(Limit limit, long used, long max) {
+        context.usage.measured(limit, used, max);
+    }
+
+    /** Records that the network layer has closed a connection because of a limit. */
+    public void limitRefused(Limit limit) {
+        context.usage.refused(limit);
+    }
+
+    /** Records when the first TLS certificate is due for renewal and when the first expires, by the wall clock. */
+    public void certificates(long renewalMillis, long expiryMillis) {
+        monitor.certificates(renewalMillis, expiryMillis);
     }
 
     /** Sends an admin command or its reply to a peer, if {@link ServerView#relaysAdminCommands} is true for it. */

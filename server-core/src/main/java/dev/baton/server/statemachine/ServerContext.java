@@ -1,6 +1,7 @@
 package dev.baton.server.statemachine;
 
 import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.health.Limit;
 import dev.baton.server.prepare.EnsembleView;
 import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.session.ClosedSessions;
@@ -34,6 +35,7 @@ final class ServerContext implements EnsembleView {
     final ServerCounters counters = new ServerCounters();
     final MemberCounters memberCounters = new MemberCounters();
     final DiskHealth disks = new DiskHealth();
+    final LimitTracker usage = new LimitTracker(this);
 
     /** The last transaction of the ensemble that this server's data was copied from, or 0 if it is not a copy. */
     final long copiedUpTo;
@@ -103,7 +105,16 @@ final class ServerContext implements EnsembleView {
         return zab.hasRoomForSideMessage(peer) && zab.send(peer, message.encode());
     }
 
-    void reportLimit(long sessionId, @Nullable ClientChannel channel, String problem) {
+    /** Returns the number of sessions that count against the limit. */
+    int sessionCount() {
+        // Take the larger of two incomplete session counts: the tree omits local and proposed sessions, and a learner's
+        // tracker omits the sessions of other members.
+        return Math.max(sessions.count(), tree.sessions().size() + sessions.localCount());
+    }
+
+    /** Counts and reports that a limit has made the server refuse a request or close a connection. */
+    void reportLimit(Limit limit, long sessionId, @Nullable ClientChannel channel, String problem) {
+        usage.refused(limit);
         out.report(events -> events.limitReached(sessionId, channel, problem));
     }
 

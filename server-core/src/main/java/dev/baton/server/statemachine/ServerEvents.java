@@ -146,7 +146,8 @@ public interface ServerEvents {
      * The situation of a member that has no leader.
      *
      * @param reachable the other members that it can reach
-     * @param unreachable a short reason for each member that it cannot reach
+     * @param unreachable a short reason and the address for each member that it cannot reach, and for this member
+     *     if it was elected and the others do not reach it
      * @param quorum whether it and the reachable members form a quorum
      * @param millis the time since it last served, or since startup
      * @param starting whether it has never served

@@ -6,6 +6,7 @@ import dev.baton.server.auth.Identities;
 import dev.baton.server.auth.IpAddress;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.health.Condition;
+import dev.baton.server.health.Limit;
 import dev.baton.server.health.MemberHealth;
 import dev.baton.server.health.Presence;
 import dev.baton.server.health.Verdict;
@@ -263,6 +264,14 @@ public final class ServerView {
     /** The latest, minimum and maximum of a series of sizes in bytes. All are -1 until the first size is recorded. */
     public record Sizes(long last, long min, long max) {}
 
+    /**
+     * The use of a limit. Most values are as old as the last {@linkplain Trends sample}.
+     *
+     * @param max the limit, or 0 if there is none or if only its refusals are known
+     * @param refusalCount the requests and connections that the limit has refused since startup
+     */
+    public record LimitUsage(Limit limit, long used, long max, long refusalCount) {}
+
     /** The role of a server. */
     public enum Mode {
         STANDALONE,
@@ -468,6 +477,19 @@ public final class ServerView {
         return monitor.conditions();
     }
 
+    /** Returns the use of each limit. */
+    public List<LimitUsage> limits() {
+        return context.usage.view();
+    }
+
+    /**
+     * Describes the connections to other members that keep failing, with their addresses, as a clause that follows this
+     * member's name. Returns null if there are none.
+     */
+    public @Nullable String networkProblem() {
+        return monitor.networkProblem();
+    }
+
     /** Returns the number of sessions in the whole ensemble, without local ones. It is the same on every member. */
     public int globalSessionCount() {
         return tree.sessions().size();
@@ -639,6 +661,7 @@ public final class ServerView {
         counters.resetServerStats();
         context.memberCounters.resetDurations();
         context.disks.resetSyncs();
+        context.usage.resetRefusals();
     }
 
     /** Resets the latency and packet counters of all connections. */

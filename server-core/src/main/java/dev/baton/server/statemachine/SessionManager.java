@@ -1,5 +1,6 @@
 package dev.baton.server.statemachine;
 
+import dev.baton.server.health.Limit;
 import dev.baton.server.session.Session;
 import dev.baton.server.session.SessionIds;
 import dev.baton.server.session.SessionTracker;
@@ -386,13 +387,12 @@ final class SessionManager {
     }
 
     private void create(ClientConnection connection) {
-        // Take the larger of two incomplete session counts: the tree omits local and proposed sessions, and a learner's
-        // tracker omits the sessions of other members.
-        int count = Math.max(context.sessions.count(), context.tree.sessions().size() + context.sessions.localCount());
+        int count = context.sessionCount();
         if (count >= context.limits.memory().sessionsMax() && !connection.channel.isInternal()) {
             // Just close the connection: the handshake reply has no error code, and "expired" would be wrong and would
             // make some clients give up for good.
             context.reportLimit(
+                    Limit.SESSIONS,
                     0,
                     connection.channel,
                     "refusing a new session: there are already " + count

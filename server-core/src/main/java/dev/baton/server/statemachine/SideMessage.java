@@ -48,6 +48,7 @@ public sealed interface SideMessage {
                         in.readLong(),
                         in.readLong(),
                         in.readInt(),
+                        new Resources(in.readLong(), in.readLong(), in.readLong()),
                         readByMember(in));
             case StateChange.TYPE -> new StateChange(in.readLong(), in.readLong(), readState(in), in.readLong());
             case Digests.TYPE -> new Digests(in.readLong(), readByMember(in));
@@ -88,6 +89,16 @@ public sealed interface SideMessage {
     }
 
     /**
+     * The memory and disk space of a member's process. A value is negative if it is unknown.
+     *
+     * @param heapBytes the heap in use, including garbage
+     * @param diskFreeBytes the free space on the data disk or the log disk, whichever has less
+     */
+    record Resources(long heapBytes, long heapBytesMax, long diskFreeBytes) {
+        public static final Resources UNKNOWN = new Resources(-1, -1, -1);
+    }
+
+    /**
      * A member's metrics for one interval; see {@link Trends}.
      *
      * @param wallMillis the end of the interval, by that member's clock
@@ -103,6 +114,7 @@ public sealed interface SideMessage {
             long writeMicros,
             long syncMicros,
             int connectionCount,
+            Resources resources,
             SortedMap<Long, Long> lags)
             implements SideMessage {
         /** The percentile value for an interval with no such operations. */
@@ -120,6 +132,9 @@ public sealed interface SideMessage {
             out.writeLong(writeMicros);
             out.writeLong(syncMicros);
             out.writeInt(connectionCount);
+            out.writeLong(resources.heapBytes());
+            out.writeLong(resources.heapBytesMax());
+            out.writeLong(resources.diskFreeBytes());
             writeByMember(lags, out);
         }
     }

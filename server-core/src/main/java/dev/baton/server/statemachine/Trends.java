@@ -82,7 +82,7 @@ public final class Trends {
     // ---- entries of this member ----
 
     /** Records the sample for the interval that has just ended. */
-    void sample(long syncMicros) {
+    void sample(long syncMicros, SideMessage.Resources resources) {
         ServerView.Summary reads = context.counters.sampledReadMicros.view();
         ServerView.Summary writes = context.counters.sampledWriteMicros.view();
         context.counters.sampledReadMicros.reset();
@@ -101,6 +101,7 @@ public final class Trends {
                 writes.count() == 0 ? Sample.NONE : writes.p99(),
                 syncMicros,
                 context.connections.count(),
+                resources,
                 lags);
         last = sample;
         members.keySet().removeIf(member -> !isMember(member));

@@ -33,7 +33,7 @@ class FailedPreparationTest {
             },
             null,
             (context, defect) -> defects.add(defect),
-            (context, problem) -> {});
+            (limit, context, problem) -> {});
     private long zxid;
 
     @Test

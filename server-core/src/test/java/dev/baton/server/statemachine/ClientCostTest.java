@@ -246,7 +246,7 @@ class ClientCostTest {
         for (int i = 0; i < 4; i++) {
             client.create(parent + "/" + i, EPHEMERAL);
         }
-        assertThat(client.errorOf(create(parent + "/4", Acl.OPEN, EPHEMERAL))).isEqualTo(ErrorCode.QUOTA_EXCEEDED);
+        assertThat(client.errorOf(create(parent + "/4", Acl.OPEN, EPHEMERAL))).isEqualTo(ErrorCode.SYSTEM_ERROR);
         assertThat(server.events.startingWith("limitReached")).hasSize(1);
 
         client.create(parent + "/persistent");

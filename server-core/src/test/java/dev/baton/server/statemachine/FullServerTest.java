@@ -82,7 +82,7 @@ class FullServerTest {
         for (int i = 0; i < ATTEMPTS; i++) {
             ErrorCode code = client.errorOf(request.apply(i));
             if (code != ErrorCode.OK) {
-                assertThat(code).isEqualTo(ErrorCode.QUOTA_EXCEEDED);
+                assertThat(code).isEqualTo(ErrorCode.SYSTEM_ERROR);
                 return i;
             }
         }

@@ -15,7 +15,8 @@ class SideMessageTest {
     @Test
     void everyTypeRoundTrips() {
         for (SideMessage message : List.of(
-                new SideMessage.Sample(1, 2, 3, 4, 5, 6, 7, new TreeMap<>(Map.of(8L, 9L))),
+                new SideMessage.Sample(
+                        1, 2, 3, 4, 5, 6, 7, new SideMessage.Resources(10, 11, 12), new TreeMap<>(Map.of(8L, 9L))),
                 new SideMessage.StateChange(1, 2, SideMessage.StateChange.State.RETURNED, 3),
                 new SideMessage.Digests(7, new TreeMap<>(Map.of(1L, -5L))),
                 new SideMessage.Health(new TreeMap<>(Map.of(1L, 0x181L, 2L, 4L))),

@@ -46,7 +46,7 @@ class BatonContainerIT extends ContainerSuite {
     @Test
     void hasTheCommandLine() throws Exception {
         assertThat(container().execInContainer("baton", "status").getStdout())
-                .contains("A standalone server has no spare member.");
+                .contains("standalone server, tolerates no failure");
         assertThat(container()
                         .execInContainer("zkCli.sh", "get", "/zookeeper/config")
                         .getExitCode())

@@ -170,7 +170,7 @@ class ArchiveIT {
         String server = "localhost:" + port;
         await().atMost(START_MAX)
                 .untilAsserted(() -> assertThat(run(script("baton"), "status", "--connect", server))
-                        .contains("A standalone server has no spare member."));
+                        .contains("standalone server, tolerates no failure"));
         // The environment has no locale, as in a cron job.
         String create = "'%s' create --connect %s /a \"$(printf 'gr\\303\\274n')\"".formatted(script("baton"), server);
         assertThat(run("sh", "-c", create)).contains("/a");

@@ -200,7 +200,7 @@ class KubernetesIT {
         awaitOutput("kubectl get pods -l app.kubernetes.io/component=server -o name | wc -l", count + "\n");
         awaitOutput(
                 inPod(0, "baton status"),
-                count == 1 ? "leader" : count == 3 ? "One member may fail" : "2 members may fail");
+                count == 1 ? "leader" : count == 3 ? "tolerates one failure" : "tolerates two failures");
         // Check the member list on disk too. It determines the quorum, whereas the status shows the list in zoo.cfg.
         awaitOutput(inPod(0, "grep -c ^server /var/lib/baton/version-2/baton-ensemble"), count + "\n");
     }

@@ -38,10 +38,10 @@ class RunbookIT {
     private static final String EXAMPLE_TIME = "2026-12-20T12:30Z";
     private static final List<String> MEMBERS = List.of("zk1", "zk2", "zk3");
     /**
-     * The text that shows a healthy ensemble. It omits the leading "Fine", which the status leaves out if the build
+     * The text that shows a healthy ensemble. It omits the leading "Healthy", which the status leaves out if the build
      * machine's disk is slow.
      */
-    private static final String FINE = "One member may fail.";
+    private static final String HEALTHY = "tolerates one failure";
 
     private static final String KEYS = "/etc/baton/server.p12";
 
@@ -141,7 +141,7 @@ class RunbookIT {
 
     /** Waits until all members serve. The default timeouts are meant for operators, not for a saturated build machine. */
     private static void awaitHealthy() {
-        awaitOutput("zk1", "baton status --timeout 20", FINE);
+        awaitOutput("zk1", "baton status --timeout 20", HEALTHY);
     }
 
     /** Repeats an operator command until its output contains the expected text. */
@@ -189,7 +189,7 @@ class RunbookIT {
         awaitHealthy();
         try (RunbookPage page = new RunbookPage(name, machines)) {
             switch (name) {
-                case "README" -> page.prints("zk1", FINE);
+                case "README" -> page.prints("zk1", HEALTHY);
                 case "certificates" -> certificates(page);
                 case "data-differs" -> dataDiffers(page);
                 case "disk-full" -> diskFull(page);
@@ -309,7 +309,7 @@ class RunbookIT {
         machines.run("zk1", page.exports() + "baton leader move 3");
         page.prints("zk1", "Member 2 is now the leader");
         page.succeeds("zk1", 3);
-        page.prints("zk1", FINE);
+        page.prints("zk1", HEALTHY);
         page.prints("zk1", "/var/lib/baton/damaged/baton-diverged.");
     }
 
@@ -341,7 +341,7 @@ class RunbookIT {
         page.prints("zk3", "G");
         configure("zk3", page.settings());
         page.succeeds("zk3", 1);
-        page.prints("zk3", "zk3:2181  ok", FINE);
+        page.prints("zk3", "zk3:2181  ok", HEALTHY);
     }
 
     private static void memberMissing(RunbookPage page) {
@@ -349,18 +349,18 @@ class RunbookIT {
         page.prints("zk1", "zk1:2181 is unreachable: Connection refused");
         page.prints("zk1", "Stopped baton.service");
         page.succeeds("zk1", 1);
-        page.prints("zk1", FINE);
+        page.prints("zk1", HEALTHY);
     }
 
     private static void members(RunbookPage page) {
         run("zk4", "systemctl start baton");
-        page.prints("zk1", FINE);
+        page.prints("zk1", HEALTHY);
         page.prints("zk1", "zk4   2888:3888");
         page.prints("zk1", "Stop member 4 now.");
         run("zk2", "systemctl stop baton");
         page.prints("zk1", "Stop member 2 now.");
         page.prints("zk1", "Restarted 3 members.");
-        page.prints("zk1", FINE);
+        page.prints("zk1", HEALTHY);
         page.prints("zk1", "server.4=");
         run("zk2", "systemctl start baton");
         awaitOutput(
@@ -387,7 +387,7 @@ class RunbookIT {
         page.succeeds("zk2", 1);
         page.prints("zk1", "zk3:2181");
         run("zk3", "systemctl start baton");
-        page.prints("zk1", FINE);
+        page.prints("zk1", HEALTHY);
         page.prints("zk1", "member ");
     }
 
@@ -410,7 +410,7 @@ class RunbookIT {
         page.succeeds("zk1", 2);
         page.onEach(MEMBERS, 4);
         page.onEach(MEMBERS, 1);
-        page.prints("zk1", FINE);
+        page.prints("zk1", HEALTHY);
         page.prints("zk1", "[1]");
     }
 
@@ -435,7 +435,7 @@ class RunbookIT {
         } finally {
             clients.destroyForcibly();
         }
-        page.prints("zk3", FINE);
+        page.prints("zk3", HEALTHY);
         page.prints("zk3", "stale_sessions_expired");
     }
 
@@ -459,7 +459,7 @@ class RunbookIT {
         page.prints("zk1", " is now the leader.");
         // Reset the statistics, or the percentiles would show the slow disks for another two minutes.
         resetStatistics();
-        page.prints("zk1", FINE);
+        page.prints("zk1", HEALTHY);
     }
 
     private static void resetStatistics() {

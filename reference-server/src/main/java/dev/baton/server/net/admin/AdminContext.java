@@ -36,7 +36,7 @@ record AdminContext(ServerView view, ServerInfo info, FileFacts files, AdminRequ
             String catchingUp = view.isCatchingUp()
                     ? "Catching up: with member " + view.ensemble().leader() + "\n"
                     : "";
-            String reasons = catchingUp + waiting() + dataProblem() + HealthCommands.line(view.conditions());
+            String reasons = catchingUp + waiting() + dataProblem() + HealthCommands.lines(view);
             throw AdminException.unavailable((NOT_SERVING + "\n" + reasons).strip());
         }
     }

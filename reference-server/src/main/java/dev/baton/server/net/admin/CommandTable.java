@@ -76,7 +76,7 @@ public final class CommandTable {
             AdminCommand.of("members", OPEN, EnsembleCommands::ensemble, EnsembleCommands::members),
             AdminCommand.of("health", OPEN, c -> c.view().verdict(), HealthCommands::json),
             AdminCommand.of("member_summary", OPEN, CommandTable::memberSummary, json -> json),
-            AdminCommand.of("limits", OPEN, LimitCommands::usage, LimitCommands::json),
+            AdminCommand.of("limits", OPEN, c -> c.view().limits(), LimitCommands::json),
             AdminCommand.of("sessions", SESSIONS, SessionCommands::dump, SessionCommands::list),
             AdminCommand.of("settings", OPEN, c -> c.info().settings(), Setting::json),
             AdminCommand.of("about", OPEN, AboutCommand::json, json -> json),

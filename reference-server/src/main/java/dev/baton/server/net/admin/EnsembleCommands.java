@@ -3,6 +3,7 @@ package dev.baton.server.net.admin;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.ensemble.EnsembleMember.Address;
+import dev.baton.server.health.Condition;
 import dev.baton.server.health.Presence;
 import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.statemachine.ServerView.EnsembleStats;
@@ -12,6 +13,7 @@ import dev.baton.server.zab.log.Zxid;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.ToIntFunction;
 
 /**
@@ -28,6 +30,7 @@ final class EnsembleCommands {
      * @param self this member's server ID
      * @param clientAddress the address where this member accepts clients
      * @param lastZxid the last transaction that this member has applied
+     * @param conditions what this member reports about itself
      */
     record Ensemble(
             EnsembleConfig config,
@@ -35,7 +38,8 @@ final class EnsembleCommands {
             String clientAddress,
             EnsembleStats stats,
             List<MemberStatus> others,
-            long lastZxid) {}
+            long lastZxid,
+            Set<Condition> conditions) {}
 
     /** @throws AdminException for a standalone server */
     static Ensemble ensemble(AdminContext context) {
@@ -50,7 +54,8 @@ final class EnsembleCommands {
                 context.info().clientAddress(),
                 view.ensemble(),
                 view.members(),
-                view.serverStats().lastZxid());
+                view.serverStats().lastZxid(),
+                view.conditions());
     }
 
     static JsonObject leader(Ensemble ensemble) {
@@ -151,6 +156,7 @@ final class EnsembleCommands {
                 .with("self", ensemble.self())
                 .with("self_address", self == null ? null : address(self.host(), self.quorumPort()))
                 .with("self_voter", self != null && self.voter())
+                .with("self_conditions", HealthCommands.labels(ensemble.conditions()))
                 .with("leader", ensemble.stats().leader())
                 .with("ready", ensemble.stats().isReady())
                 .with("members", members);

@@ -35,7 +35,7 @@ final class HealthCommands {
         metrics.add(Metric.gauge("baton_health", verdict.level().ordinal()));
         metrics.add(Metric.gauge("baton_spare_voters", spare == null ? Double.NaN : spare.doubleValue()));
         Set<Condition> conditions = view.conditions();
-        for (Condition condition : Condition.values()) {
+        for (Condition condition : Condition.all()) {
             metrics.add(Metric.gauge("baton_condition", conditions.contains(condition) ? 1 : 0)
                     .labelled("condition", condition.label()));
         }
@@ -43,11 +43,14 @@ final class HealthCommands {
     }
 
     /**
-     * Returns the conditions line for {@code srvr}. It is empty if there are no conditions, so that the normal output
-     * matches Apache ZooKeeper's.
+     * Returns the lines about conditions and the network for {@code srvr}. There are none on a healthy member, so that
+     * the normal output matches Apache ZooKeeper's.
      */
-    static String line(Set<Condition> conditions) {
-        return conditions.isEmpty() ? "" : "Conditions: " + String.join(" ", labelsOf(conditions)) + "\n";
+    static String lines(ServerView view) {
+        Set<Condition> conditions = view.conditions();
+        String network = view.networkProblem();
+        return (conditions.isEmpty() ? "" : "Conditions: " + String.join(" ", labelsOf(conditions)) + "\n")
+                + (network == null ? "" : "Network: " + network + "\n");
     }
 
     /** Returns the names of the conditions, or null if they are unknown. */

@@ -231,6 +231,7 @@ final class Monitor {
         own.add(Metric.gauge("baton_info", 1).labelled("version", context.info().version()));
         own.add(Metric.gauge("baton_ready", ensemble.isReady() ? 1 : 0));
         own.addAll(HealthCommands.metrics(context.view()));
+        own.addAll(LimitCommands.metrics(context.view().limits()));
         own.addAll(TrendCommands.metrics(context.view().trends().last()));
         addStages(own, context.view().writeStages());
         own.add(Metric.counter(

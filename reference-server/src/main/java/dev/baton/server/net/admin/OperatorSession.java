@@ -97,6 +97,8 @@ final class OperatorSession extends LoopClientChannel {
                 AdminException.forbidden(
                         "The ACLs do not allow you to change " + path + ". Sign in as a user who may change it.");
             case NOT_EMPTY -> AdminException.conflict(path + " has children, so it cannot be deleted.");
+            case SYSTEM_ERROR ->
+                AdminException.failed("The server has no memory left for " + path + ". Delete znodes first.");
             default -> AdminException.failed("The server refused to change " + path + ": " + code + ".");
         };
     }

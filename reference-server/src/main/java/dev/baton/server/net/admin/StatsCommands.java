@@ -47,7 +47,7 @@ final class StatsCommands {
                 context.files(),
                 context.waiting(),
                 context.dataProblem(),
-                HealthCommands.line(context.view().conditions()),
+                HealthCommands.lines(context.view()),
                 connections);
     }
 

@@ -38,6 +38,15 @@ final class TrendCommands {
                 .with("write_p99_millis", values(samples, sample -> millis(sample.writeMicros())))
                 .with("sync_p99_millis", values(samples, sample -> millis(sample.syncMicros())))
                 .with("connections", values(samples, Sample::connectionCount))
+                .with(
+                        "heap_bytes",
+                        values(samples, sample -> known(sample.resources().heapBytes())))
+                .with(
+                        "heap_max_bytes",
+                        values(samples, sample -> known(sample.resources().heapBytesMax())))
+                .with(
+                        "disk_free_bytes",
+                        values(samples, sample -> known(sample.resources().diskFreeBytes())))
                 .with("lag_transactions", lags)
                 .with(
                         "changes",
@@ -52,6 +61,10 @@ final class TrendCommands {
 
     private static double requestsPerSecond(Sample sample) {
         return sample.requestCount() * MILLI / Trends.INTERVAL_MILLIS;
+    }
+
+    private static @Nullable Long known(long bytes) {
+        return bytes < 0 ? null : Long.valueOf(bytes);
     }
 
     private static @Nullable Double millis(long micros) {

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.data.AclId;
 import dev.baton.server.auth.IpAddress;
 import dev.baton.server.driver.ServerDriver;
+import dev.baton.server.health.Limit;
 import dev.baton.server.net.DescriptorBudget;
 import dev.baton.server.net.Endpoint;
 import dev.baton.server.net.FrameBuffer.SharedArray;
@@ -17,6 +18,7 @@ import dev.baton.server.net.sasl.SaslExchange;
 import dev.baton.server.net.tls.TlsDetector;
 import dev.baton.server.net.tls.TlsHandshakeLimiter;
 import dev.baton.server.statemachine.RemoteClient;
+import dev.baton.server.statemachine.Server;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
@@ -64,7 +66,7 @@ public final class ClientAcceptor {
     private final ServerDriver driver;
     private final ClientLimits limits;
     private final AdminCommands commands;
-    private final RefusalCounter refusals = new RefusalCounter();
+    private final RefusalCounter refusals;
     private final DescriptorBudget descriptors = new DescriptorBudget(DescriptorBudget.RESERVED_FROM_CLIENTS);
     private final SharedArray sharedArray = new SharedArray();
     private final Map<InetAddress, Integer> perAddress = new HashMap<>();
@@ -88,6 +90,7 @@ public final class ClientAcceptor {
             AdminCommands commands,
             ClientSecurity security) {
         this.driver = driver;
+        this.refusals = new RefusalCounter(limit -> driver.input(server -> server.limitRefused(limit)));
         this.limits = limits;
         this.commands = commands;
         ClientSecurity.Tls spoken = security.tls();
@@ -235,17 +238,8 @@ public final class ClientAcceptor {
     }
 
     private void refuse(SocketChannel channel, RefusalReason reason, InetSocketAddress remote) {
-        refuse(reason, remote);
+        refusals.add(reason, remote);
         channel.close();
-    }
-
-    /** Counts a refused connection, and logs it unless the refusal is logged elsewhere. */
-    void refuse(RefusalReason reason, Object remote) {
-        if (reason == RefusalReason.DESCRIPTORS) {
-            refusals.addSilently(reason);
-        } else {
-            refusals.add(reason, remote);
-        }
     }
 
     private void forget(PendingConnection connection) {
@@ -306,6 +300,14 @@ public final class ClientAcceptor {
     /** Counts a connection that the client closed, or that the network lost. */
     void dropped() {
         droppedCount++;
+    }
+
+    /** Tells the state machine how much of the connection limits is in use. */
+    public void measureLimits(Server server) {
+        int ofBusiest = perAddress.values().stream().max(Integer::compare).orElse(0);
+        server.limitMeasured(Limit.CONNECTIONS_PER_ADDRESS, ofBusiest, limits.perAddressMax());
+        server.limitMeasured(Limit.CONNECTIONS, channels.size(), limits.totalMax());
+        server.limitMeasured(Limit.FILE_DESCRIPTORS, descriptors.used(channels.size()), descriptors.max());
     }
 
     /** Returns the connection and byte counts, for operators. */

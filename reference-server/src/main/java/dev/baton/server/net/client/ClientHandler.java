@@ -4,6 +4,7 @@ import dev.baton.server.auth.CheckedProof;
 import dev.baton.server.auth.IpAddress;
 import dev.baton.server.auth.ProviderAnswer;
 import dev.baton.server.driver.ServerDriver;
+import dev.baton.server.health.Limit;
 import dev.baton.server.net.FrameBuffer;
 import dev.baton.server.net.ServerEventLoop;
 import dev.baton.server.net.admin.AnswerMemory;
@@ -170,6 +171,10 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Reques
                 return;
             }
             if (length <= 0 || length > acceptor.limits().frameBytesMax()) {
+                // Before the handshake, an impossible length is most likely another protocol, such as HTTP.
+                if (length > 0 && state == State.OPEN) {
+                    driver.input(server -> server.limitRefused(Limit.REQUEST_SIZE));
+                }
                 refuse(RefusalReason.BAD_LENGTH);
                 return;
             }
@@ -370,7 +375,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Reques
 
     private void refuse(RefusalReason reason) {
         state = State.REFUSED;
-        acceptor.refuse(reason, channel.peer());
+        acceptor.refusals().add(reason, channel.peer());
         frames.clear();
         channel.channel().close();
     }

@@ -1,6 +1,8 @@
 package dev.baton.server.net.client;
 
+import dev.baton.server.health.Limit;
 import dev.baton.server.net.RefusalLogLimiter;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -10,15 +12,16 @@ final class RefusalCounter {
 
     private final RefusalLogLimiter limiter = new RefusalLogLimiter();
     private final long[] counts = new long[RefusalReason.values().length];
+    private final Consumer<Limit> onLimit;
+
+    /** @param onLimit is told about each refusal that a limit has caused */
+    RefusalCounter(Consumer<Limit> onLimit) {
+        this.onLimit = onLimit;
+    }
 
     /** Returns how many connections have been refused for this reason since startup. */
     long count(RefusalReason reason) {
         return counts[reason.ordinal()];
-    }
-
-    /** Counts a refused connection without logging it, because it is logged elsewhere. */
-    void addSilently(RefusalReason reason) {
-        counts[reason.ordinal()]++;
     }
 
     void add(RefusalReason reason, Object peer) {
@@ -32,7 +35,12 @@ final class RefusalCounter {
      */
     void add(RefusalReason reason, Object peer, String cause) {
         long total = ++counts[reason.ordinal()];
-        if (limiter.tryPass(reason, peer, System.nanoTime())) {
+        Limit limit = reason.limit();
+        if (limit != null) {
+            onLimit.accept(limit);
+        }
+        // DescriptorBudget logs a shortage of descriptors itself.
+        if (reason != RefusalReason.DESCRIPTORS && limiter.tryPass(reason, peer, System.nanoTime())) {
             String more = cause.isEmpty() ? "" : " cause=" + cause;
             LOG.warn("connection refused reason={} client={} total={}{}", reason, peer, total, more);
         }

@@ -1,5 +1,8 @@
 package dev.baton.server.net.client;
 
+import dev.baton.server.health.Limit;
+import org.jspecify.annotations.Nullable;
+
 /** The reasons why the network layer closes a connection on its own, without a command from the state machine. */
 public enum RefusalReason {
     /** A frame length is zero, negative or over the limit. The data is malformed or belongs to another protocol. */
@@ -29,5 +32,17 @@ public enum RefusalReason {
     /** Too many TLS handshakes are in progress. */
     HANDSHAKE_LIMIT,
     /** The client tried to renegotiate TLS on its connection. */
-    RENEGOTIATION
+    RENEGOTIATION;
+
+    /** Returns the limit behind this reason, or null if the client or its network is at fault. */
+    @Nullable
+    Limit limit() {
+        return switch (this) {
+            case ADDRESS_LIMIT -> Limit.CONNECTIONS_PER_ADDRESS;
+            case TOTAL_LIMIT -> Limit.CONNECTIONS;
+            case DESCRIPTORS -> Limit.FILE_DESCRIPTORS;
+            case HANDSHAKE_LIMIT -> Limit.TLS_HANDSHAKES;
+            case BAD_LENGTH, BAD_FRAME, HANDSHAKE_TIMEOUT, STALLED, NOT_TLS, TLS_HANDSHAKE, RENEGOTIATION -> null;
+        };
+    }
 }

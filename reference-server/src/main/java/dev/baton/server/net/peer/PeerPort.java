@@ -125,7 +125,7 @@ abstract class PeerPort {
     }
 
     final void reportUnreachable(long peer, String reason) {
-        network.report(server -> server.unreachable(peer, reason));
+        network.report(server -> server.unreachable(peer, type, reason));
     }
 
     // Connections

@@ -16,6 +16,7 @@ import java.security.cert.PKIXRevocationChecker;
 import java.security.cert.PKIXRevocationChecker.Option;
 import java.security.cert.X509CertSelector;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -45,7 +46,9 @@ public final class TlsMaterial {
     private final Reloader<Loaded> reloader;
 
     /** An SSL context, and the earliest expiry time of its certificates. */
-    private record Loaded(SSLContext context, Instant expires) {}
+    private static final Duration RENEWAL_MAX = Duration.ofDays(14);
+
+    private record Loaded(SSLContext context, Instant expires, Instant renewal) {}
 
     /** Creates the TLS material without reading any file yet. */
     public TlsMaterial(TlsSettings settings) {
@@ -161,6 +164,11 @@ public final class TlsMaterial {
         return current().expires();
     }
 
+    /** Like {@link #expires}, but returns when the certificate should have been renewed. */
+    public Instant renewal() throws TlsMaterialException {
+        return current().renewal();
+    }
+
     private Loaded current() throws TlsMaterialException {
         try {
             return reloader.get();
@@ -177,7 +185,19 @@ public final class TlsMaterial {
                 .map(chain -> chain.get(0).getNotAfter().toInstant())
                 .min(Comparator.naturalOrder())
                 .orElseThrow();
-        return new Loaded(context, expires);
+        Instant renewal = own.chains().stream()
+                .map(chain -> renewalOf(chain.get(0)))
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
+        return new Loaded(context, expires, renewal);
+    }
+
+    private static Instant renewalOf(X509Certificate certificate) {
+        Instant end = certificate.getNotAfter().toInstant();
+        // A short-lived certificate must not count as expiring from the start.
+        Duration quarter =
+                Duration.between(certificate.getNotBefore().toInstant(), end).dividedBy(4);
+        return end.minus(quarter.compareTo(RENEWAL_MAX) < 0 ? quarter : RENEWAL_MAX);
     }
 
     /**

@@ -71,7 +71,7 @@ function places(voters, spare) {
   return html`
     <figcaption class="places">
       ${known ? group('needed', present - spare, `${present - spare} needed for a quorum`) : group('needed', present, `${present} of ${voters.length} reachable`)}
-      ${known && group(spare > 0 ? 'free' : 'warning', spare, `${spare || 'none'} ${lost > 0 && spare > 0 ? 'more ' : ''}may fail`)}
+      ${known && group(spare > 0 ? 'free' : 'warning', spare, `${spare || 'no'} spare`)}
       ${lost > 0 && group('missing', lost, `${lost} missing`)}
       ${unknown > 0 && group('unknown', unknown, `${unknown} unknown`)}
     </figcaption>`;

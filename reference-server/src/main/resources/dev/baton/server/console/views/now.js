@@ -17,11 +17,11 @@ const EVENTS_OF_MEMBERS = ['member-lost', 'member-returned', 'no-leader', 'servi
 export const reloadMillis = 1000;
 
 export async function load() {
-  const [monitor, members, limits, history, trends] = await Promise.all([
-    read('monitor'), ...['members', 'limits', 'events', 'trends'].map((name) => readIfSupported(name))]);
+  const [monitor, members, history, trends] = await Promise.all([
+    read('monitor'), ...['members', 'events', 'trends'].map((name) => readIfSupported(name))]);
   const told = trends && members ? toldByLeader(trends, members.self) : [];
   const events = [...(history?.events ?? []), ...told.map(eventOf)].sort((a, b) => a.until - b.until);
-  return { monitor, members, limits, events: history && events, trends };
+  return { monitor, members, events: history && events, trends };
 }
 
 const eventOf = ({ id, state, time: moment }) => ({
@@ -29,10 +29,10 @@ const eventOf = ({ id, state, time: moment }) => ({
   ...(state === 'lost' ? { severity: 'warning', text: `The leader lost member ${id}.` } : { severity: 'good', text: `Member ${id} is back.` }),
 });
 
-export function View({ monitor, health, members, limits, events, trends, parameters }) {
+export function View({ monitor, health, members, events, trends, parameters }) {
   const serving = !['not-serving', 'read-only'].includes(monitor.server_state) && members?.ready !== false;
   const [first, ...others] = findings({ health });
-  const rows = memberRows({ monitor, members, limits, trends, serving });
+  const rows = memberRows({ monitor, members, trends, serving });
   const reported = (field) => rows.some((member) => Number.isFinite(member[field]));
   return html`
     <h1 class=${first.severity}>${first.sentence}</h1>
@@ -47,12 +47,22 @@ export function View({ monitor, health, members, limits, events, trends, paramet
       rows.length > 1 && { title: 'Lag', number: true, cell: (member) => number(member.reachable ? member.lag_transactions : null) },
       reported('sync_millis') && { title: 'Sync p99', number: true, cell: (member) => millis(member.sync_millis) },
       reported('connections') && { title: 'Connections', number: true, cell: (member) => number(member.connections) },
+      reported('heap_bytes') && { title: 'Heap', number: true, cell: (member) => usage(member.heap_bytes, member.heap_max_bytes) },
       reported('disk_free_bytes') && { title: 'Disk free', number: true, cell: (member) => bytes(member.disk_free_bytes) },
     ]} />
+    ${znodeMemory(monitor)}
     ${trends ? html`<${Charts} trends=${trends} rows=${rows} />` : unavailable('trends', 'Charts')}
     ${!supports('trends') && html`<p class="quiet">Apache ZooKeeper keeps no history of metrics or events, so there are no charts.</p>`}
     ${events ? timeline(events, monitor) : unavailable('events', 'Events')}
     ${events && eventTable(events, members && trends, { ids: rows.map((member) => member.id), voters: rows.filter((member) => member.voter).map((member) => member.id), self: members?.self }, parameters)}`;
+}
+
+const usage = (used, max) => (Number.isFinite(used) ? `${bytes(used)} of ${bytes(max)}` : '–');
+
+/** The heap includes garbage, so this shows better how much room is left. Apache ZooKeeper has no such limit. */
+function znodeMemory(monitor) {
+  const [used, max] = ['used', 'max'].map((name) => monitor[`baton_limit_${name}{limit="znode-memory"}`]);
+  return max > 0 && html`<p class="quiet">Memory for znodes: ${usage(used, max)} in use (${Math.floor((100 * used) / max)}%).</p>`;
 }
 
 /** A section that the servers do not support is left out. One that failed to load says so. */
@@ -61,22 +71,22 @@ const unavailable = (command, title) => supports(command) && html`
   <p class="quiet">The server did not provide this data. With <code>baton console</code>, the leader's admin HTTP API must be reachable.</p>`;
 
 /** Returns all members. Metrics that this member lacks come from the others' latest samples. */
-function memberRows({ monitor, members, limits, trends, serving }) {
+function memberRows({ monitor, members, trends, serving }) {
   const leaderSample = serving ? trends?.members.find((one) => one.id === members?.leader) : null;
   const others = (members?.members ?? []).map((member) => ({
     role: !serving || member.state === 'joining' ? null : member.leader ? 'leader' : member.voter ? 'follower' : 'observer',
     sync_millis: lastValue(trends, member, 'sync_p99_millis'),
-    connections: lastValue(trends, member, 'connections'),
+    ...Object.fromEntries(['connections', 'heap_bytes', 'heap_max_bytes', 'disk_free_bytes'].map((name) => [name, lastValue(trends, member, name)])),
     ...member,
   }));
-  const rows = members?.self === null ? others : [ownRow(monitor, members, limits, trends, serving), ...others];
+  const rows = members?.self === null ? others : [ownRow(monitor, members, trends, serving), ...others];
   return rows.map((member) => ({ lag_transactions: leaderSample?.lag_transactions[member.id], ...member, label: members ? member.id ?? '–' : '–' }))
     .sort((a, b) => a.id - b.id);
 }
 
 /** Returns the row of the member that served this page. */
-function ownRow(monitor, members, limits, trends, serving) {
-  const disk = limits?.limits.find((limit) => limit.limit === 'dataLogDir bytes');
+function ownRow(monitor, members, trends, serving) {
+  const free = ['dataDir', 'dataLogDir'].map((dir) => monitor[`baton_disk_free_bytes{dir="${dir}"}`]);
   return {
     id: members ? members.self : trends?.members[0]?.id,
     self: true,
@@ -87,7 +97,10 @@ function ownRow(monitor, members, limits, trends, serving) {
     problem: serving ? null : monitor.server_state === 'read-only' ? 'serving reads only' : 'not serving clients',
     sync_millis: monitor['fsynctime{quantile="0.99"}'],
     connections: monitor.num_alive_connections,
-    disk_free_bytes: disk?.max ? disk.max - disk.used : null,
+    conditions: members?.self_conditions,
+    heap_bytes: monitor['jvm_memory_bytes_used{area="heap"}'],
+    heap_max_bytes: monitor['jvm_memory_bytes_max{area="heap"}'],
+    disk_free_bytes: free.every(Number.isFinite) ? Math.min(...free) : null,
   };
 }
 
@@ -101,6 +114,14 @@ function state(member) {
   }
   if (!member.reachable || (member.self && member.problem)) {
     return html`<span class=${member.self ? 'error' : 'warning'}>${member.problem}${since && `,${since}`}</span>`;
+  }
+  const faults = (member.conditions ?? []).filter((name) => name !== 'no-clients' && !member.conditions.includes(name.replace(/-near-limit$|$/, '-at-limit')));
+  if (faults.length > 0) {
+    return html`<span class="warning">${faults.join(', ').replaceAll('-', ' ')}</span>`;
+  }
+  // Without a leader, a vote is the only sign of life, and says nothing about the quorum address in this row.
+  if (member.state === 'answering') {
+    return 'voting, not serving clients';
   }
   return since ? `reachable${since}` : 'serving clients';
 }

@@ -244,17 +244,12 @@ class AdminHttpServerTest {
 
     @Test
     void theLimitsShowTheirUse() throws IOException {
-        try (RawClient client = RawClient.session(server.clientPort())) {
-            assertThat(client.socket().isConnected()).isTrue();
-            JsonNode limits = HttpCalls.get(port, "/commands/limits").json().get("limits");
-            assertThat(limits.findValuesAsText("limit"))
-                    .containsExactly(
-                            "maxClientCnxns", "file descriptors", "heap bytes", "dataDir bytes", "dataLogDir bytes");
-            assertThat(limits.get(0).get("used").asInt()).isEqualTo(1);
-            assertThat(limits.get(0).get("max").isNull()).isTrue();
-            assertThat(limits.get(2).get("used").asLong())
-                    .isBetween(1L, limits.get(2).get("max").asLong());
-        }
+        JsonNode limits = HttpCalls.get(port, "/commands/limits").json().get("limits");
+
+        assertThat(limits.findValuesAsText("limit")).startsWith("znode-memory", "sessions", "connections");
+        assertThat(limits.get(0).get("used").asLong())
+                .isBetween(1L, limits.get(0).get("max").asLong());
+        assertThat(limits.get(2).get("max").isNull()).isTrue();
     }
 
     @Test

@@ -296,7 +296,8 @@ class SecureConnectionsTest extends PeerSuite {
         TestPeer other =
                 member(stranger, new PeerSecurity(null, sasl("guessed", true))).started();
         member.awaitRefused(PeerRefusalReason.LOGIN_FAILED);
-        other.awaitTold(told -> told.contains(event(listener -> listener.unreachable(4 - stranger, "login refused"))));
+        other.awaitTold(told -> told.contains(
+                event(listener -> listener.unreachable(4 - stranger, PeerConnectionType.ELECTION, "login refused"))));
         assertNoConnection(member);
         assertNoConnection(other);
     }

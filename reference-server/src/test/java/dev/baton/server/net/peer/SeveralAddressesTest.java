@@ -250,7 +250,8 @@ class SeveralAddressesTest extends PeerSuite {
         TestPeer learner = start(1, new Address(HOST, full.getLocalPort(), 1), addressOfLeader());
         learner.order(new PeerCommand.Connect(3));
         learner.awaitTold(down(3, PeerConnectionType.QUORUM));
-        assertThat(learner.told).contains(event(listener -> listener.unreachable(3, "connection refused")));
+        assertThat(learner.told)
+                .contains(event(listener -> listener.unreachable(3, PeerConnectionType.QUORUM, "connection refused")));
     }
 
     @Test

@@ -15,6 +15,7 @@ import dev.baton.cli.session.SessionInfo;
 import dev.baton.client.AuthInfo;
 import dev.baton.client.BatonClient;
 import dev.baton.client.event.ConnectionState;
+import dev.baton.server.health.Condition;
 import dev.baton.server.health.Verdict;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -277,7 +279,15 @@ final class EnsembleAnswers implements AutoCloseable {
             row.put("lag_transactions", lag < 0 ? null : lag);
             row.put("sync_millis", state.syncMillis());
             row.put("connections", state.connections());
-            row.put("disk_free_bytes", state.metric("baton_disk_free_bytes{dir=\"dataLogDir\"}"));
+            row.put("disk_free_bytes", state.diskFreeBytes());
+            row.put("heap_bytes", state.heapBytes());
+            row.put("heap_max_bytes", state.heapBytesMax());
+            Set<Condition> conditions = state.conditions();
+            row.put(
+                    "conditions",
+                    conditions == null
+                            ? null
+                            : conditions.stream().map(Condition::label).toList());
             row.put("version", state.version());
             rows.add(row);
         }
@@ -294,6 +304,9 @@ final class EnsembleAnswers implements AutoCloseable {
         if (state.isSeparate(ensemble.members()) || ensemble.isForeign(state)) {
             return (state.isStandalone() ? "running standalone" : "in another ensemble")
                     + ", with data that the others do not have";
+        }
+        if (state.isWithoutQuorum() && !state.isCatchingUp()) {
+            return state.reasonForAbsence();
         }
         if (state.isOutOfContact()) {
             return "no contact with the others";

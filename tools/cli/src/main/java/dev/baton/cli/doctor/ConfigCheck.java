@@ -4,11 +4,11 @@ import dev.baton.cli.ensemble.Member;
 import dev.baton.server.config.ConfigLoader;
 import dev.baton.server.config.LoadedConfig;
 import dev.baton.server.ensemble.EnsembleConfig;
-import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.file.ConfigText;
 import dev.baton.server.file.RecoveryCheck;
 import dev.baton.server.options.InvalidOptionException;
 import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.ServerOption;
 import dev.baton.server.options.ServerOptions;
 import dev.baton.server.start.ClientAuth;
 import dev.baton.server.start.OptionMapper;
@@ -18,10 +18,6 @@ import dev.baton.server.statemachine.MemoryBudget.Demand;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.storage.StorageException;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.net.UnknownHostException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -40,7 +36,6 @@ import org.jspecify.annotations.Nullable;
  * machine.
  */
 final class ConfigCheck {
-    private static final int CONNECT_MILLIS = 500;
     private static final double GIBIBYTE = 1 << 30;
     private static final double FREE_MIN = 0.1;
     private static final long FILES_MIN = 4096;
@@ -87,7 +82,7 @@ final class ConfigCheck {
         }
         ServerOptions loaded = load();
         if (loaded != null) {
-            members(loaded).forEach(this::checkHost);
+            findings.addAll(PortCheck.ofEntries(members(loaded)));
             String unreachable = OwnHostName.loopbackProblem(loaded);
             if (unreachable != null) {
                 findings.add(Finding.error("host name", unreachable));
@@ -154,7 +149,7 @@ final class ConfigCheck {
         try {
             LoadedConfig loaded = ConfigLoader.load(file, server.absoluteProperties(options), false);
             List<String> warnings = new ArrayList<>(loaded.warnings());
-            warnings.addAll(StartChecks.oneTimeOptions(loaded.options()));
+            warnings.addAll(SettingsCheck.unsafe(option -> textOf(loaded.options(), option)));
             warnings.forEach(warning -> findings.add(Finding.warn("options", warning)));
             if (warnings.isEmpty()) {
                 findings.add(Finding.ok("options", "All options are recognized and in use."));
@@ -164,6 +159,10 @@ final class ConfigCheck {
             String.valueOf(e.getMessage()).lines().forEach(problem -> findings.add(Finding.error("options", problem)));
             return null;
         }
+    }
+
+    private static <T> String textOf(ServerOptions options, ServerOption<T> option) {
+        return option.format(options.get(option));
     }
 
     private List<Member> members(ServerOptions loaded) {
@@ -226,35 +225,6 @@ final class ConfigCheck {
         }
     }
 
-    private void checkHost(Member member) {
-        List<EnsembleMember.Address> addresses;
-        try {
-            addresses = EnsembleMember.parse(member.id(), member.line().split("=", 2)[1])
-                    .addresses();
-        } catch (IllegalArgumentException e) {
-            findings.add(Finding.warn("member " + member.id(), "Its entry is invalid, so its ports were not checked."));
-            return;
-        }
-        addresses.forEach(address -> checkAddress("member " + member.id(), address));
-    }
-
-    private void checkAddress(String name, EnsembleMember.Address peer) {
-        try {
-            InetAddress address = InetAddress.getByName(peer.host());
-            try (Socket socket = new Socket()) {
-                socket.connect(new InetSocketAddress(address, peer.electionPort()), CONNECT_MILLIS);
-                findings.add(Finding.ok(name, peer.host() + " is reachable on its election port."));
-            }
-        } catch (UnknownHostException e) {
-            findings.add(Finding.error(name, "Cannot resolve the host name " + peer.host() + "."));
-        } catch (IOException e) {
-            findings.add(Finding.warn(
-                    name,
-                    peer.host() + ":" + peer.electionPort() + " is unreachable: " + e.getMessage()
-                            + ". The member is down, or a firewall blocks the port."));
-        }
-    }
-
     private void checkDirectory(String option) {
         String value = options.getOrDefault(option, "");
         if (value.isEmpty()) {
@@ -275,7 +245,10 @@ final class ConfigCheck {
             double free = (double) disk.getUsableSpace() / Math.max(1, disk.getTotalSpace());
             String text =
                     String.format("%s has %.0f %% free, %.1f GiB.", dir, free * 100, disk.getUsableSpace() / GIBIBYTE);
-            findings.add(free < FREE_MIN ? Finding.warn(option, text) : Finding.ok(option, text));
+            findings.add(
+                    free < FREE_MIN
+                            ? Finding.ofLowDisk(option, text, (double) disk.getUsableSpace())
+                            : Finding.ok(option, text));
         } catch (IOException e) {
             findings.add(
                     Finding.error(option, "The directory " + dir + " does not exist, or this user cannot read it."));

@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Checks an ensemble or a zoo.cfg for common mistakes.",
             "With a configuration file, runs the server's startup checks on options, snapshots and logs, and checks this machine's host names, ports, disk, certificates and limits.",
-            "Without a file, compares the running members' member lists, server IDs, clocks and versions.",
+            "Without a file, compares the running members' member lists, server IDs, settings, clocks and versions, and tries their ports.",
             "Both report the heap that Baton needs for the data, also for Apache ZooKeeper's files or servers.",
             "With --for apache, lists the znodes that Apache ZooKeeper would delete with this configuration."
         },
@@ -71,6 +71,8 @@ public final class DoctorCommand implements Callable<Integer> {
         } else if (config == null) {
             EnsembleState ensemble = EnsembleProbe.require(baton);
             findings.addAll(new EnsembleCheck(ensemble).findings());
+            findings.addAll(PortCheck.of(ensemble));
+            findings.addAll(new SettingsCheck(baton, ensemble).findings());
             findings.add(HeapCheck.of(baton, ensemble.members()));
             findings.add(RootAclCheck.of(baton, sessionServers(ensemble)));
         } else {

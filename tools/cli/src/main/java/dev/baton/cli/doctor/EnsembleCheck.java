@@ -5,6 +5,7 @@ import dev.baton.cli.ensemble.EnsembleState;
 import dev.baton.cli.ensemble.Health;
 import dev.baton.cli.ensemble.MemberState;
 import dev.baton.cli.net.AdminClient;
+import dev.baton.server.health.Condition;
 import dev.baton.server.health.Verdict;
 import java.time.Duration;
 import java.time.Instant;
@@ -47,7 +48,7 @@ final class EnsembleCheck {
                 case WARNING -> Finding.Level.WARN;
                 case ERROR -> Finding.Level.ERROR;
             };
-            findings.add(new Finding(level, "health", (finding.sentence() + " " + finding.detail()).strip()));
+            findings.add(new Finding(level, "health", finding.text()));
         }
     }
 
@@ -72,14 +73,18 @@ final class EnsembleCheck {
         } else if (state.isServingOutOfReach()) {
             findings.add(Finding.warn(name, state.outOfReach()));
         } else if (state.isServing() && state.isDiskFull()) {
-            findings.add(Finding.warn(name, MemberState.DISK_FULL));
-        } else if (state.isServing() && state.isDiskSlow()) {
-            findings.add(Finding.warn(name, MemberState.DISK_SLOW));
+            findings.add(Finding.ofLowDisk(name, "has less than 10% free disk space.", state.diskFreeBytes()));
         } else if (state.isServing()) {
-            findings.add(Finding.ok(name, "is serving as " + state.role()));
+            // The health rows explain the conditions.
+            Condition condition = state.mainCondition();
+            String text = "is serving as " + state.role();
+            findings.add(
+                    condition == null
+                            ? Finding.ok(name, text)
+                            : Finding.warn(name, text + ", with the condition " + condition.label()));
         } else if (state.isCatchingUp()) {
             findings.add(Finding.warn(name, MemberState.CATCHING_UP));
-        } else if (state.isReadOnly() && !state.isDiskSlow()) {
+        } else if (state.isReadOnly() && !state.isDiskSlow() && state.networkProblem() == null) {
             findings.add(Finding.error(name, "has no leader, and serves only reads."));
         } else {
             findings.add(Finding.error(name, "is not serving: " + state.reasonForAbsence()));

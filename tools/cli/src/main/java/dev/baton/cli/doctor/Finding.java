@@ -1,6 +1,7 @@
 package dev.baton.cli.doctor;
 
 import dev.baton.cli.output.Colour;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of one check.
@@ -30,6 +31,11 @@ record Finding(Level level, String check, String detail) {
 
     static Finding warn(String check, String detail) {
         return new Finding(Level.WARN, check, detail);
+    }
+
+    /** Reports a disk with less than 10% free space. That is an error unless at least 1 GiB is known to be left. */
+    static Finding ofLowDisk(String check, String detail, @Nullable Double freeBytes) {
+        return freeBytes != null && freeBytes >= 1 << 30 ? warn(check, detail) : error(check, detail);
     }
 
     static Finding error(String check, String detail) {

@@ -105,12 +105,8 @@ final class HeapCheck {
         AdminClient admin = member.admin();
         if (admin != null) {
             values.putAll(admin.get("environment"));
-            if (!member.isApache() && admin.get("settings").get("settings") instanceof List<?> settings) {
-                for (Object item : settings) {
-                    if (item instanceof Map<?, ?> setting) {
-                        values.put(String.valueOf(setting.get("name")), setting.get("value"));
-                    }
-                }
+            if (!member.isApache()) {
+                values.putAll(SettingsCheck.valuesOf(admin));
             }
             return values;
         }

@@ -35,6 +35,11 @@ public record Health(Verdict verdict, int exitCode) {
         return verdict.sentence();
     }
 
+    /** Returns the findings about the conditions that the members report. They are also part of the verdict. */
+    public static List<Verdict.Finding> conditionsOf(EnsembleState ensemble) {
+        return Verdict.ofConditions(membersOf(ensemble));
+    }
+
     /** Assesses the ensemble's health from the result of a probe. */
     public static Health of(EnsembleState ensemble) {
         List<MemberState> states = ensemble.members();
@@ -202,7 +207,9 @@ public record Health(Verdict verdict, int exitCode) {
         }
         String problem = !state.isServing()
                 ? state.reasonForAbsence()
-                : state.isOutOfContact() ? "it has lost contact with the others" : state.problem();
+                : state.isOutOfContact()
+                        ? "it has lost contact with the others"
+                        : state.problem() == null ? state.networkProblem() : state.problem();
         return new MemberHealth(
                 id, name, voter, state.isServing() ? Presence.SERVING : Presence.MISSING, state.conditions(), problem);
     }

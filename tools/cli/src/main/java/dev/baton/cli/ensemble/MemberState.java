@@ -3,11 +3,12 @@ package dev.baton.cli.ensemble;
 import dev.baton.cli.ServerAddress;
 import dev.baton.cli.net.AdminClient;
 import dev.baton.server.health.Condition;
-import java.util.EnumSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,16 +43,8 @@ public record MemberState(
     /** Explains {@link #isCatchingUp} to the operator. The text follows the server's address. */
     public static final String CATCHING_UP = "is catching up, and serves clients once it has the leader's data.";
 
-    /** Explains {@link #isDiskFull} to the operator. The text follows the server's address. */
-    public static final String DISK_FULL =
-            "has less than 10% free disk space. It will stop when the transaction log cannot grow.";
-
     /** Explains {@link #isOutOfContact} to the operator. The text follows the server's address. */
     public static final String NO_CONTACT = "has lost contact with the other members, so its clients cannot write.";
-
-    /** Explains {@link #isDiskSlow} to the operator. The text follows the server's address. */
-    public static final String DISK_SLOW =
-            "has a slow disk, which delays writes whenever the quorum depends on it. See 'Slow writes' in the runbook.";
 
     private static final long COUNTER = 0xffff_ffffL;
 
@@ -119,6 +112,20 @@ public record MemberState(
         return answer.get("Data problem");
     }
 
+    /** Describes the member's failing connections to others, as a clause to follow its address, or returns null. */
+    public @Nullable String networkProblem() {
+        return answer.get("Network");
+    }
+
+    /** Returns the condition to show if there is room for only one, or null if the member reports no fault. */
+    public @Nullable Condition mainCondition() {
+        return conditionsOf(answer).stream()
+                .filter(condition -> !condition.equals(Condition.NO_CLIENTS))
+                // A slow disk is often a passing matter.
+                .min(Comparator.comparing(Condition.DISK_SLOW::equals))
+                .orElse(null);
+    }
+
     /** Returns whether the member has found its leader and is still catching up. */
     public boolean isCatchingUp() {
         return answer.containsKey("Catching up");
@@ -133,6 +140,9 @@ public record MemberState(
     public String reasonForAbsence() {
         if (!isWithoutQuorum()) {
             return String.valueOf(problem);
+        }
+        if (networkProblem() != null) {
+            return "it has no leader, and " + networkProblem();
         }
         // A member leaves the ensemble when its disk hangs, and then has no leader either.
         return isDiskSlow() ? "it has no leader, and its disk is slow or not responding" : "it has no leader";
@@ -214,6 +224,16 @@ public record MemberState(
         return data == null || log == null ? log : (Double) Math.min(data, log);
     }
 
+    /** Returns the heap in use, including garbage, or null. */
+    public @Nullable Double heapBytes() {
+        return metric("jvm_memory_bytes_used{area=\"heap\"}");
+    }
+
+    /** Returns the maximum heap, or null. */
+    public @Nullable Double heapBytesMax() {
+        return metric("jvm_memory_bytes_max{area=\"heap\"}");
+    }
+
     /** Returns whether the member will soon stop because a disk is full. */
     public boolean isDiskFull() {
         return has(Condition.DISK_LOW);
@@ -246,7 +266,7 @@ public record MemberState(
     /** Parses the conditions from the lines of a {@code srvr} response. */
     static Set<Condition> conditionsOf(Map<String, String> lines) {
         List<String> labels = List.of(lines.getOrDefault("Conditions", "").split(" "));
-        Set<Condition> conditions = EnumSet.allOf(Condition.class);
+        Set<Condition> conditions = new TreeSet<>(Condition.all());
         conditions.removeIf(condition -> !labels.contains(condition.label()));
         if (lines.containsKey("Data problem")) {
             conditions.add(Condition.DATA_DIFFERS);

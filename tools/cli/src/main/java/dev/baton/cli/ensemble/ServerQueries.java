@@ -100,7 +100,8 @@ final class ServerQueries {
         });
         String problem = FourLetterWord.isRefused(text) ? "srvr is not in 4lw.commands.whitelist" : text.strip();
         if (problem.isEmpty()) {
-            problem = "the server closed the connection" + (tls == null ? ". If this is a TLS port, add --tls" : "");
+            problem = "the server closed the connection" + (tls == null ? ". If this is a TLS port, add --tls" : "")
+                    + ". It may have reached maxClientCnxns, maxCnxns or its open file limit";
         }
         return new Srvr(server, lines, lines.containsKey("Mode") ? null : problem);
     }

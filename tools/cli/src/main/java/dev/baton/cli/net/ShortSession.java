@@ -35,6 +35,7 @@ public final class ShortSession implements AutoCloseable {
     private final DataInputStream in;
     private int xid;
     private long id;
+    private byte[] password = new byte[ConnectResponse.PASSWORD_BYTES];
 
     private ShortSession(Socket socket) throws IOException {
         this.socket = socket;
@@ -55,6 +56,16 @@ public final class ShortSession implements AutoCloseable {
         } catch (IOException | RuntimeException e) {
             socket.close();
             throw e;
+        }
+    }
+
+    /** Resumes this session on another server and closes it there. Returns false if that server rejects it. */
+    public boolean closeAt(ServerAddress server, @Nullable SSLContext tls, int timeoutMillis) throws IOException {
+        try (Socket other = FourLetterWord.connect(server, tls, timeoutMillis);
+                ShortSession moved = new ShortSession(other)) {
+            moved.id = id;
+            moved.password = password;
+            return moved.begin();
         }
     }
 
@@ -88,14 +99,18 @@ public final class ShortSession implements AutoCloseable {
         return (int) (id >>> (Long.SIZE - Byte.SIZE));
     }
 
-    private void begin() throws IOException {
+    /** Creates a session, or resumes the one in {@link #id}. Returns whether the server has granted it. */
+    private boolean begin() throws IOException {
         WireWriter out = new WireWriter();
         int mark = out.beginFrame();
         // Allow a read-only server, which has no quorum but still knows the members.
-        new ConnectRequest(0, 0, 4000, 0, new byte[ConnectResponse.PASSWORD_BYTES], true).writeTo(out);
+        new ConnectRequest(0, 0, 4000, id, password, true).writeTo(out);
         out.endFrame(mark);
         socket.getOutputStream().write(out.toByteArray());
-        id = ConnectResponse.read(new WireReader(frame())).sessionId();
+        ConnectResponse response = ConnectResponse.read(new WireReader(frame()));
+        id = response.sessionId();
+        password = response.password();
+        return !response.isExpired();
     }
 
     private WireReader call(OpRequest request) throws IOException {

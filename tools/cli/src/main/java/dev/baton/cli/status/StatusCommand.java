@@ -13,6 +13,7 @@ import dev.baton.cli.output.Colour;
 import dev.baton.cli.output.OutputFormat;
 import dev.baton.cli.output.Printer;
 import dev.baton.cli.output.Table;
+import dev.baton.server.health.Condition;
 import dev.baton.server.health.Verdict;
 import java.io.IOException;
 import java.time.Duration;
@@ -32,7 +33,7 @@ import picocli.CommandLine.Option;
         description = {
             "Shows the role, state, lag and version of each member.",
             "Discovers the other members from the given servers. Also works with Apache ZooKeeper.",
-            "Exits with 0 if all voters are serving, 7 if one is missing, unreachable or unknown, 1 if clients cannot write, and 3 if no server is reachable."
+            "Exits with 0 if all voters are serving, 7 if one is missing, unreachable or unknown, 1 if clients cannot write or a limit refuses them all, and 3 if no server is reachable."
         },
         footer = {"", "Examples:", "  baton status --connect zk1:2181", "  baton status --watch"})
 public final class StatusCommand implements Callable<Integer> {
@@ -125,11 +126,12 @@ public final class StatusCommand implements Callable<Integer> {
                     baton.printLine(state.address() + " " + state.outOfReach());
                 } else if (stateOf(state).equals(UNREACHABLE)) {
                     baton.printLine(state.address() + " is unreachable: " + state.problem());
-                } else if (state.isDiskFull()) {
-                    baton.printLine(state.address() + " " + MemberState.DISK_FULL);
-                } else if (state.isDiskSlow()) {
-                    baton.printLine(state.address() + " " + MemberState.DISK_SLOW);
+                } else if (!state.isServing() && state.networkProblem() != null) {
+                    baton.printLine(state.address() + " " + state.networkProblem() + ".");
                 }
+            }
+            for (Verdict.Finding finding : Health.conditionsOf(ensemble)) {
+                baton.printLine(health.sentence().startsWith(finding.sentence()) ? finding.detail() : finding.text());
             }
         }
         return health.exitCode();
@@ -137,7 +139,7 @@ public final class StatusCommand implements Callable<Integer> {
 
     /**
      * Prints the details of informational findings, such as what is unknown, and then the most important finding. Other
-     * warnings and errors are already explained by the lines about individual members.
+     * warnings and errors are explained by the lines that follow, about individual members and conditions.
      */
     private void printVerdict(Printer printer, Verdict verdict) {
         baton.printLine("");
@@ -165,8 +167,14 @@ public final class StatusCommand implements Callable<Integer> {
     private static Colour colourOf(String state) {
         return switch (state) {
             case "ok" -> Colour.NONE;
-            case "SLOW DISK", "DISK FULL", "NO MEMBER", "CATCHING UP", "OUT OF REACH" -> Colour.YELLOW;
-            default -> Colour.RED;
+            case "SLOW DISK",
+                    "DISK FULL",
+                    "NO MEMBER",
+                    "CATCHING UP",
+                    "OUT OF REACH",
+                    "PORT BLOCKED",
+                    "CERTIFICATE EXPIRING" -> Colour.YELLOW;
+            default -> state.endsWith("NEAR LIMIT") ? Colour.YELLOW : Colour.RED;
         };
     }
 
@@ -196,14 +204,23 @@ public final class StatusCommand implements Callable<Integer> {
         if (state.isDiskFull()) {
             return "DISK FULL";
         }
-        return state.isDiskSlow() ? "SLOW DISK" : "ok";
+        Condition condition = state.mainCondition();
+        if (condition == null) {
+            return "ok";
+        }
+        return condition.equals(Condition.DISK_SLOW)
+                ? "SLOW DISK"
+                : condition.label().toUpperCase(Locale.ROOT).replace('-', ' ');
     }
 
     private static @Nullable String problemOf(MemberState state) {
         if (state.dataProblem() != null) {
             return state.dataProblem();
         }
-        return state.problem() == null ? state.unreachable() : state.problem();
+        if (state.problem() != null) {
+            return state.problem();
+        }
+        return state.networkProblem() == null ? state.unreachable() : state.networkProblem();
     }
 
     private static @Nullable Object lagOf(MemberState state, @Nullable MemberState leader) {

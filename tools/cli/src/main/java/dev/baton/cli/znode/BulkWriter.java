@@ -96,8 +96,8 @@ public final class BulkWriter {
                     + " the super user. ";
         }
         if (failure instanceof QuotaExceededException) {
-            return "Raise the quota with 'baton setquota', or delete data: the current and the restored znodes must"
-                    + " fit at the same time. ";
+            return "Raise the quota with 'baton setquota' or the heap, or delete data: the current and the restored"
+                    + " znodes must fit at the same time. ";
         }
         return failure instanceof OutcomeUnknownException
                 ? "If this happens every time, a znode is probably too large: raise jute.maxbuffer on the servers. "

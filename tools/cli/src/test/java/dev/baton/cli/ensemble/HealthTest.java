@@ -44,18 +44,18 @@ class HealthTest {
     @Test
     void oneOfThreeMayFail() {
         Result health = healthOf(state(1, "follower"), state(2, "follower"), state(3, "leader"));
-        assertThat(health).isEqualTo(new Result("Fine. One member may fail.", ExitCode.OK));
+        assertThat(health).isEqualTo(new Result("Healthy: tolerates one failure", ExitCode.OK));
     }
 
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             value = {
-                "disk-low | Disk space is low on member 2. One member may fail. | 0",
-                "disk-slow | The disk is slow on member 2. One member may fail. | 0",
+                "disk-low | Disk space is low on member 2. The ensemble tolerates one failure. | 0",
+                "disk-slow | The disk is slow on member 2. The ensemble tolerates one failure. | 0",
                 "disk-low data-differs | Members have different data: clients can read wrong values. | 1",
-                "no-contact | Member 2 is missing. No other member may fail. | 7",
-                "of-a-later-version | Fine. One member may fail. | 0"
+                "no-contact | Member 2 is missing. The ensemble tolerates no further failure. | 7",
+                "of-a-later-version | Healthy: tolerates one failure | 0"
             })
     void theConditionsOfAMemberDecideTheVerdict(String conditions, String sentence, int exitCode) {
         MemberState second = with(state(2, "follower"), "Conditions", conditions);
@@ -79,7 +79,7 @@ class HealthTest {
     void nothingIsClaimedAboutTheDisksOfApacheZooKeeper() {
         MemberState apache = with(state(1, "follower"), "Zookeeper version", "3.9.4-7246445e, built on 2025-08-19");
         assertThat(healthOf(apache, state(2, "follower"), state(3, "leader")))
-                .isEqualTo(new Result("All members are available. One member may fail.", ExitCode.OK));
+                .isEqualTo(new Result("Available: tolerates one failure", ExitCode.OK));
     }
 
     /**
@@ -94,13 +94,13 @@ class HealthTest {
                 List.of(state(1, "leader"), state(2, "follower"), state(3, "follower")),
                 QuorumVerifier.of(EnsembleConfig.parse(config)),
                 List.of());
-        assertThat(resultOf(ensemble).sentence()).isEqualTo("Fine. No member may fail.");
+        assertThat(resultOf(ensemble).sentence()).isEqualTo("Healthy: tolerates no failure");
     }
 
     @Test
     void theSpareMemberIsDown() {
         Result health = healthOf(state(1, null), state(2, "follower"), state(3, "leader"));
-        assertThat(health.sentence()).isEqualTo("Member 1 is missing. No other member may fail.");
+        assertThat(health.sentence()).isEqualTo("Member 1 is missing. The ensemble tolerates no further failure.");
         assertThat(health.exitCode()).isEqualTo(7);
     }
 
@@ -110,7 +110,7 @@ class HealthTest {
         MemberState missing =
                 new MemberState(new ServerAddress("h4", 3), observer, Map.of(), "refused", Map.of(), null);
         assertThat(healthOf(state(1, "follower"), state(2, "follower"), state(3, "leader"), missing))
-                .isEqualTo(new Result("Observer 4 is missing. One member may fail.", ExitCode.OK));
+                .isEqualTo(new Result("Observer 4 is missing. The ensemble tolerates one failure.", ExitCode.OK));
     }
 
     @Test
@@ -132,7 +132,7 @@ class HealthTest {
     @Test
     void aServerOutsideOfTheListDoesNotCount() {
         Result health = healthOf(state(1, "follower"), state(2, "follower"), state(3, "leader"), state(0, null));
-        assertThat(health.sentence()).isEqualTo("Fine. One member may fail.");
+        assertThat(health.sentence()).isEqualTo("Healthy: tolerates one failure");
     }
 
     @Test
@@ -161,7 +161,8 @@ class HealthTest {
     void aMemberThatReceivesItsDataIsCatchingUp() {
         MemberState joining = notServing(1, Map.of("Catching up", "with member 3"));
         assertThat(healthOf(joining, state(2, "follower"), state(3, "leader")))
-                .isEqualTo(new Result("Member 1 is catching up. No other member may fail.", ExitCode.VOTER_MISSING));
+                .isEqualTo(new Result(
+                        "Member 1 is catching up. The ensemble tolerates no further failure.", ExitCode.VOTER_MISSING));
         assertThat(resultOf(new EnsembleState(List.of(), List.of(joining))).sentence())
                 .startsWith("h1:3 is catching up");
     }
@@ -185,7 +186,7 @@ class HealthTest {
     @Test
     void aStandaloneServerIsFine() {
         assertThat(healthOf(state(0, "standalone")))
-                .isEqualTo(new Result("Fine. A standalone server has no spare member.", ExitCode.OK));
+                .isEqualTo(new Result("Healthy: standalone server, tolerates no failure", ExitCode.OK));
     }
 
     /** A member whose zoo.cfg has no server entries runs standalone, separately from the others. */
@@ -259,10 +260,10 @@ class HealthTest {
         MemberState follower = state(0, "follower");
         assertThat(resultOf(new EnsembleState(list, List.of(leader, follower, follower)))
                         .sentence())
-                .isEqualTo("Fine. One member may fail.");
+                .isEqualTo("Healthy: tolerates one failure");
         assertThat(resultOf(new EnsembleState(list, List.of(leader, follower, state(0, null))))
                         .sentence())
-                .isEqualTo("Member h0:3 is missing. No other member may fail.");
+                .isEqualTo("Member h0:3 is missing. The ensemble tolerates no further failure.");
         assertThat(resultOf(new EnsembleState(list, List.of(leader))).sentence())
                 .isEqualTo("The state of members 2 and 3 is unknown.");
     }
@@ -278,7 +279,7 @@ class HealthTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "2 | 0 | All members are available. One member may fail. | 0",
+                "2 | 0 | Available: tolerates one failure | 0",
                 "1 | 0 | The state of members 2 and 3 is unknown. | 7",
                 "2 | 1 | The state of members 2 and 3 is unknown. | 7"
             })

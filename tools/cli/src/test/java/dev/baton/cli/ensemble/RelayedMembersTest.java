@@ -33,7 +33,8 @@ class RelayedMembersTest {
         Health health = healthIfMember3Says("Mode: follower", brief);
 
         assertThat(health.sentence())
-                .isEqualTo("Member 3 is serving, but is unreachable from this machine. One member may fail.");
+                .isEqualTo(
+                        "Member 3 is serving, but is unreachable from this machine. The ensemble tolerates one failure.");
         assertThat(health.verdict().level()).isEqualTo(Verdict.Level.WARNING);
         assertThat(health.exitCode()).isEqualTo(ExitCode.VOTER_MISSING);
     }
@@ -42,7 +43,7 @@ class RelayedMembersTest {
     void aRelayedAnswerAloneDoesNotMakeAMemberAvailable() throws IOException, InterruptedException {
         assertThat(healthIfMember3Says("This ZooKeeper instance is not currently serving requests", false)
                         .sentence())
-                .isEqualTo("Member 3 is missing. No other member may fail.");
+                .isEqualTo("Member 3 is missing. The ensemble tolerates no further failure.");
     }
 
     private static Health healthIfMember3Says(String srvr, boolean brief) throws IOException, InterruptedException {

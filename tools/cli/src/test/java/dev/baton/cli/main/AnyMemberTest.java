@@ -367,7 +367,7 @@ class AnyMemberTest {
         groups = "group.1=1:2:3\nweight.1=3\n";
         start(Place.MEMBER, "enforce.auth.enabled=true\nenforce.auth.schemes=digest\n");
 
-        assertThat(run("status").output()).contains("No member may fail.");
+        assertThat(run("status").output()).contains("tolerates no failure");
     }
 
     /** While a static ensemble grows, the new servers list five voters, but the leader still counts three. */
@@ -383,7 +383,7 @@ class AnyMemberTest {
         connect = servers.get(5).connectString();
         admin = "http://127.0.0.1:" + servers.get(5).adminPort();
 
-        assertThat(run(0, "status")).contains("Fine. One member may fail.").doesNotContain("SEPARATE");
+        assertThat(run(0, "status")).contains("Healthy: tolerates one failure").doesNotContain("SEPARATE");
     }
 
     @Test

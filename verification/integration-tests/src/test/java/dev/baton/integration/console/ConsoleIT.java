@@ -129,7 +129,7 @@ class ConsoleIT {
     @Test
     @Order(-2)
     void everyPageSaysThatItIsEmpty() {
-        browser.awaitText("Fine. One member may fail.");
+        browser.awaitText("Healthy: tolerates one failure");
         assertThat(browser.text()).contains("since this member started").doesNotContain("last day");
         assertThat(browser.run("return document.querySelector('td time').textContent"))
                 .asString()
@@ -146,7 +146,7 @@ class ConsoleIT {
                 .forEach((page, text) -> {
                     browser.follow(page, text);
                     assertThat(header()).as(page).contains("orders-production");
-                    browser.awaitText("Fine. One member may fail.");
+                    browser.awaitText("Healthy: tolerates one failure");
                     check("empty-" + page);
                 });
     }
@@ -351,12 +351,12 @@ class ConsoleIT {
     @Test
     @Order(1)
     void theHeaderDoesNotKeepAVerdictWhileTheServerHangs() {
-        browser.open("settings", "One member may fail.");
+        browser.open("settings", "tolerates one failure");
         browser.run(
                 "window.fetch = () => new Promise(() => {}); const schedule = setTimeout;"
                         + "window.setTimeout = (task, millis, ...rest) => schedule(task, millis === 10000 ? 0 : millis, ...rest)");
         browser.awaitText("Waiting for the server.");
-        assertThat(header()).contains("Health unknown").doesNotContain("may fail");
+        assertThat(header()).contains("Health unknown").doesNotContain("tolerates");
     }
 
     /**
@@ -366,30 +366,30 @@ class ConsoleIT {
     @Test
     @Order(1)
     void switchingPagesDoesNotKeepAVerdictWhileTheServerHangs() {
-        browser.open("now", "One member may fail.");
+        browser.open("now", "tolerates one failure");
         browser.run("window.fetch = () => new Promise(() => {}); const schedule = setTimeout;"
                 + "window.setTimeout = (task, millis, ...rest) => schedule(task, millis === 10000 ? 1000 : millis, ...rest);"
                 + "setInterval(() => dispatchEvent(new Event('hashchange')), 50)");
         browser.awaitText("Waiting for the server.");
-        assertThat(browser.text()).contains("Health unknown").doesNotContain("Fine.");
+        assertThat(browser.text()).contains("Health unknown").doesNotContain("Healthy");
     }
 
     @Test
     @Order(1)
     void aTabThatReturnsFromTheBackgroundDoesNotShowItsOldVerdict() {
-        browser.open("now", "One member may fail.");
+        browser.open("now", "tolerates one failure");
         assertThat(browser.run("window.fetch = () => new Promise(() => {});"
                         + "const anHourLater = Date.now() + 3600000; Date.now = () => anHourLater;"
                         + "document.dispatchEvent(new Event('visibilitychange')); return document.body.innerText"))
                 .asString()
                 .contains("Health unknown")
-                .doesNotContain("Fine.");
+                .doesNotContain("Healthy");
     }
 
     @Test
     @Order(1)
     void anErrorResponseFromAProxyIsNotASuccess() {
-        browser.open("settings", "One member may fail.");
+        browser.open("settings", "tolerates one failure");
         signIn();
         browser.click("Change…");
         browser.run("window.fetch = async () => Response.json({message: 'no healthy upstream'}, {status: 503})");
@@ -905,7 +905,7 @@ class ConsoleIT {
                 String beforeStart = local.text();
                 apache.start();
                 local.follow("tree", "Modified");
-                local.follow("members", "One member may fail.");
+                local.follow("members", "tolerates one failure");
                 String running = local.text();
                 local.follow("tree", "Modified");
                 apache.kill(1);
@@ -948,7 +948,7 @@ class ConsoleIT {
             browser.screen(Browser.WIDE, false);
             long begun = System.nanoTime();
             ensemble.kill(VICTIM);
-            follower.awaitText("Member 1 is missing. No other member may fail.");
+            follower.awaitText("Member 1 is missing. The ensemble tolerates no further failure.");
             follower.awaitText("ost member 1");
             long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
             LOG.warn("the console showed the dead member after {} ms", millis);
@@ -968,7 +968,7 @@ class ConsoleIT {
             loaded.set(false);
         }
         for (String page : List.of("locks", "sessions", "tree", "slow", "backups", "members", "settings")) {
-            follower.follow(page, "Member 1 is missing. No other member may fail.");
+            follower.follow(page, "Member 1 is missing. The ensemble tolerates no further failure.");
             check("dead-member-" + page);
         }
     }
@@ -1033,9 +1033,9 @@ class ConsoleIT {
         ensemble.awaitServing();
         int leader = ensemble.leader().orElseThrow();
         int viewer = leader == 2 ? 3 : 2;
-        browser.at(adminOf(viewer)).open("now", "Fine. One member may fail.");
+        browser.at(adminOf(viewer)).open("now", "Healthy: tolerates one failure");
         ensemble.kill(leader);
-        browser.awaitText("Member " + leader + " is missing. No other member may fail.");
+        browser.awaitText("Member " + leader + " is missing. The ensemble tolerates no further failure.");
         browser.awaitText("Lost member " + leader);
         // Use the newest event about the lost leader. On a busy machine there may be an earlier one, from when the
         // leader was merely slow to answer.

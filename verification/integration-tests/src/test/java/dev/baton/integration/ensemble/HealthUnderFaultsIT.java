@@ -100,10 +100,10 @@ class HealthUnderFaultsIT {
      */
     private record Truth(int absent, Level level, String sentence, int exitCode, List<String> alerts) {
         static final Truth HEALTHY =
-                new Truth(NOBODY, Level.GOOD, "Fine. One member may fail.", ExitCode.OK, List.of());
+                new Truth(NOBODY, Level.GOOD, "Healthy: tolerates one failure", ExitCode.OK, List.of());
 
         static Truth missing(int voter, String... alerts) {
-            String sentence = "Member " + voter + " is missing. No other member may fail.";
+            String sentence = "Member " + voter + " is missing. The ensemble tolerates no further failure.";
             return new Truth(voter, Level.WARNING, sentence, ExitCode.VOTER_MISSING, List.of(alerts));
         }
     }
@@ -158,7 +158,7 @@ class HealthUnderFaultsIT {
         FileStore store = Files.getFileStore(disk.get().directory());
         Files.write(ballast, new byte[(int) (store.getUsableSpace() - store.getTotalSpace() * 6 / 100)]);
         try {
-            String sentence = "Disk space is low on member " + SMALL_DISK + ". One member may fail.";
+            String sentence = "Disk space is low on member " + SMALL_DISK + ". The ensemble tolerates one failure.";
             assertReported(new Truth(NOBODY, Level.WARNING, sentence, ExitCode.OK, List.of("DiskFull")));
         } finally {
             Files.delete(ballast);

@@ -139,7 +139,7 @@ class KerberosEnsembleIT {
             ensemble.kill(3);
             ensemble.configure(3, settings -> withKeys(settings, 3, "stranger.test"));
             ensemble.member(3).spawn();
-            awaitLine(ensemble, 3, "unreachable=[1 login refused, 2 login refused]");
+            awaitLine(ensemble, 3, "unreachable=[1 login refused (election port ");
             for (int id : List.of(1, 2)) {
                 awaitLine(ensemble, id, "member 3: principal " + stranger + " is not for the host of a member");
             }

@@ -73,7 +73,7 @@ class MemberListMistakesIT {
             for (int id = 1; id <= 2; id++) {
                 Terminal terminal = terminal(ensemble.member(id).connectString());
                 assertThat(terminal.run("status"))
-                        .endsWith("No member may fail.\n")
+                        .contains("tolerates no failure")
                         .doesNotContain("missing");
                 assertThat(terminal.run("doctor")).contains("is serving as").doesNotContain("is not a member");
                 assertThat(terminal.run("config"))

@@ -107,7 +107,7 @@ class TerminalSessionsIT {
                     .contains(" ok ")
                     .contains(parts.get(id - 1) == APACHE ? "zookeeper 3.9.5" : "baton 0.1");
         }
-        assertThat(output).contains("leader").endsWith("One member may fail.\n");
+        assertThat(output).contains("leader").contains("tolerates one failure");
     }
 
     private static void znodes(Terminal terminal) {
@@ -364,10 +364,10 @@ class TerminalSessionsIT {
         String output = terminal.run("status", "--timeout", "1", "--connect", ensemble.connectString());
         assertThat(output)
                 .containsPattern(ensemble.member(leader).connectString() + " +UNREACHABLE")
-                .doesNotContain("Fine.");
+                .doesNotContain("Healthy");
         if (terminal.exitCode() == ExitCode.VOTER_MISSING) {
             // On a slow machine, another member may have become the leader by now.
-            assertThat(output).contains(" is missing. No other member may fail.", " leader ");
+            assertThat(output).contains(" is missing. The ensemble tolerates no further failure.", " leader ");
         } else {
             assertThat(output).containsAnyOf("Clients cannot write, or their writes are very slow.", "No quorum");
         }
@@ -384,7 +384,7 @@ class TerminalSessionsIT {
             assertThat(terminal.exitCode()).as(output).isEqualTo(ExitCode.VOTER_MISSING);
             assertThat(output)
                     .containsPattern("(?m)^2 .*UNREACHABLE")
-                    .contains("Member 2 is missing. No other member may fail.");
+                    .contains("Member 2 is missing. The ensemble tolerates no further failure.");
         });
     }
 

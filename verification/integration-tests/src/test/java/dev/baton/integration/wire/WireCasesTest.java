@@ -26,7 +26,7 @@ class WireCasesTest {
             Map.entry(ErrorCode.AUTH_FAILED, "ProtocolIT: closes the connection"),
             Map.entry(ErrorCode.RUNTIME_INCONSISTENCY, "ProtocolIT, OperationsIT: appears in the results of a multi"),
             Map.entry(ErrorCode.SESSION_EXPIRED, "HandshakeIT: appears as a timeout of 0 in the handshake"),
-            Map.entry(ErrorCode.SYSTEM_ERROR, "sent only by a failing server"),
+            Map.entry(ErrorCode.SYSTEM_ERROR, "sent only by a Baton server whose memory is full"),
             Map.entry(ErrorCode.DATA_INCONSISTENCY, "sent only by a failing server"),
             Map.entry(ErrorCode.CONNECTION_LOSS, "made by clients"),
             Map.entry(ErrorCode.OPERATION_TIMEOUT, "made by clients"),

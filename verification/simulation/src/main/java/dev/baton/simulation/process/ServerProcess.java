@@ -122,7 +122,8 @@ final class ServerProcess {
                         List.of(new Endpoint("", Network.QUORUM_PORT)));
         ports.thenRun(() -> {
                     driver.start();
-                    driver.sampleRegularly(() -> SideMessage.Sample.NONE);
+                    driver.sampleRegularly(
+                            machine -> machine.sample(SideMessage.Sample.NONE, SideMessage.Resources.UNKNOWN));
                     if (peers != null) {
                         peers.start();
                         if (observerMasterPort != 0) {

@@ -125,9 +125,20 @@ class TrendsTest {
         for (long i = -400; i < 400; i++) {
             long time = own.wallMillis() + i * Trends.INTERVAL_MILLIS;
             List<SideMessage> entries = List.of(
-                    new Sample(own.member(), time, -1, -7, Long.MAX_VALUE, 0, -1, new TreeMap<>()),
-                    new Sample(1000 + i, own.wallMillis(), 0, 0, 0, 0, 0, new TreeMap<>()),
-                    new Sample(sender, Long.MIN_VALUE + i, 0, 0, 0, 0, 0, new TreeMap<>()),
+                    new Sample(
+                            own.member(),
+                            time,
+                            -1,
+                            -7,
+                            Long.MAX_VALUE,
+                            0,
+                            -1,
+                            SideMessage.Resources.UNKNOWN,
+                            new TreeMap<>()),
+                    new Sample(
+                            1000 + i, own.wallMillis(), 0, 0, 0, 0, 0, SideMessage.Resources.UNKNOWN, new TreeMap<>()),
+                    new Sample(
+                            sender, Long.MIN_VALUE + i, 0, 0, 0, 0, 0, SideMessage.Resources.UNKNOWN, new TreeMap<>()),
                     new StateChange(sender, time, State.ELECTION, i),
                     new StateChange(1000 + i, time, State.LOST, i));
             leader.step(server -> entries.forEach(entry -> server.received(sender, entry.encode())));

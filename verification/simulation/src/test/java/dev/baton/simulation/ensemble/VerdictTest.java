@@ -28,7 +28,7 @@ class VerdictTest {
     private static final long REPORT_NANOS = 4 * Ensemble.SECOND;
     private static final long FAILOVER_NANOS = 30 * Ensemble.SECOND;
     private static final long HANG_NANOS = 100_000 * Ensemble.SECOND;
-    private static final String FINE = "Fine. One member may fail.";
+    private static final String HEALTHY = "Healthy: tolerates one failure";
 
     private static Ensemble started(int voters, int observers, UnaryOperator<ZabConfig> change) {
         Ensemble ensemble = Ensemble.started(7, voters, observers, config -> {
@@ -60,35 +60,36 @@ class VerdictTest {
     @ValueSource(booleans = {true, false})
     void allOthersMissASilentVoter(boolean leader) {
         Ensemble ensemble = started(3, 1, zab -> zab);
-        assertThat(sentences(ensemble)).containsOnly(FINE);
+        assertThat(sentences(ensemble)).containsOnly(HEALTHY);
         SimServer victim = leader ? ensemble.leader() : ensemble.follower();
 
         ensemble.isolate(victim);
         ensemble.run(REPORT_NANOS);
         assertThat(victim.view().verdict().level()).isEqualTo(Verdict.Level.ERROR);
-        assertThat(sentences(ensemble)).doesNotContain(FINE);
+        assertThat(sentences(ensemble)).doesNotContain(HEALTHY);
         ensemble.run(FAILOVER_NANOS);
         assertThat(sentences(ensemble, victim))
-                .containsOnly("Member " + victim.address() + " is missing. No other member may fail.");
+                .containsOnly("Member " + victim.address() + " is missing. The ensemble tolerates no further failure.");
 
         ensemble.heal();
         ensemble.awaitAllServing();
         ensemble.run(REPORT_NANOS);
-        assertThat(sentences(ensemble)).containsOnly(FINE);
+        assertThat(sentences(ensemble)).containsOnly(HEALTHY);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, Network.OBSERVER_PORT})
     void allOthersMissASilentObserver(int observerMasterPort) {
         Ensemble ensemble = started(3, 1, zab -> zab.withObserverMasterPort(observerMasterPort));
-        assertThat(sentences(ensemble)).containsOnly(FINE);
+        assertThat(sentences(ensemble)).containsOnly(HEALTHY);
         assertThat(ensemble.events(ensemble.leader(), "memberLost[")).isEmpty();
         SimServer observer = ensemble.member(4);
 
         ensemble.isolate(observer);
         for (long nanos : List.of(REPORT_NANOS, FAILOVER_NANOS)) {
             ensemble.run(nanos);
-            assertThat(sentences(ensemble, observer)).containsOnly("Observer 4 is missing. One member may fail.");
+            assertThat(sentences(ensemble, observer))
+                    .containsOnly("Observer 4 is missing. The ensemble tolerates one failure.");
         }
     }
 
@@ -102,8 +103,7 @@ class VerdictTest {
         assertThat(follower.view().verdict().sentence())
                 .isEqualTo("The state of member " + other.address() + " is unknown.");
         assertThat(follower.view().verdict().spare()).isNull();
-        assertThat(ensemble.leader().view().verdict().sentence())
-                .isEqualTo("All members are available. One member may fail.");
+        assertThat(ensemble.leader().view().verdict().sentence()).isEqualTo("Available: tolerates one failure");
     }
 
     @Test
@@ -126,7 +126,7 @@ class VerdictTest {
                 new Reconfig.Request("server.9=host9:2888:3888:observer;2181", null, null, -1));
         ensemble.run(REPORT_NANOS);
         assertThat(ensemble.events(ensemble.leader(), "memberLost[")).isEmpty();
-        assertThat(sentences(ensemble)).containsOnly("Observer 9 is missing. One member may fail.");
+        assertThat(sentences(ensemble)).containsOnly("Observer 9 is missing. The ensemble tolerates one failure.");
 
         ensemble.run(FAILOVER_NANOS);
         assertThat(ensemble.events(ensemble.leader(), "memberLost[9,")).hasSize(1);
@@ -177,7 +177,8 @@ class VerdictTest {
         ensemble.await("a report", () -> !ensemble.events(leader, "member").isEmpty());
 
         assertThat(ensemble.events(leader, "member")).singleElement().asString().startsWith("memberJoining[4,");
-        assertThat(leader.view().verdict().sentence()).isEqualTo("Member 4 is catching up. No other member may fail.");
+        assertThat(leader.view().verdict().sentence())
+                .isEqualTo("Member 4 is catching up. The ensemble tolerates no further failure.");
         ensemble.await(
                 "its end", () -> !ensemble.events(leader, "memberJoined[4,").isEmpty());
         assertThat(ensemble.events(leader, "memberLost[")).isEmpty();
@@ -188,9 +189,10 @@ class VerdictTest {
         Ensemble ensemble = started(3, 1, zab -> zab);
         ensemble.member(4).step(Server::diskSlow);
         ensemble.run(REPORT_NANOS);
-        assertThat(sentences(ensemble)).containsOnly("The disk is slow on member 4. One member may fail.");
+        assertThat(sentences(ensemble))
+                .containsOnly("The disk is slow on member 4. The ensemble tolerates one failure.");
         ensemble.run(60 * Ensemble.SECOND);
-        assertThat(sentences(ensemble)).containsOnly(FINE);
+        assertThat(sentences(ensemble)).containsOnly(HEALTHY);
     }
 
     @Test

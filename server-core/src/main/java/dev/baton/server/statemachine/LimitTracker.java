@@ -1,0 +1,98 @@
+package dev.baton.server.statemachine;
+
+import dev.baton.server.health.Condition;
+import dev.baton.server.health.Limit;
+import dev.baton.server.statemachine.MemoryBudget.Share;
+import dev.baton.server.statemachine.ServerView.LimitUsage;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Tracks how much of each {@link Limit} is in use and how often it has refused work, and derives the conditions from
+ * that. This class only observes; the code that enforces a limit reports to it.
+ */
+final class LimitTracker {
+    /** How long a limit counts as reached after a refusal. */
+    private static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+    private static final class Entry {
+        final Limit limit;
+        long used;
+        long max;
+        long refusalCount;
+        long refusingUntilNanos = Long.MIN_VALUE;
+
+        Entry(Limit limit) {
+            this.limit = limit;
+        }
+
+        boolean isNear() {
+            return max > 0 && used > max / 100.0 * Limit.NEAR_PERCENT;
+        }
+    }
+
+    private final ServerContext context;
+
+    /** The state of each limit, by ordinal. */
+    private final List<Entry> entries =
+            Arrays.stream(Limit.values()).map(Entry::new).toList();
+
+    LimitTracker(ServerContext context) {
+        this.context = context;
+    }
+
+    /** Records the use of a limit. A maximum of 0 means that there is no limit. */
+    void measured(Limit limit, long used, long max) {
+        Entry entry = entries.get(limit.ordinal());
+        entry.used = used;
+        entry.max = max;
+    }
+
+    void refused(Limit limit) {
+        Entry entry = entries.get(limit.ordinal());
+        entry.refusalCount++;
+        entry.refusingUntilNanos = context.nowNanos + REFUSAL_NANOS;
+    }
+
+    /** Forgets the recent refusals when an operator resets the statistics. The totals stay. */
+    void resetRefusals() {
+        entries.forEach(entry -> entry.refusingUntilNanos = Long.MIN_VALUE);
+    }
+
+    /** Measures the limits whose use is always at hand. The others are measured with each sample. */
+    private void refresh() {
+        MemoryBudget budget = context.limits.memory();
+        measureExactly(Limit.ZNODE_MEMORY, context.tree.heapBytes(), budget.max(Share.TREE));
+        measureExactly(Limit.SESSIONS, context.sessionCount(), budget.sessionsMax());
+    }
+
+    private void measureExactly(Limit limit, long used, long max) {
+        measured(limit, used, max);
+        Entry entry = entries.get(limit.ordinal());
+        if (!entry.isNear()) {
+            // An operator who has made room should see the effect immediately.
+            entry.refusingUntilNanos = Long.MIN_VALUE;
+        }
+    }
+
+    void addConditionsTo(Set<Condition> conditions) {
+        refresh();
+        for (Entry entry : entries) {
+            if (entry.max > 0 && entry.used >= entry.max || context.nowNanos < entry.refusingUntilNanos) {
+                conditions.add(Condition.at(entry.limit));
+            }
+            if (entry.isNear()) {
+                conditions.add(Condition.near(entry.limit));
+            }
+        }
+    }
+
+    List<LimitUsage> view() {
+        refresh();
+        return entries.stream()
+                .map(entry -> new LimitUsage(entry.limit, entry.used, entry.max, entry.refusalCount))
+                .toList();
+    }
+}
