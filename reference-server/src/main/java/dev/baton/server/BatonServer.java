@@ -141,7 +141,10 @@ public final class BatonServer implements AutoCloseable {
         AdminHttpServer http = null;
         try {
             OptionMapper.check(options);
-            StartChecks.oneTimeOptions(options).forEach(LOG::warn);
+            // Code that turns off syncing, as test servers do, needs no reminder.
+            StartChecks.unsafeOptions(
+                            options.configFile().isPresent() ? options : options.with(OptionTable.FORCE_SYNC, true))
+                    .forEach(LOG::warn);
             ServerOptions validated = DirectoryOwner.withForcedMembers(SecretFiles.read(options));
             AdminHttpServer.Settings httpSettings = OptionMapper.http(validated);
             http = httpSettings == null ? null : AdminHttpServer.start(httpSettings, ended);

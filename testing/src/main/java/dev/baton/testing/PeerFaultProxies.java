@@ -100,6 +100,11 @@ public final class PeerFaultProxies implements AutoCloseable {
         holdInbound(member);
     }
 
+    /** Holds back the quorum connections that one member opens to another. Their votes still arrive. */
+    public void holdQuorumPort(int from, int to) {
+        link(from, to).quorum().hold();
+    }
+
     /** Clears all faults and delivers the messages that were held back, in order. */
     public void heal() {
         links.values().forEach(link -> {

@@ -18,25 +18,26 @@ class ErrorIdTest {
 
     @Test
     void thePageListsEachErrorUnderItsOwnId() throws IOException {
-        Map<String, String> ids = new HashMap<>();
+        Map<String, String> names = new HashMap<>();
         for (Class<?> type : BatonException.class.getPermittedSubclasses()) {
             if (type != ServerErrorException.class) {
-                ids.put(type.getSimpleName(), BatonException.idOf(type));
+                assertThat(names.put(BatonException.idOf(type), type.getSimpleName()))
+                        .isNull();
             }
         }
         for (ErrorCode code : EnumSet.complementOf(EnumSet.of(ErrorCode.OK))) {
             ServerErrorException error = ServerErrorException.of(code, new ErrorContext("x", null, 0));
             String suffix = error.getClass() == ServerErrorException.class ? " " + code : "";
-            ids.put(error.getClass().getSimpleName() + suffix, error.errorId());
+            assertThat(names.put(error.errorId(), error.getClass().getSimpleName() + suffix))
+                    .isNull();
         }
 
         Map<String, String> onPage = Files.readAllLines(PAGE).stream()
                 .filter(line -> line.startsWith("| BTN-"))
                 .map(line -> line.split("\\|"))
-                .collect(Collectors.toMap(cells -> cells[2].strip(), cells -> cells[1].strip()));
+                .collect(Collectors.toMap(cells -> cells[1].strip(), cells -> cells[2].strip()));
 
-        assertThat(ids.values()).doesNotHaveDuplicates();
-        assertThat(onPage).isEqualTo(ids);
+        assertThat(onPage).isEqualTo(names);
     }
 
     @Test

@@ -131,9 +131,6 @@ public final class ConfigLoader {
                 warnings.add("Option admin.needClientAuth: admin.portUnification also admits plaintext connections,"
                         + " which need no certificate. Use admin.forceHttps instead.");
             }
-            if (!options.get(OptionTable.FORCE_SYNC)) {
-                warnings.add("Option forceSync: it is off, so a machine crash can lose acknowledged writes.");
-            }
         }
         if (!problems.isEmpty()) {
             throw new InvalidOptionException(String.join(System.lineSeparator(), problems));

@@ -3,6 +3,7 @@ package dev.baton.server.start;
 import dev.baton.server.file.RecoveryCheck;
 import dev.baton.server.options.InvalidOptionException;
 import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.PeerOptions;
 import dev.baton.server.options.ServerOptions;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.storage.StorageException;
@@ -19,9 +20,23 @@ import java.util.function.Consumer;
 public final class StartChecks {
     private StartChecks() {}
 
-    /** Returns a warning for each option that is meant for a single start, and endangers data if it stays set. */
-    public static List<String> oneTimeOptions(ServerOptions options) {
+    /** Returns a warning for each option that turns off a protection of the data. */
+    public static List<String> unsafeOptions(ServerOptions options) {
         List<String> warnings = new ArrayList<>();
+        if (!options.get(OptionTable.FORCE_SYNC)) {
+            warnings.add("Option forceSync: it is off, so a machine crash can lose acknowledged writes.");
+        }
+        if (options.get(OptionTable.SKIP_ACL)) {
+            warnings.add("Option skipACL: it is on, so any client can read and change every znode.");
+        }
+        if (options.get(PeerOptions.SSL_QUORUM) && options.get(PeerOptions.PORT_UNIFICATION)) {
+            warnings.add(
+                    "Option portUnification: anyone can still connect as a member without TLS. Remove it once all members use TLS.");
+        }
+        if (options.get(PeerOptions.SSL_QUORUM) && !options.get(PeerOptions.HOSTNAME_VERIFICATION)) {
+            warnings.add(
+                    "Option ssl.quorum.hostnameVerification: it is off, so any trusted certificate can pose as any member.");
+        }
         if (options.get(OptionTable.FORCE_MEMBERS)) {
             warnings.add("Option forceMembers: each start with it overrides the stored member list and the protection"
                     + " against lost disks, which can lose acknowledged writes."

@@ -87,8 +87,7 @@ class ConfigLoaderTest {
                 .containsExactly(
                         "Option admin.idleTimeout: has no effect on this server: each HTTP connection serves one"
                                 + " request within fixed limits.",
-                        "Option metricsProvider.exportJvmInfo: has no effect on this server.",
-                        "Option forceSync: it is off, so a machine crash can lose acknowledged writes.");
+                        "Option metricsProvider.exportJvmInfo: has no effect on this server.");
     }
 
     @Test

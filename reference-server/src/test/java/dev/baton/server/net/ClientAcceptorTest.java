@@ -273,6 +273,7 @@ class ClientAcceptorTest {
         RawClient first = RawClient.session(server.clientPort());
         try (RawClient second = RawClient.session(server.clientPort())) {
             assertTurnedAway();
+            assertThat(srvr()).contains("connections-per-address-at-limit");
             first.close();
             await().atMost(LONG).until(this::isServed);
             assertThat(second.call(new Exists.Request("/", false)).header().err())
@@ -285,7 +286,15 @@ class ClientAcceptorTest {
         server = BatonServer.start(TestServers.options(dir).with(OptionTable.MAX_CNXNS, 1));
         try (RawClient only = RawClient.session(server.clientPort())) {
             assertTurnedAway();
+            assertThat(srvr()).contains("connections-at-limit");
             assertThat(only.call(new Exists.Request("/", false)).header().err()).isZero();
+        }
+    }
+
+    private String srvr() throws IOException {
+        try (RawClient probe = new RawClient(server.clientPort())) {
+            probe.send("srvr".getBytes(StandardCharsets.US_ASCII));
+            return new String(probe.readToEnd(), StandardCharsets.US_ASCII);
         }
     }
 
@@ -303,11 +312,7 @@ class ClientAcceptorTest {
                 TestServers.options(dir).with(OptionTable.MAX_CLIENT_CNXNS, 1).with(OptionTable.MAX_CNXNS, 1));
         try (RawClient only = RawClient.session(server.clientPort())) {
             for (int i = 0; i < 20; i++) {
-                try (RawClient probe = new RawClient(server.clientPort())) {
-                    probe.send("srvr".getBytes(StandardCharsets.US_ASCII));
-                    assertThat(new String(probe.readToEnd(), StandardCharsets.US_ASCII))
-                            .contains("Mode: standalone");
-                }
+                assertThat(srvr()).contains("Mode: standalone");
             }
             assertTurnedAway();
             assertThat(only.call(new Exists.Request("/", false)).header().err()).isZero();

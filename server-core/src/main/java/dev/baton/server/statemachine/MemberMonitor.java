@@ -111,7 +111,7 @@ final class MemberMonitor {
         /** Whether the last attempt to open the election connection failed. */
         private boolean refused;
 
-        /** Why the last attempt to follow the member failed before it answered on its quorum port, or null. */
+        /** Why the member's quorum port was not reached when it was last elected, or null. Also set for this member. */
         private @Nullable String quorumFailure;
 
         /** Whether the member's last message to this leader was a vote, so it is running but does not follow. */
@@ -152,7 +152,7 @@ final class MemberMonitor {
     private RoleChange role = RoleChange.START;
     private boolean hasServed;
 
-    /** The member from which this learner receives the transactions: the leader, or an observer master. */
+    /** The member from which this one receives the transactions: the leader, which may be itself, or an observer master. */
     private long master = RoleChange.NO_LEADER;
 
     /** When this member last started or stopped serving clients. */
@@ -161,7 +161,7 @@ final class MemberMonitor {
     /** When this member's role or phase last changed. */
     private long roleNanos;
 
-    /** Whether this member has chosen a leader, and has not heard from its master's quorum port yet. */
+    /** Whether a leader has been elected, but nothing has arrived on a quorum connection yet. */
     private boolean connecting;
 
     private long certificateRenewalMillis = NEVER;
@@ -213,15 +213,13 @@ final class MemberMonitor {
         if (leaderLeft && !peer(master).lost) {
             markLost(master, textOf(next.reason()));
         }
-        boolean unanswered =
-                next.reason() == TransitionReason.LEADER_LOST || next.reason() == TransitionReason.LEADER_SILENT;
-        if (connecting && unanswered && peer(master).quorumFailure == null) {
-            peer(master).quorumFailure = textOf(next.reason());
+        if (connecting && next.role() == PeerState.LOOKING && peer(master).quorumFailure == null) {
+            peer(master).quorumFailure = NO_ANSWER;
         }
         boolean served = isServing();
         role = next;
         roleNanos = context.nowNanos;
-        connecting = hasLeader() && next.phase() == ZabPhase.DISCOVERY;
+        connecting = next.phase() == ZabPhase.DISCOVERY;
         exchange.clear();
         master = zab.master() == RoleChange.NO_LEADER ? next.leader() : zab.master();
         if (served != isServing()) {
@@ -275,9 +273,9 @@ final class MemberMonitor {
         sender.heard = true;
         sender.heardNanos = context.nowNanos;
         sender.voting = isVote && isLeading();
-        if (!isVote && member == master) {
+        if (!isVote && (member == master || self == master)) {
             connecting = false;
-            sender.quorumFailure = null;
+            peer(master).quorumFailure = null;
         }
         if (isLearning() && member == master) {
             leaderHeardNanos = context.nowNanos;
@@ -543,15 +541,27 @@ final class MemberMonitor {
 
     /** Returns whether this member has been without a leader for longer than an election takes. */
     private boolean isStuck() {
-        return !isServing() && context.nowNanos - sinceNanos >= ELECTION_NANOS_MAX;
+        return !isServing()
+                && !context.isCatchingUp()
+                && !context.isStandalone()
+                && context.nowNanos - sinceNanos >= ELECTION_NANOS_MAX;
     }
 
     /** Returns whether this member has been elected, but no learner has arrived at its quorum port. */
     private boolean isUnfollowed() {
-        return isStuck()
-                && role.role() == PeerState.LEADING
-                && context.nowNanos - roleNanos >= CONNECT_NANOS_MAX
-                && learners().isEmpty();
+        return quorumFailureOf(self) != null;
+    }
+
+    /** Returns why the quorum port of an elected member, which may be this one, is not being reached, or null. */
+    private @Nullable String quorumFailureOf(long member) {
+        // Without enough voters, a would-be leader turns learners away although its port is open.
+        if (!isStuck() || !isQuorumReachable()) {
+            return null;
+        }
+        // Don't wait for the attempt to time out, which takes initLimit if a firewall drops the packets.
+        boolean overdue = connecting && member == master && context.nowNanos - roleNanos >= CONNECT_NANOS_MAX;
+        String failure = peer(member).quorumFailure;
+        return failure == null && overdue ? NO_ANSWER : failure;
     }
 
     /** Returns why and where this member, which is not serving, cannot reach another one, or null if it can. */
@@ -571,15 +581,8 @@ final class MemberMonitor {
                     && zab.ensembleConfig().isVoter(member);
             return blocked ? electionFailureOf(member) : null;
         }
-        String failure = peer.quorumFailure;
-        if (failure == null && connecting && member == master && context.nowNanos - roleNanos >= CONNECT_NANOS_MAX) {
-            // Don't wait for the attempt to time out, which takes initLimit if a firewall drops the packets.
-            failure = NO_ANSWER;
-        }
-        // Without enough voters, a would-be leader turns learners away although its port is open.
-        return failure != null && isStuck() && isReachable(peer) && isQuorumReachable()
-                ? failure + " (" + quorumPortOf(member) + ")"
-                : null;
+        String failure = isReachable(peer) ? quorumFailureOf(member) : null;
+        return failure == null ? null : failure + " (" + quorumPortOf(member) + ")";
     }
 
     private String electionFailureOf(long member) {
@@ -612,9 +615,7 @@ final class MemberMonitor {
         }
         for (long member : others()) {
             // A member whose disk hangs does not vote, so it gets no replies.
-            String failure = isStuck() && !context.isDiskHung() && !context.isCatchingUp()
-                    ? failureWithoutLeader(member)
-                    : blockedPortOf(member);
+            String failure = isStuck() && !context.isDiskHung() ? failureWithoutLeader(member) : blockedPortOf(member);
             if (failure != null) {
                 problems.add("cannot reach member " + member + ": " + failure);
             }

@@ -7,6 +7,8 @@ import dev.baton.data.AclId;
 import dev.baton.data.CreateMode;
 import dev.baton.data.ErrorCode;
 import dev.baton.data.Perms;
+import dev.baton.server.health.Limit;
+import dev.baton.server.health.Verdict;
 import dev.baton.server.statemachine.MemoryBudget.Share;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.tree.DataTree;
@@ -175,6 +177,33 @@ class FullServerTest {
             }
             return create(i, 400, CreateMode.PERSISTENT);
         });
+    }
+
+    @Test
+    void theVerdictFollowsTheTreeToItsLimitAndBack() {
+        ServerView view = server.server.view();
+        assertThat(view.verdict().level()).isEqualTo(Verdict.Level.GOOD);
+
+        IntStream.range(0, 15).forEach(i -> client.ok(create(-1 - i, 5_000, CreateMode.PERSISTENT)));
+        assertThat(view.verdict().level()).isEqualTo(Verdict.Level.WARNING);
+        assertThat(view.verdict().sentence()).contains("memory for znodes is nearly reached");
+
+        fill(i -> create(i, 5_000, CreateMode.PERSISTENT));
+        assertThat(view.verdict().level()).isEqualTo(Verdict.Level.ERROR);
+        assertThat(view.limits())
+                .filteredOn(usage -> usage.refusalCount() > 0)
+                .extracting(ServerView.LimitUsage::limit)
+                .containsExactly(Limit.ZNODE_MEMORY);
+
+        IntStream.range(0, 15).forEach(i -> client.delete("/n" + (-1 - i)));
+        assertThat(view.verdict().level()).isEqualTo(Verdict.Level.GOOD);
+    }
+
+    @Test
+    void theVerdictNamesTheSessionLimitBeforeAClientIsRefused() {
+        IntStream.range(1, SESSIONS_MAX).forEach(i -> server.connect());
+
+        assertThat(server.server.view().verdict().sentence()).endsWith("new sessions are refused.");
     }
 
     @Test

@@ -193,6 +193,9 @@ class RunbookIT {
                 case "certificates" -> certificates(page);
                 case "data-differs" -> dataDiffers(page);
                 case "disk-full" -> diskFull(page);
+                case "limits" -> {
+                    // This page has no commands.
+                }
                 case "member-missing" -> memberMissing(page);
                 case "members" -> members(page);
                 case "memory" -> memory(page);

@@ -196,8 +196,8 @@ class SecureConnectionsTest extends PeerSuite {
             TestPeer other = member(stranger, withTls("stranger.pem")).started();
             await().atMost(LIMIT).until(() -> member.network.refusedCount(PeerRefusalReason.TLS_HANDSHAKE) >= 3);
             other.awaitTold(told -> told.stream()
-                    .anyMatch(input ->
-                            input.is("unreachable") && input.detail().toString().startsWith("TLS: ")));
+                    .anyMatch(input -> input.is("unreachable")
+                            && input.arguments().get(2).toString().startsWith("TLS: ")));
             assertNoConnection(member);
             // Tests without TLS log other reasons at the same time.
             assertThat(log.messages())
@@ -233,8 +233,8 @@ class SecureConnectionsTest extends PeerSuite {
         member(3, new PeerSecurity(tls("other.pem", true, false, false), null)).started();
         one.awaitRefused(PeerRefusalReason.WRONG_CERTIFICATE);
         one.awaitTold(told -> told.stream()
-                .anyMatch(input ->
-                        input.is("unreachable") && input.detail().toString().contains("127.0.0.1")));
+                .anyMatch(input -> input.is("unreachable")
+                        && input.arguments().get(2).toString().contains("127.0.0.1")));
         assertNoConnection(one);
     }
 

@@ -8,7 +8,6 @@ import dev.baton.server.file.ConfigText;
 import dev.baton.server.file.RecoveryCheck;
 import dev.baton.server.options.InvalidOptionException;
 import dev.baton.server.options.OptionTable;
-import dev.baton.server.options.ServerOption;
 import dev.baton.server.options.ServerOptions;
 import dev.baton.server.start.ClientAuth;
 import dev.baton.server.start.OptionMapper;
@@ -149,7 +148,7 @@ final class ConfigCheck {
         try {
             LoadedConfig loaded = ConfigLoader.load(file, server.absoluteProperties(options), false);
             List<String> warnings = new ArrayList<>(loaded.warnings());
-            warnings.addAll(SettingsCheck.unsafe(option -> textOf(loaded.options(), option)));
+            warnings.addAll(StartChecks.unsafeOptions(loaded.options()));
             warnings.forEach(warning -> findings.add(Finding.warn("options", warning)));
             if (warnings.isEmpty()) {
                 findings.add(Finding.ok("options", "All options are recognized and in use."));
@@ -159,10 +158,6 @@ final class ConfigCheck {
             String.valueOf(e.getMessage()).lines().forEach(problem -> findings.add(Finding.error("options", problem)));
             return null;
         }
-    }
-
-    private static <T> String textOf(ServerOptions options, ServerOption<T> option) {
-        return option.format(options.get(option));
     }
 
     private List<Member> members(ServerOptions loaded) {

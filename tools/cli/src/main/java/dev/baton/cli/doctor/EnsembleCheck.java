@@ -160,7 +160,7 @@ final class EnsembleCheck {
             findings.add(Finding.skipped(
                     "admin HTTP",
                     "No response from " + String.join(", ", silent)
-                            + ". Their member lists, server IDs and clocks were not"
+                            + ". Their member lists, server IDs, settings and clocks were not"
                             + " checked. Set the admin address with --admin."));
         }
     }

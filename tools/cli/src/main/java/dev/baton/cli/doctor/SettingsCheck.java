@@ -7,8 +7,9 @@ import dev.baton.cli.ensemble.MemberState;
 import dev.baton.cli.net.AdminClient;
 import dev.baton.cli.net.ShortSession;
 import dev.baton.server.options.OptionTable;
-import dev.baton.server.options.PeerOptions;
 import dev.baton.server.options.ServerOption;
+import dev.baton.server.options.ServerOptions;
+import dev.baton.server.start.StartChecks;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,7 +19,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -41,22 +41,6 @@ final class SettingsCheck {
             "maxSessionTimeout", "max_session_timeout",
             "maxClientCnxns", "max_client_cnxns");
 
-    private record Unsafe(ServerOption<?> option, String value, String consequence) {}
-
-    private static final List<Unsafe> UNSAFE = List.of(
-            new Unsafe(OptionTable.SKIP_ACL, "yes", "any client can read and change every znode"),
-            new Unsafe(OptionTable.FORCE_SYNC, "no", "a power failure can lose acknowledged writes"),
-            new Unsafe(PeerOptions.HOSTNAME_VERIFICATION, "false", "any trusted certificate can pose as any member"),
-            new Unsafe(PeerOptions.PORT_UNIFICATION, "true", "anyone can pose as a member without TLS"),
-            new Unsafe(
-                    OptionTable.FORCE_MEMBERS,
-                    "true",
-                    "each start with it can lose acknowledged writes. Remove it once all members are serving"),
-            new Unsafe(
-                    OptionTable.SNAPSHOT_TRUST_EMPTY,
-                    "true",
-                    "the server starts without its data if the snapshots are lost. Remove it once it has written one"));
-
     private final BatonCommand baton;
     private final List<MemberState> members;
 
@@ -72,12 +56,16 @@ final class SettingsCheck {
                 .toList();
     }
 
-    /** Returns a warning for each unsafe option, given the text of each option's value. */
-    static List<String> unsafe(Function<ServerOption<?>, String> values) {
-        return UNSAFE.stream()
-                .filter(unsafe -> unsafe.value().equals(values.apply(unsafe.option())))
-                .map(unsafe -> "Option " + unsafe.option() + "=" + unsafe.value() + ": " + unsafe.consequence() + ".")
-                .toList();
+    /** Returns the warnings about unsafe options that a member with these settings has logged. */
+    private static List<String> unsafe(Map<String, String> values) {
+        ServerOptions options = ServerOptions.DEFAULT;
+        for (ServerOption<?> option : OptionTable.rows()) {
+            // Only switches can be unsafe. Other values may be masked, or valid only on the member's machine.
+            if (option.defaultValue() instanceof Boolean && values.containsKey(option.key())) {
+                options = options.withText(option, values.get(option.key()));
+            }
+        }
+        return StartChecks.unsafeOptions(options);
     }
 
     List<Finding> findings() {
@@ -97,11 +85,11 @@ final class SettingsCheck {
                                     "settings", "Not all members report all their settings. The known ones agree."));
         }
         Map<String, List<MemberState>> warnings = new LinkedHashMap<>();
-        settings.forEach((state, values) -> unsafe(option -> values.getOrDefault(option.key(), ""))
+        settings.forEach((state, values) -> unsafe(values)
                 .forEach(warning -> warnings.computeIfAbsent(warning, key -> new ArrayList<>())
                         .add(state)));
         warnings.forEach((warning, states) ->
-                findings.add(Finding.warn("settings", warning + " It is set on " + addresses(states) + ".")));
+                findings.add(Finding.warn("settings", warning + " This affects " + addresses(states) + ".")));
         compareSessionSecrets();
         return findings;
     }

@@ -249,7 +249,8 @@ public record MemberState(
         return has(Condition.NO_CLIENTS);
     }
 
-    private boolean has(Condition condition) {
+    /** Returns whether the member reports a condition. */
+    public boolean has(Condition condition) {
         return conditionsOf(answer).contains(condition);
     }
 

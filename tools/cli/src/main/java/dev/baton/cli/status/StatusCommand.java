@@ -126,7 +126,7 @@ public final class StatusCommand implements Callable<Integer> {
                     baton.printLine(state.address() + " " + state.outOfReach());
                 } else if (stateOf(state).equals(UNREACHABLE)) {
                     baton.printLine(state.address() + " is unreachable: " + state.problem());
-                } else if (!state.isServing() && state.networkProblem() != null) {
+                } else if (state.networkProblem() != null && !state.has(Condition.PORT_BLOCKED)) {
                     baton.printLine(state.address() + " " + state.networkProblem() + ".");
                 }
             }

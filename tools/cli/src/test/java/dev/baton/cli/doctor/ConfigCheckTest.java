@@ -69,8 +69,8 @@ class ConfigCheckTest {
                         "multiAddress.enabled=true", "server.1=127.0.0.1:1:2|127.0.0.1:3:4", "server.2=127.0.0.1:5:6"))
                 .isEmpty();
         assertThat(findingsOf(dir.resolve("zoo.cfg")))
-                .anyMatch(finding -> finding.detail().startsWith("127.0.0.1:2 is unreachable"))
-                .anyMatch(finding -> finding.detail().startsWith("127.0.0.1:4 is unreachable"));
+                .anyMatch(finding -> finding.detail().contains("election port 127.0.0.1:2 is unreachable"))
+                .anyMatch(finding -> finding.detail().contains("quorum port 127.0.0.1:3 is unreachable"));
     }
 
     /** The server accepts configuration files with a byte order mark or in another encoding, so the check must too. */
@@ -141,12 +141,12 @@ class ConfigCheckTest {
 
     @Test
     void optionsThatDisableAProtectionAreWarnings() throws IOException {
-        assertThat(errorsOf("forceMembers=true", "snapshot.trust.empty=true", "forceSync=no"))
+        assertThat(errorsOf("forceMembers=true", "snapshot.trust.empty=true", "forceSync=no", "skipACL=yes"))
                 .isEmpty();
         assertThat(findingsOf(dir.resolve("zoo.cfg")))
                 .filteredOn(finding -> finding.level() == Finding.Level.WARN)
                 .extracting(finding -> finding.detail().split(":", 2)[0])
-                .contains("Option forceMembers", "Option snapshot.trust.empty", "Option forceSync");
+                .contains("Option forceMembers", "Option snapshot.trust.empty", "Option forceSync", "Option skipACL");
     }
 
     @Test

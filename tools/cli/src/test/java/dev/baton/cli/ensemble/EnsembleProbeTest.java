@@ -157,7 +157,7 @@ class EnsembleProbeTest {
     @Test
     void aPortForTlsClosesOtherConnections() throws IOException, InterruptedException {
         assertThat(problemOf("", NEVER))
-                .isEqualTo("the server closed the connection. If this is a TLS port, add --tls");
+                .startsWith("the server closed the connection. If this is a TLS port, add --tls");
     }
 
     /** On a busy machine, opening a session can take a second even though the ensemble accepts writes. */

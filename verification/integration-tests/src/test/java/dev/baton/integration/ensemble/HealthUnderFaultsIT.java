@@ -3,11 +3,13 @@ package dev.baton.integration.ensemble;
 import static dev.baton.testing.harness.EnsembleUnderTest.Part.BATON;
 import static dev.baton.testing.harness.EnsembleUnderTest.Part.BATON_OBSERVER;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.net.AdminClient;
+import dev.baton.data.CreateMode;
 import dev.baton.integration.harness.ClientKind;
 import dev.baton.integration.harness.ClientUnderTest;
 import dev.baton.integration.harness.Terminal;
@@ -32,6 +34,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -119,7 +122,10 @@ class HealthUnderFaultsIT {
             ServerSettings own = ADMINS.size() == SMALL_DISK && disk.isPresent()
                     ? settings.withDataDir(disk.get().directory().resolve("data"))
                     : settings;
-            return own.withConfig("admin.enableServer", "true").withConfig("admin.serverPort", Integer.toString(port));
+            return own.inOwnProcess()
+                    .withConfig("treeHeapPercent", "1")
+                    .withConfig("admin.enableServer", "true")
+                    .withConfig("admin.serverPort", Integer.toString(port));
         });
         ensemble.start();
     }
@@ -230,6 +236,135 @@ class HealthUnderFaultsIT {
         awaitReports(Truth.HEALTHY);
     }
 
+    @Test
+    @Order(7)
+    void theTreeGrowsToItsLimit() throws IOException, InterruptedException {
+        awaitReports(Truth.HEALTHY);
+        List<String> paths = new ArrayList<>();
+        try (ClientUnderTest client = connect(2)) {
+            Runnable grow = () -> {
+                String path = "/leak" + paths.size();
+                client.create(path, new byte[50_000], CreateMode.PERSISTENT);
+                paths.add(path);
+                client.sync("/");
+            };
+            while (metrics(2)
+                    .getOrDefault("baton_condition{condition=\"znode-memory-near-limit\"}", "")
+                    .equals("0.0")) {
+                grow.run();
+            }
+            String near =
+                    "The limit on memory for znodes is nearly reached on members 1, 2, 3 and 4. The ensemble tolerates one failure.";
+            assertReported(new Truth(NOBODY, Level.WARNING, near, ExitCode.OK, List.of("LimitNear")));
+
+            assertThatThrownBy(() -> IntStream.range(0, paths.size()).forEach(i -> grow.run()))
+                    .hasMessageContaining("SYSTEM_ERROR");
+            String full =
+                    "The limit on memory for znodes is reached on members 1, 2, 3 and 4: writes that add data fail.";
+            assertReported(new Truth(NOBODY, Level.ERROR, full, ExitCode.FAILED, List.of("LimitNear", "LimitReached")));
+
+            paths.forEach(client::delete);
+        }
+        awaitReports(Truth.HEALTHY);
+    }
+
+    @Test
+    @Order(8)
+    void theQuorumPortsAreBlockedButVotesArrive() throws IOException, InterruptedException {
+        for (int from : MEMBERS) {
+            MEMBERS.stream()
+                    .filter(to -> to != from)
+                    .forEach(to -> ensemble.links().holdQuorumPort(from, to));
+        }
+        try {
+            Map<Integer, Map<String, String>> scraped = new TreeMap<>();
+            await().atMost(LIMIT).ignoreExceptions().untilAsserted(() -> {
+                // The member with the lowest ID loses an election among equals.
+                List<Long> blocked = unreachableFrom(1);
+                assertThat(blocked).isNotEmpty();
+                String address = "quorum port 127.0.0.1:"
+                        + ensemble.links().quorumPort(1, blocked.get(0).intValue());
+                assertThat(admin(1).get("health").toString()).contains(address);
+                assertThat(ensemble.member(1).log()).contains(address);
+                assertThat(terminal().run("status")).contains("No quorum", address);
+                assertThat(terminal().run("doctor")).containsPattern("ERROR +member .*" + address);
+                for (int id : MEMBERS) {
+                    scraped.put(id, metrics(id));
+                }
+                assertThat(scraped.get(1)).containsEntry("baton_condition{condition=\"port-blocked\"}", "1.0");
+            });
+            // Leave out the members' opinions of each other, which depend on the moment of the election.
+            scraped.values().forEach(metrics -> metrics.keySet().removeIf(name -> name.startsWith("baton_member_")));
+            assertAlerts(
+                    new Truth(
+                            NOBODY,
+                            Level.ERROR,
+                            "",
+                            ExitCode.FAILED,
+                            List.of("NoQuorum", "MemberNotReady", "PortBlocked")),
+                    scraped);
+        } finally {
+            ensemble.links().heal();
+        }
+        awaitReports(Truth.HEALTHY);
+    }
+
+    @Test
+    @Order(9)
+    void oneFollowerCannotReachTheQuorumPort() {
+        int leader = voter(true);
+        int victim = voter(false);
+        ensemble.links().holdQuorumPort(victim, leader);
+        try {
+            String address = "quorum port 127.0.0.1:" + ensemble.links().quorumPort(victim, leader);
+            await().atMost(LIMIT).ignoreExceptions().untilAsserted(() -> {
+                assertThat(terminal().run("status")).contains("Member " + victim + " is missing", address);
+                assertThat(admin(leader).get("health").toString()).contains("not connected to quorum port");
+            });
+        } finally {
+            ensemble.links().heal();
+        }
+    }
+
+    @Test
+    @Order(10)
+    void aMemberHasOtherSettings() {
+        awaitReports(Truth.HEALTHY);
+        assertThat(terminal().run("doctor"))
+                .contains("All members have the same settings")
+                .containsPattern("OK +sessionSecret");
+        String secret = "known only to member 1";
+        ensemble.kill(1);
+        ensemble.configure(
+                1, settings -> settings.withConfig("sessionSecret", secret).withConfig("skipACL", "yes"));
+        ensemble.restart(1);
+        awaitReports(Truth.HEALTHY);
+
+        assertThat(terminal().run("doctor"))
+                .containsPattern(
+                        "ERROR +sessionSecret +.*\\[" + ensemble.member(1).connectString() + "]")
+                .containsPattern("WARN +settings +skipACL differs: yes on "
+                        + ensemble.member(1).connectString() + ";")
+                .containsPattern("WARN +settings +Option skipACL: ")
+                .doesNotContain(secret);
+    }
+
+    /** Returns the voters that a member's console shows as unreachable. */
+    private static List<Long> unreachableFrom(int id) {
+        return ((List<?>) admin(id).get("members").get("members"))
+                .stream()
+                        .map(member -> (Map<?, ?>) member)
+                        .filter(member -> Boolean.TRUE.equals(member.get("voter"))
+                                && Boolean.FALSE.equals(member.get("reachable")))
+                        .map(member -> (Long) member.get("id"))
+                        .toList();
+    }
+
+    private static Terminal terminal() {
+        return new Terminal(
+                Map.of("CONNECT", ensemble.connectString(), "ADMIN", String.join(",", ADMINS), "TIMEOUT", "2"));
+    }
+
     private static int voter(boolean leader) {
         return await().atMost(LIMIT)
                 .until(
@@ -310,13 +445,15 @@ class HealthUnderFaultsIT {
     }
 
     private static void assertCommandLine(Truth truth) {
-        Terminal terminal = new Terminal(
-                Map.of("CONNECT", ensemble.connectString(), "ADMIN", String.join(",", ADMINS), "TIMEOUT", "2"));
+        Terminal terminal = terminal();
         String sentence = Pattern.quote(truth.sentence());
         String status = terminal.run("status");
         assertThat(status).containsPattern("(?m)^" + sentence + "$");
         assertThat(terminal.exitCode()).as(status).isEqualTo(truth.exitCode());
         assertThat(terminal.run("doctor")).containsPattern("(?m)^" + truth.level().doctor + " +health +" + sentence);
+        if (truth.level() == Level.ERROR || truth.alerts().contains("DiskFull")) {
+            assertThat(terminal.exitCode()).as("doctor").isEqualTo(ExitCode.FAILED);
+        }
     }
 
     /**
@@ -329,8 +466,8 @@ class HealthUnderFaultsIT {
                 new StringBuilder("rule_files: [" + RULES + "]\ntests:\n- interval: 1m\n  input_series:\n");
         scraped.forEach((id, metrics) -> metrics.forEach((series, value) -> {
             String name = series.replaceFirst("\\{.*", "");
-            // Skip the heap and file descriptor metrics, which describe this test's JVM rather than a single member.
-            if (rules.contains(name) && !name.startsWith("jvm_") && !name.contains("file_descriptor")) {
+            // Skip the heap metrics, which describe this test's JVM rather than a single member.
+            if (rules.contains(name) && !name.startsWith("jvm_")) {
                 String labels = series.equals(name) ? "}" : "," + series.substring(name.length() + 1);
                 String plain = value.equals("NaN") ? value : new BigDecimal(value).toPlainString();
                 test.append("  - {series: '%s{job=\"zk\",instance=\"%d\"%s', values: '%s'}\n"

@@ -2,12 +2,14 @@ package dev.baton.simulation.ensemble;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.baton.server.health.Limit;
 import dev.baton.server.health.Presence;
 import dev.baton.server.health.Verdict;
 import dev.baton.server.session.SessionPasswords;
 import dev.baton.server.statemachine.Server;
 import dev.baton.server.statemachine.ServerConfig;
 import dev.baton.server.statemachine.ServerView.MemberStatus;
+import dev.baton.server.zab.PeerConnectionType;
 import dev.baton.server.zab.PeerFeatures;
 import dev.baton.server.zab.ZabConfig;
 import dev.baton.simulation.net.Network;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -193,6 +196,52 @@ class VerdictTest {
                 .containsOnly("The disk is slow on member 4. The ensemble tolerates one failure.");
         ensemble.run(60 * Ensemble.SECOND);
         assertThat(sentences(ensemble)).containsOnly(HEALTHY);
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            names = {"ZNODE_MEMORY", "SESSIONS"},
+            mode = EnumSource.Mode.EXCLUDE)
+    void aRefusalIsReportedByAllMembersForAMinute(Limit limit) {
+        Ensemble ensemble = started(3, 0, zab -> zab);
+        SimServer refusing = ensemble.follower();
+        refusing.step(server -> server.limitRefused(limit));
+        ensemble.run(REPORT_NANOS);
+        assertThat(sentences(ensemble))
+                .allMatch(sentence -> sentence.contains("is reached on member " + refusing.address()));
+        ensemble.run(60 * Ensemble.SECOND);
+        assertThat(sentences(ensemble)).containsOnly(HEALTHY);
+    }
+
+    @Test
+    void aCertificateIsReportedBeforeAndAfterItExpires() {
+        Ensemble ensemble = started(3, 0, zab -> zab);
+        ensemble.member(2).step(server -> server.certificates(0, Long.MAX_VALUE));
+        ensemble.run(REPORT_NANOS);
+        assertThat(sentences(ensemble))
+                .containsOnly("A certificate expires soon on member 2. The ensemble tolerates one failure.");
+        ensemble.member(2).step(server -> server.certificates(0, 0));
+        ensemble.run(REPORT_NANOS);
+        assertThat(sentences(ensemble))
+                .containsOnly("A certificate has expired on member 2: new TLS connections fail.");
+    }
+
+    @Test
+    void followersThatCannotVoteTogetherAreNoSpare() {
+        Ensemble ensemble = started(3, 0, zab -> zab);
+        SimServer follower = ensemble.follower(0);
+        long other = ensemble.follower(1).address();
+        follower.step(server -> {
+            server.peerDown(other, PeerConnectionType.ELECTION);
+            server.unreachable(other, PeerConnectionType.ELECTION, "no answer");
+        });
+        ensemble.run(FAILOVER_NANOS);
+
+        assertThat(sentences(ensemble))
+                .containsOnly("A port between the members is blocked for member " + follower.address() + ".");
+        assertThat(follower.view().verdict().findings().get(0).detail())
+                .contains("election port host" + other + ":3888");
+        assertThat(ensemble.leader().view().verdict().spare()).isNull();
     }
 
     @Test
