@@ -598,7 +598,12 @@ final class MemberMonitor {
     }
 
     private String addressesOf(long member, ToIntFunction<EnsembleMember.Address> port) {
-        EnsembleMember listed = zab.ensembleConfig().members().get(member);
+        // Without reconfiguration, this member dials the addresses in its own file, whichever list is active.
+        EnsembleMember own = context.config.features().reconfig()
+                ? null
+                : context.zabConfig.ensembleConfig().members().get(member);
+        EnsembleMember listed =
+                own != null ? own : zab.ensembleConfig().members().get(member);
         return listed == null
                 ? "unknown"
                 : listed.addresses().stream()
@@ -614,8 +619,10 @@ final class MemberMonitor {
             problems.add("was elected, but no member has connected to its " + quorumPortOf(self));
         }
         for (long member : others()) {
-            // A member whose disk hangs does not vote, so it gets no replies.
-            String failure = isStuck() && !context.isDiskHung() ? failureWithoutLeader(member) : blockedPortOf(member);
+            // Observers do not reply to votes, and a member whose disk hangs sends none.
+            boolean expectsVotes =
+                    isStuck() && !context.isDiskHung() && zab.ensembleConfig().isVoter(member);
+            String failure = expectsVotes ? failureWithoutLeader(member) : blockedPortOf(member);
             if (failure != null) {
                 problems.add("cannot reach member " + member + ": " + failure);
             }

@@ -215,7 +215,9 @@ class AnyMemberTest {
                 .hasSize(3);
         assertThat(run("doctor").output())
                 .contains("All members have the same member list.")
-                .doesNotContain("SKIPPED", "myid");
+                .doesNotContain("myid")
+                // A session cannot move between members that are reached only through a relay.
+                .doesNotContainPattern("SKIPPED +(?!sessionSecret)\\w");
 
         assertThat(run(0, "kick " + sessions[0])).contains("Expired 1 of 1");
         run("kick --yes 127.0.0.1");
