@@ -44,6 +44,9 @@ final class ElectionPort extends PeerPort {
     private static final int RETRY_MILLIS_MAX = 1_000;
     private static final int PORT_MAX = 65_535;
 
+    /** How many requests to connect back a peer may ignore before this member's own port is suspected. */
+    private static final int REQUESTS_MAX = 8;
+
     /**
      * How many times a peer may replace a live connection within {@link #REPLACED_WINDOW_MILLIS} before two servers are
      * assumed to share its ID.
@@ -212,6 +215,13 @@ final class ElectionPort extends PeerPort {
             connection.channel().config().setAutoRead(true);
         } else {
             hangUp(connection);
+            if (++peer.requestCount == REQUESTS_MAX) {
+                Address own = network.settings()
+                        .member(network.settings().self())
+                        .addresses()
+                        .get(0);
+                peer.reportFailure("it does not connect back to " + own.electionText());
+            }
             peer.retryLater();
         }
     }
@@ -440,6 +450,9 @@ final class ElectionPort extends PeerPort {
         /** Why the last connection attempt failed, or empty. */
         private String failure = "";
 
+        /** How many requests to connect back have reached the peer since the last connection or failure. */
+        int requestCount;
+
         /**
          * Whether the peer has sent a vote on the current connection. If a peer only accepts and closes connections,
          * the retry interval grows.
@@ -532,6 +545,7 @@ final class ElectionPort extends PeerPort {
 
         /** Reports a failure only if its reason has changed, so that retries do not flood the log. */
         void reportFailure(String reason) {
+            requestCount = 0;
             if (!reason.equals(failure)) {
                 failure = reason;
                 reportUnreachable(serverId, reason);
@@ -579,6 +593,7 @@ final class ElectionPort extends PeerPort {
             connection = opened;
             requestedFrom = null;
             failure = "";
+            requestCount = 0;
             hasVoted = false;
             unsent = null;
             unansweredCount = 0;

@@ -22,6 +22,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the connections for elections between members 1 to 3. For some members, the test writes and reads the bytes itself. */
@@ -56,6 +57,18 @@ class ElectionConnectionsTest extends PeerSuite {
             called.setSoTimeout((int) LIMIT.toMillis());
             assertThat(called.getInputStream().readAllBytes()).isEqualTo(hello(1));
         }
+    }
+
+    @Test
+    @Tag("extended")
+    void aMemberThatIsNeverCalledBackNamesItsOwnPort() throws IOException {
+        played(members.get(2L).electionPort());
+        String own = members.get(1L).addresses().get(0).electionText();
+
+        member(1)
+                .started()
+                .awaitTold(event(listener ->
+                        listener.unreachable(2, PeerConnectionType.ELECTION, "it does not connect back to " + own)));
     }
 
     /**

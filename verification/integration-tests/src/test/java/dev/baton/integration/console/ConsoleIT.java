@@ -45,6 +45,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -943,6 +944,14 @@ class ConsoleIT {
             await("a value of the victim")
                     .atMost(Duration.ofMinutes(1))
                     .until(() -> count("#connections-1:not([value=''])") == 1);
+            await("the heap and the free disk of every member")
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> Pattern.compile("B of [\\d.]+ .B\\s*[\\d.]+ .B")
+                                    .matcher(follower.text())
+                                    .results()
+                                    .count()
+                            == 3);
+            follower.awaitText("Memory for znodes: ");
             browser.screen(Browser.WIDE, true);
             check("three-members-dark");
             browser.screen(Browser.WIDE, false);
