@@ -300,6 +300,7 @@ class AdminSecurityTest {
                             "condition",
                             "dir",
                             "gc",
+                            "limit",
                             "of",
                             "pool",
                             "quantile",

@@ -35,7 +35,7 @@ public final class ShortSession implements AutoCloseable {
     private final DataInputStream in;
     private int xid;
     private long id;
-    private byte[] password = new byte[ConnectResponse.PASSWORD_BYTES];
+    private byte @Nullable [] password = new byte[ConnectResponse.PASSWORD_BYTES];
 
     private ShortSession(Socket socket) throws IOException {
         this.socket = socket;
