@@ -100,6 +100,8 @@ final class OperatorSession extends LoopClientChannel {
                 AdminException.conflict(
                         "Another client has changed " + path + " in the meantime. Nothing was changed.");
             case NOT_EMPTY -> AdminException.conflict(path + " has children, so it cannot be deleted.");
+            case SYSTEM_ERROR ->
+                AdminException.failed("The server has no memory left for " + path + ". Delete znodes first.");
             default -> AdminException.failed("The server refused to change " + path + ": " + code + ".");
         };
     }

@@ -44,6 +44,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -128,7 +129,7 @@ class ConsoleIT {
     @Test
     @Order(-2)
     void everyPageSaysThatItIsEmpty() {
-        browser.awaitText("Fine. One member may fail.");
+        browser.awaitText("Healthy: tolerates one failure");
         assertThat(browser.text()).contains("since this member started").doesNotContain("last day");
         assertThat(browser.run("return document.querySelector('td time').textContent"))
                 .asString()
@@ -148,7 +149,7 @@ class ConsoleIT {
                 .forEach((page, text) -> {
                     browser.follow(page, text);
                     assertThat(header()).as(page).contains("orders-production");
-                    browser.awaitText("Fine. One member may fail.");
+                    browser.awaitText("Healthy: tolerates one failure");
                     browser.check("empty-" + page);
                 });
     }
@@ -336,12 +337,12 @@ class ConsoleIT {
     @Test
     @Order(1)
     void theHeaderDoesNotKeepAVerdictWhileTheServerHangs() {
-        browser.open("settings", "One member may fail.");
+        browser.open("settings", "tolerates one failure");
         browser.run(
                 "window.fetch = () => new Promise(() => {}); const schedule = setTimeout;"
                         + "window.setTimeout = (task, millis, ...rest) => schedule(task, millis === 10000 ? 0 : millis, ...rest)");
         browser.awaitText("Waiting for the server.");
-        assertThat(header()).contains("Health unknown").doesNotContain("may fail");
+        assertThat(header()).contains("Health unknown").doesNotContain("tolerates");
     }
 
     /**
@@ -351,30 +352,30 @@ class ConsoleIT {
     @Test
     @Order(1)
     void switchingPagesDoesNotKeepAVerdictWhileTheServerHangs() {
-        browser.open("overview", "One member may fail.");
+        browser.open("overview", "tolerates one failure");
         browser.run("window.fetch = () => new Promise(() => {}); const schedule = setTimeout;"
                 + "window.setTimeout = (task, millis, ...rest) => schedule(task, millis === 10000 ? 1000 : millis, ...rest);"
                 + "setInterval(() => dispatchEvent(new Event('hashchange')), 50)");
         browser.awaitText("Waiting for the server.");
-        assertThat(browser.text()).contains("Health unknown").doesNotContain("Fine.");
+        assertThat(browser.text()).contains("Health unknown").doesNotContain("Healthy");
     }
 
     @Test
     @Order(1)
     void aTabThatReturnsFromTheBackgroundDoesNotShowItsOldVerdict() {
-        browser.open("overview", "One member may fail.");
+        browser.open("overview", "tolerates one failure");
         assertThat(browser.run("window.fetch = () => new Promise(() => {});"
                         + "const anHourLater = Date.now() + 3600000; Date.now = () => anHourLater;"
                         + "document.dispatchEvent(new Event('visibilitychange')); return document.body.innerText"))
                 .asString()
                 .contains("Health unknown")
-                .doesNotContain("Fine.");
+                .doesNotContain("Healthy");
     }
 
     @Test
     @Order(1)
     void anErrorResponseFromAProxyIsNotASuccess() {
-        browser.open("settings", "One member may fail.");
+        browser.open("settings", "tolerates one failure");
         browser.signIn();
         browser.click("Change…");
         browser.run("window.fetch = async () => Response.json({message: 'no healthy upstream'}, {status: 503})");
@@ -862,7 +863,7 @@ class ConsoleIT {
                 String beforeStart = local.text();
                 apache.start();
                 local.follow("tree", "Modified");
-                local.follow("members", "One member may fail.");
+                local.follow("members", "tolerates one failure");
                 String running = local.text();
                 local.follow("tree", "Modified");
                 apache.kill(1);
@@ -897,12 +898,20 @@ class ConsoleIT {
             await("a value of the victim")
                     .atMost(Duration.ofMinutes(1))
                     .until(() -> count("#connections-1:not([value=''])") == 1);
+            await("the heap and the free disk of every member")
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> Pattern.compile("B of [\\d.]+ .B\\s*[\\d.]+ .B")
+                                    .matcher(follower.text())
+                                    .results()
+                                    .count()
+                            == 3);
+            follower.awaitText("Memory for znodes: ");
             browser.screen(Browser.WIDE, true);
             browser.check("three-members-dark");
             browser.screen(Browser.WIDE, false);
             long begun = System.nanoTime();
             ensemble.kill(VICTIM);
-            follower.awaitText("Member 1 is missing. No other member may fail.");
+            follower.awaitText("Member 1 is missing. The ensemble tolerates no further failure.");
             follower.awaitText("ost member 1");
             long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
             LOG.warn("the console showed the dead member after {} ms", millis);
@@ -922,7 +931,7 @@ class ConsoleIT {
             loaded.set(false);
         }
         for (String page : List.of("locks", "sessions", "tree", "slow", "backups", "members", "settings")) {
-            follower.follow(page, "Member 1 is missing. No other member may fail.");
+            follower.follow(page, "Member 1 is missing. The ensemble tolerates no further failure.");
             browser.check("dead-member-" + page);
         }
     }
@@ -987,9 +996,9 @@ class ConsoleIT {
         ensemble.awaitServing();
         int leader = ensemble.leader().orElseThrow();
         int viewer = leader == 2 ? 3 : 2;
-        browser.at(adminOf(viewer)).open("overview", "Fine. One member may fail.");
+        browser.at(adminOf(viewer)).open("overview", "Healthy: tolerates one failure");
         ensemble.kill(leader);
-        browser.awaitText("Member " + leader + " is missing. No other member may fail.");
+        browser.awaitText("Member " + leader + " is missing. The ensemble tolerates no further failure.");
         browser.awaitText("Lost member " + leader);
         // Use the newest event about the lost leader. On a busy machine there may be an earlier one, from when the
         // leader was merely slow to answer.

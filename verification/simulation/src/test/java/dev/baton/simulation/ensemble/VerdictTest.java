@@ -2,12 +2,14 @@ package dev.baton.simulation.ensemble;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.baton.server.health.Limit;
 import dev.baton.server.health.Presence;
 import dev.baton.server.health.Verdict;
 import dev.baton.server.session.SessionPasswords;
 import dev.baton.server.statemachine.Server;
 import dev.baton.server.statemachine.ServerConfig;
 import dev.baton.server.statemachine.ServerView.MemberStatus;
+import dev.baton.server.zab.PeerConnectionType;
 import dev.baton.server.zab.PeerFeatures;
 import dev.baton.server.zab.ZabConfig;
 import dev.baton.simulation.net.Network;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -28,7 +31,7 @@ class VerdictTest {
     private static final long REPORT_NANOS = 4 * Ensemble.SECOND;
     private static final long FAILOVER_NANOS = 30 * Ensemble.SECOND;
     private static final long HANG_NANOS = 100_000 * Ensemble.SECOND;
-    private static final String FINE = "Fine. One member may fail.";
+    private static final String HEALTHY = "Healthy: tolerates one failure";
 
     private static Ensemble started(int voters, int observers, UnaryOperator<ZabConfig> change) {
         Ensemble ensemble = Ensemble.started(7, voters, observers, config -> {
@@ -60,35 +63,36 @@ class VerdictTest {
     @ValueSource(booleans = {true, false})
     void allOthersMissASilentVoter(boolean leader) {
         Ensemble ensemble = started(3, 1, zab -> zab);
-        assertThat(sentences(ensemble)).containsOnly(FINE);
+        assertThat(sentences(ensemble)).containsOnly(HEALTHY);
         SimServer victim = leader ? ensemble.leader() : ensemble.follower();
 
         ensemble.isolate(victim);
         ensemble.run(REPORT_NANOS);
         assertThat(victim.view().verdict().level()).isEqualTo(Verdict.Level.ERROR);
-        assertThat(sentences(ensemble)).doesNotContain(FINE);
+        assertThat(sentences(ensemble)).doesNotContain(HEALTHY);
         ensemble.run(FAILOVER_NANOS);
         assertThat(sentences(ensemble, victim))
-                .containsOnly("Member " + victim.address() + " is missing. No other member may fail.");
+                .containsOnly("Member " + victim.address() + " is missing. The ensemble tolerates no further failure.");
 
         ensemble.heal();
         ensemble.awaitAllServing();
         ensemble.run(REPORT_NANOS);
-        assertThat(sentences(ensemble)).containsOnly(FINE);
+        assertThat(sentences(ensemble)).containsOnly(HEALTHY);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, Network.OBSERVER_PORT})
     void allOthersMissASilentObserver(int observerMasterPort) {
         Ensemble ensemble = started(3, 1, zab -> zab.withObserverMasterPort(observerMasterPort));
-        assertThat(sentences(ensemble)).containsOnly(FINE);
+        assertThat(sentences(ensemble)).containsOnly(HEALTHY);
         assertThat(ensemble.events(ensemble.leader(), "memberLost[")).isEmpty();
         SimServer observer = ensemble.member(4);
 
         ensemble.isolate(observer);
         for (long nanos : List.of(REPORT_NANOS, FAILOVER_NANOS)) {
             ensemble.run(nanos);
-            assertThat(sentences(ensemble, observer)).containsOnly("Observer 4 is missing. One member may fail.");
+            assertThat(sentences(ensemble, observer))
+                    .containsOnly("Observer 4 is missing. The ensemble tolerates one failure.");
         }
     }
 
@@ -102,8 +106,7 @@ class VerdictTest {
         assertThat(follower.view().verdict().sentence())
                 .isEqualTo("The state of member " + other.address() + " is unknown.");
         assertThat(follower.view().verdict().spare()).isNull();
-        assertThat(ensemble.leader().view().verdict().sentence())
-                .isEqualTo("All members are available. One member may fail.");
+        assertThat(ensemble.leader().view().verdict().sentence()).isEqualTo("Available: tolerates one failure");
     }
 
     @Test
@@ -126,7 +129,7 @@ class VerdictTest {
                 new Reconfig.Request("server.9=host9:2888:3888:observer;2181", null, null, -1));
         ensemble.run(REPORT_NANOS);
         assertThat(ensemble.events(ensemble.leader(), "memberLost[")).isEmpty();
-        assertThat(sentences(ensemble)).containsOnly("Observer 9 is missing. One member may fail.");
+        assertThat(sentences(ensemble)).containsOnly("Observer 9 is missing. The ensemble tolerates one failure.");
 
         ensemble.run(FAILOVER_NANOS);
         assertThat(ensemble.events(ensemble.leader(), "memberLost[9,")).hasSize(1);
@@ -177,7 +180,8 @@ class VerdictTest {
         ensemble.await("a report", () -> !ensemble.events(leader, "member").isEmpty());
 
         assertThat(ensemble.events(leader, "member")).singleElement().asString().startsWith("memberJoining[4,");
-        assertThat(leader.view().verdict().sentence()).isEqualTo("Member 4 is catching up. No other member may fail.");
+        assertThat(leader.view().verdict().sentence())
+                .isEqualTo("Member 4 is catching up. The ensemble tolerates no further failure.");
         ensemble.await(
                 "its end", () -> !ensemble.events(leader, "memberJoined[4,").isEmpty());
         assertThat(ensemble.events(leader, "memberLost[")).isEmpty();
@@ -188,9 +192,56 @@ class VerdictTest {
         Ensemble ensemble = started(3, 1, zab -> zab);
         ensemble.member(4).step(Server::diskSlow);
         ensemble.run(REPORT_NANOS);
-        assertThat(sentences(ensemble)).containsOnly("The disk is slow on member 4. One member may fail.");
+        assertThat(sentences(ensemble))
+                .containsOnly("The disk is slow on member 4. The ensemble tolerates one failure.");
         ensemble.run(60 * Ensemble.SECOND);
-        assertThat(sentences(ensemble)).containsOnly(FINE);
+        assertThat(sentences(ensemble)).containsOnly(HEALTHY);
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            names = {"ZNODE_MEMORY", "SESSIONS"},
+            mode = EnumSource.Mode.EXCLUDE)
+    void aRefusalIsReportedByAllMembersForAMinute(Limit limit) {
+        Ensemble ensemble = started(3, 0, zab -> zab);
+        SimServer refusing = ensemble.follower();
+        refusing.step(server -> server.limitRefused(limit));
+        ensemble.run(REPORT_NANOS);
+        assertThat(sentences(ensemble))
+                .allMatch(sentence -> sentence.contains("is reached on member " + refusing.address()));
+        ensemble.run(60 * Ensemble.SECOND);
+        assertThat(sentences(ensemble)).containsOnly(HEALTHY);
+    }
+
+    @Test
+    void aCertificateIsReportedBeforeAndAfterItExpires() {
+        Ensemble ensemble = started(3, 0, zab -> zab);
+        ensemble.member(2).step(server -> server.certificates(0, Long.MAX_VALUE));
+        ensemble.run(REPORT_NANOS);
+        assertThat(sentences(ensemble))
+                .containsOnly("A certificate expires soon on member 2. The ensemble tolerates one failure.");
+        ensemble.member(2).step(server -> server.certificates(0, 0));
+        ensemble.run(REPORT_NANOS);
+        assertThat(sentences(ensemble))
+                .containsOnly("A certificate has expired on member 2: new TLS connections fail.");
+    }
+
+    @Test
+    void followersThatCannotVoteTogetherAreNoSpare() {
+        Ensemble ensemble = started(3, 0, zab -> zab);
+        SimServer follower = ensemble.follower(0);
+        long other = ensemble.follower(1).address();
+        follower.step(server -> {
+            server.peerDown(other, PeerConnectionType.ELECTION);
+            server.unreachable(other, PeerConnectionType.ELECTION, "no answer");
+        });
+        ensemble.run(FAILOVER_NANOS);
+
+        assertThat(sentences(ensemble))
+                .containsOnly("A port between the members is blocked for member " + follower.address() + ".");
+        assertThat(follower.view().verdict().findings().get(0).detail())
+                .contains("election port host" + other + ":3888");
+        assertThat(ensemble.leader().view().verdict().spare()).isNull();
     }
 
     @Test
