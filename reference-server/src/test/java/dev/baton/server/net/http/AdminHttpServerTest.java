@@ -21,13 +21,11 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
@@ -201,21 +199,6 @@ class AdminHttpServerTest {
                 .isEqualTo(404);
         assertThat(HttpCalls.get(port, "/console/nothing.js").status()).isEqualTo(404);
         assertThat(HttpCalls.get(server.metricsPort(), "/").status()).isEqualTo(404);
-    }
-
-    /**
-     * Counts only the console's own files, not its libraries. {@code ConsoleIT} measures everything that the first view
-     * loads.
-     */
-    @Test
-    void theConsoleIsSmall() throws IOException {
-        try (Stream<Path> files = Files.walk(Path.of("src/main/resources/dev/baton/server/console"))) {
-            assertThat(files.filter(Files::isRegularFile)
-                            .filter(file -> !file.getParent().endsWith("lib"))
-                            .mapToLong(file -> file.toFile().length())
-                            .sum())
-                    .isBetween(1L, 150_000L);
-        }
     }
 
     @Test

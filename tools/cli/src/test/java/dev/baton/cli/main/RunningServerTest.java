@@ -128,7 +128,7 @@ class RunningServerTest {
             assertThat(run(0, "queues /mailer").lines().skip(1))
                     .singleElement()
                     .asString()
-                    .matches("/mailer/mails +2 +1 +1 +\\d+ (s|min) +2 *");
+                    .matches("/mailer/mails +2 +1 +1 +\\d+ (s|min) +2 +[01] *");
             assertThat(run(0, "queues --dead /mailer/mails")).contains(ids.get(0), "one", "first line");
             run(ExitCode.USAGE, "queues --purge /mailer/mails");
             run(ExitCode.NO_ZNODE, "queues --purge --yes /mailer");

@@ -161,7 +161,7 @@ class TrendsTest {
         int version = PeerMessage.LearnerInfo.PROTOCOL_VERSION;
         PeerMessage introduction =
                 new PeerMessage.LearnerInfo(false, 0, hostile.address(), version, 0, PeerFeatures.ALL);
-        PeerMessage truncatedSample = new PeerMessage.Side(new byte[] {0, 0, 0, 1});
+        PeerMessage truncatedSample = new PeerMessage.Side(new byte[] {0, 0, 0, 7});
         hostile.send(leader, Network.QUORUM_PORT, HostileMember.encode(introduction));
         hostile.send(leader, Network.QUORUM_PORT, HostileMember.encode(truncatedSample));
         ensemble.run(100 * Ensemble.MILLI);
