@@ -110,10 +110,11 @@ groups:
         annotations:
           summary: The data of this member differs from that of others. Run baton status.
           runbook_url: docs/runbook/data-differs.md
+      # The condition takes the lifetime into account, so a short-lived certificate does not raise this alert all the time.
       - alert: CertificateExpires
-        expr: baton_condition{condition=~"certificate-.*"} == 1
+        expr: baton_certificate_expiry_seconds and ignoring (condition) baton_condition{condition=~"certificate-.*"} == 1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: A certificate of this member expires soon, or has expired. New TLS connections then fail.
+          summary: A certificate of this member has {{ $value | humanizeDuration }} left. Once it has expired, new TLS connections fail.
           runbook_url: docs/runbook/certificates.md

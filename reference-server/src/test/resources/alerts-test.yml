@@ -160,6 +160,7 @@ tests:
     interval: 1m
     input_series:
       - {series: 'baton_condition{job="zk",instance="1",condition="certificate-expiring"}', values: 0x10 1x10 0x5}
+      - {series: 'baton_certificate_expiry_seconds{job="zk",instance="1"}', values: 1210200-60x20 7776000x5}
     promql_expr_test:
       - {expr: *firing, eval_time: 14m, exp_samples: []}
       - {expr: *firing, eval_time: 18m, exp_samples: [{labels: '{alertname="CertificateExpires"}', value: 1}]}

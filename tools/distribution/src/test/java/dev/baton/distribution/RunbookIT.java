@@ -62,7 +62,8 @@ class RunbookIT {
             """.formatted(KEYS);
 
     /** Pages that restart several members or need a lot of data. They run only with {@code -Dbaton.full=true}. */
-    private static final Set<String> LONG = Set.of("certificates", "data-differs", "members", "memory", "restore");
+    private static final Set<String> LONG =
+            Set.of("certificates", "data-differs", "limits", "members", "memory", "restore");
 
     @TempDir
     private static Path directory;
@@ -193,9 +194,7 @@ class RunbookIT {
                 case "certificates" -> certificates(page);
                 case "data-differs" -> dataDiffers(page);
                 case "disk-full" -> diskFull(page);
-                case "limits" -> {
-                    // This page has no commands.
-                }
+                case "limits" -> limits(page);
                 case "member-missing" -> memberMissing(page);
                 case "members" -> members(page);
                 case "memory" -> memory(page);
@@ -467,6 +466,18 @@ class RunbookIT {
 
     private static void resetStatistics() {
         run("zk1", "for member in 1 2 3; do curl -sf -X POST localhost:8080/commands/stat_reset?member=$member; done");
+    }
+
+    private static void limits(RunbookPage page) throws IOException {
+        String finding = "The limit on connections from one address is reached";
+        Process clients = clients(70);
+        try {
+            page.prints("zk1", finding);
+            page.prints("zk1", finding);
+        } finally {
+            clients.destroyForcibly();
+        }
+        page.prints("zk1", HEALTHY);
     }
 
     private static void tooManyConnections(RunbookPage page) throws IOException {

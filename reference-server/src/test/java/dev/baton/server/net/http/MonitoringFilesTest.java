@@ -57,6 +57,8 @@ class MonitoringFilesTest {
                 .map(MatchResult::group)
                 .forEach(queried::add));
         assertThat(queried).contains("baton_ready", "quorum_size").doesNotContain("rate", "by");
+        // Only a server with TLS has this series, so SecureEnsembleTest looks for it.
+        queried.remove("baton_certificate_expiry_seconds");
         assertThat(series(dir)).containsAll(queried);
     }
 
