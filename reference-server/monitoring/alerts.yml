@@ -86,10 +86,19 @@ groups:
       - alert: LimitReached
         expr: baton_condition{condition=~".*-at-limit"} == 1
         for: 2m
-        labels: {severity: critical}
+        labels:
+          # The other limits refuse only the clients that use too much.
+          severity: '{{ if match "^(znode-memory|sessions|connections|file-descriptors)-at" $labels.condition }}critical{{ else }}warning{{ end }}'
         annotations:
           summary: The server is refusing work ({{ $labels.condition }}). Run baton status.
           runbook_url: docs/runbook/limits.md
+      - alert: ClientsAhead
+        expr: baton_condition{condition="clients-ahead"} == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: This member refuses clients that have seen newer data than it has. Its log names them.
+          runbook_url: docs/runbook/limits.md#clients-are-ahead
       - alert: PortBlocked
         expr: baton_condition{condition="port-blocked"} == 1
         for: 2m

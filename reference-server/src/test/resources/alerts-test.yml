@@ -141,6 +141,22 @@ tests:
     promql_expr_test:
       - {expr: *firing, eval_time: 11m, exp_samples: []}
       - {expr: *firing, eval_time: 13m, exp_samples: [{labels: '{alertname="PortBlocked"}', value: 1}]}
+  - name: clients have seen newer data
+    interval: 1m
+    input_series:
+      - {series: 'baton_condition{job="zk",instance="1",condition="clients-ahead"}', values: 0x10 1x10}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 11m, exp_samples: []}
+      - {expr: *firing, eval_time: 14m, exp_samples: [{labels: '{alertname="ClientsAhead"}', value: 1}]}
+  - name: only a limit that refuses all clients is critical
+    interval: 1m
+    input_series:
+      - {series: 'baton_condition{job="zk",instance="1",condition="connections-at-limit"}', values: 1x5}
+      - {series: 'baton_condition{job="zk",instance="1",condition="connections-per-address-at-limit"}', values: 1x5}
+    promql_expr_test:
+      - expr: count by (condition) (ALERTS{alertname="LimitReached",severity="critical"})
+        eval_time: 4m
+        exp_samples: [{labels: '{condition="connections-at-limit"}', value: 1}]
   - name: the heap is full
     interval: 1m
     input_series:

@@ -35,6 +35,12 @@
   {{- fail "resources.limits.memory is required, because the heap size is derived from it." }}
 {{- end }}
 
+{{- if and .Values.backup.enabled .Values.monitoring.prometheusRule.enabled (eq (int .Values.backup.maxAgeHours) 3) }}
+  {{- if not (regexMatch `^(@hourly|\S+ +\*(/[12])?( +\*){3})$` .Values.backup.schedule) }}
+    {{- fail "The alert BackupStale expects a backup every 3 hours. Set backup.maxAgeHours to suit backup.schedule, such as 26 for a daily backup." }}
+  {{- end }}
+{{- end }}
+
 {{- /* Each row has a value, whether it is set, whether it can take effect, and what it needs for that. */}}
 {{- with .Values }}
 {{- range list

@@ -21,6 +21,9 @@ export function open(content) {
 
 const close = () => dialog.close();
 
+// Escape must not discard a draft.
+dialog.addEventListener('cancel', (event) => dialog.querySelector('textarea:enabled') && event.preventDefault());
+
 /** Opens the sign-in form, and calls `done` once the operator has submitted it. */
 export function askForIdentity(done) {
   const submit = (event) => {
@@ -89,7 +92,7 @@ export class Confirmation extends Component {
       ${shell && html`<p class="quiet">Equivalent command:</p><${Command} text=${shell} />`}
       <p role="status" class=${failure ? 'notice error' : null}>${failure ?? answer ?? (sent && 'Waiting for the server…')}</p>
       <div class="row">
-        ${operator.changes && html`
+        ${operator.changes && !answer && html`
           <button type="button" class="danger" disabled=${sent || disabled} onClick=${() => this.execute()}>${title.replace(/\?$/, '')}</button>`}
         ${(!operator.changes || (failure && denied)) && html`
           <button type="button" onClick=${() => askForIdentity(() => open(content))}>Sign in to make this change…</button>`}

@@ -37,6 +37,9 @@ public record Condition(int number, String label) implements Comparable<Conditio
     /** One of the member's TLS certificates has expired. */
     public static final Condition CERTIFICATE_EXPIRED = new Condition(7, "certificate-expired");
 
+    /** The member keeps refusing clients that have seen a later zxid than it has, as after a loss of its data. */
+    public static final Condition CLIENTS_AHEAD = new Condition(8, "clients-ahead");
+
     private static final int FIRST_OF_LIMITS = 16;
 
     private static final List<Condition> ALL = Stream.concat(
@@ -48,7 +51,8 @@ public record Condition(int number, String label) implements Comparable<Conditio
                             NO_CLIENTS,
                             PORT_BLOCKED,
                             CERTIFICATE_EXPIRING,
-                            CERTIFICATE_EXPIRED),
+                            CERTIFICATE_EXPIRED,
+                            CLIENTS_AHEAD),
                     Arrays.stream(Limit.values()).flatMap(limit -> Stream.of(at(limit), near(limit))))
             .toList();
 

@@ -60,7 +60,7 @@ public enum Limit {
     QUOTA(
             false,
             "data under a hard quota",
-            "writes to that subtree fail",
+            "writes to its subtree fail",
             "The member's log names the subtree. Delete znodes there, or raise the quota with 'baton setquota'.");
 
     /** The percentage of a limit beyond which an operator should act. */

@@ -201,6 +201,12 @@ public record Verdict(List<Finding> findings, @Nullable Integer spare) {
                 "See 'Certificates' in the runbook.");
         add(
                 findings,
+                select(members, member -> member.has(Condition.CLIENTS_AHEAD)),
+                Level.WARNING,
+                "Clients are refused on %s, because they have seen newer data.",
+                "If the data was deleted or replaced, restart the clients that the member's log names.");
+        add(
+                findings,
                 select(members, member -> member.has(Condition.DISK_LOW)),
                 Level.WARNING,
                 "Disk space is low on %s.",

@@ -17,6 +17,9 @@ final class LimitTracker {
     /** How long a limit counts as reached after a refusal. */
     private static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(60);
 
+    /** A member that only lags behind a client catches up within this time. */
+    private static final long LAG_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private static final class Entry {
         final Limit limit;
         long used;
@@ -39,6 +42,11 @@ final class LimitTracker {
     private final List<Entry> entries =
             Arrays.stream(Limit.values()).map(Entry::new).toList();
 
+    // The first zxid of a refused client that this member has not reached yet, and when that client was refused.
+    private long aheadZxid;
+    private long aheadSinceNanos;
+    private long aheadUntilNanos = Long.MIN_VALUE;
+
     LimitTracker(ServerContext context) {
         this.context = context;
     }
@@ -54,6 +62,17 @@ final class LimitTracker {
         Entry entry = entries.get(limit.ordinal());
         entry.refusalCount++;
         entry.refusingUntilNanos = context.nowNanos + REFUSAL_NANOS;
+    }
+
+    /** Records that a client was refused because it has seen a later zxid. Returns whether this is more than a lag. */
+    boolean refusedAhead(long zxid) {
+        if (aheadZxid <= context.tree.lastZxid()) {
+            aheadZxid = zxid;
+            aheadSinceNanos = context.nowNanos;
+        }
+        boolean lasting = context.nowNanos - aheadSinceNanos >= LAG_NANOS;
+        aheadUntilNanos = lasting ? context.nowNanos + REFUSAL_NANOS : Long.MIN_VALUE;
+        return lasting;
     }
 
     /** Forgets the recent refusals when an operator resets the statistics. The totals stay. */
@@ -78,6 +97,9 @@ final class LimitTracker {
     }
 
     void addConditionsTo(Set<Condition> conditions) {
+        if (context.nowNanos < aheadUntilNanos && aheadZxid > context.tree.lastZxid()) {
+            conditions.add(Condition.CLIENTS_AHEAD);
+        }
         refresh();
         for (Entry entry : entries) {
             if (entry.max > 0 && entry.used >= entry.max || context.nowNanos < entry.refusingUntilNanos) {

@@ -146,6 +146,12 @@ final class SessionManager {
         }
         // This member is behind what the client has already seen, so its reads would go back in time.
         if (request.lastZxidSeen() > context.tree.lastZxid()) {
+            if (context.usage.refusedAhead(request.lastZxidSeen())) {
+                String problem = "refusing a client that has seen zxid 0x" + Long.toHexString(request.lastZxidSeen())
+                        + ", while this server is at 0x" + Long.toHexString(context.tree.lastZxid())
+                        + ". If the server's data was deleted or replaced, restart the client";
+                context.out.report(events -> events.limitReached(request.sessionId(), connection.channel, problem));
+            }
             context.connections.closeNow(connection, CloseReason.ZXID_AHEAD);
             return;
         }

@@ -3,6 +3,7 @@ package dev.baton.server.statemachine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.data.ErrorCode;
+import dev.baton.server.health.Condition;
 import dev.baton.server.session.SessionPasswords;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.tree.DataTree;
@@ -227,6 +228,24 @@ class SessionTest {
         assertThat(client.connect(new ConnectRequest(0, 99, 10_000, 0, null, true)))
                 .isNull();
         assertThat(client.closeReason()).isEqualTo(CloseReason.ZXID_AHEAD);
+    }
+
+    @Test
+    void clientsThatStayAheadAreAConditionButALagIsNot() {
+        ConnectRequest lagging = new ConnectRequest(0, 1, 10_000, 0, null, true);
+        ConnectRequest lost = new ConnectRequest(0, 99, 10_000, 0, null, true);
+        server.open().connect(lagging);
+        server.connect();
+        server.advanceMillis(20_000);
+        server.open().connect(lost);
+        assertThat(server.server.view().conditions()).isEmpty();
+
+        server.advanceMillis(10_000);
+        server.open().connect(lost);
+        assertThat(server.server.view().conditions()).containsExactly(Condition.CLIENTS_AHEAD);
+        server.advanceMillis(60_000);
+        server.connect();
+        assertThat(server.server.view().conditions()).isEmpty();
     }
 
     @Test

@@ -48,7 +48,7 @@ export function View(page) {
 
 function name(path, parameters) {
   const slash = path.lastIndexOf('/');
-  return html`<div class="nowrap">${opener(path, parameters, path.slice(slash + 1))}</div><div class="quiet indented">${breakable(path.slice(0, slash))}</div>`;
+  return html`<div class="indented hanging">${opener(path, parameters, path.slice(slash + 1))}</div><div class="quiet indented">${breakable(path.slice(0, slash))}</div>`;
 }
 
 function state(job) {

@@ -36,7 +36,7 @@ class MonitoringFilesTest {
     private static final Pattern NAME = Pattern.compile("\\b[a-z][a-z_]+\\b(?!\\()");
 
     private static final Pattern NO_NAME =
-            Pattern.compile("\\{[^}]*}|\\[[^]]*]|\\w+ (?:by|on) \\([^)]*\\)|\\b(?:or|unless)\\b");
+            Pattern.compile("\\{[^}]*}|\\[[^]]*]|\\w+ (?:by|on|ignoring) \\([^)]*\\)|\\b(?:or|unless)\\b");
 
     @Test
     void allSeriesExist(@TempDir Path dir) throws IOException {

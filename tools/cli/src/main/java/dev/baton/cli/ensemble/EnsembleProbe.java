@@ -9,6 +9,7 @@ import dev.baton.cli.ensemble.ServerQueries.Srvr;
 import dev.baton.cli.net.AdminClient;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.health.Condition;
+import dev.baton.server.health.Limit;
 import dev.baton.server.quorum.QuorumVerifier;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -611,8 +612,16 @@ public final class EnsembleProbe {
                 server,
                 member,
                 answer == null ? Map.of() : answer.lines(),
-                problem == null ? sessionProblems.get(server) : problem,
+                answer != null && problem == null ? sessionProblemOf(answer) : problem,
                 admin == null || admin.metrics() == null ? Map.of() : admin.metrics(),
                 admin == null ? null : clientOf(admin));
+    }
+
+    /** Returns why a server that is serving has not created a session, unless that concerns only this machine. */
+    private @Nullable String sessionProblemOf(Srvr answer) {
+        String problem = sessionProblems.get(answer.from());
+        boolean refusesAddress =
+                MemberState.conditionsOf(answer.lines()).contains(Condition.at(Limit.CONNECTIONS_PER_ADDRESS));
+        return problem != null && refusesAddress && !problem.contains("timed out") ? null : problem;
     }
 }

@@ -18,7 +18,9 @@ import dev.baton.wire.path.ZnodePath;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -89,7 +91,7 @@ public final class Queues {
     }
 
     /**
-     * Opens one of the queues, with its values as text.
+     * Opens one of the queues, with its values as text, or in hexadecimal if they are not UTF-8.
      *
      * @throws CommandException if there is no such queue
      */
@@ -99,8 +101,14 @@ public final class Queues {
             throw new CommandException(
                     ExitCode.NO_ZNODE, "There is no queue at " + path + ". 'baton queues' lists the queues.");
         }
-        return WorkQueue.on(
-                client, path, DataCodec.of(text -> text.getBytes(UTF_8), bytes -> new String(bytes, UTF_8)));
+        return WorkQueue.on(client, path, DataCodec.of(text -> text.getBytes(UTF_8), Queues::textOf));
+    }
+
+    private static String textOf(byte[] value) {
+        String text = new String(value, UTF_8);
+        return Arrays.equals(text.getBytes(UTF_8), value)
+                ? text
+                : "0x" + HexFormat.of().formatHex(value);
     }
 
     /** Returns the columns and fields of a queue. */

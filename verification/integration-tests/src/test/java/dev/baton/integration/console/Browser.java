@@ -278,7 +278,8 @@ final class Browser implements AutoCloseable {
         assertThat(run("const box = (one) => one.getBoundingClientRect();"
                         + "const outside = [...document.querySelectorAll('td, button, figure')].filter(one => box(one).right > innerWidth);"
                         + "const broken = [...document.querySelectorAll('.part')].filter(one => one.textContent.length < 20 && box(one).height > 20);"
-                        + "return [...outside, ...broken].map(one => one.textContent).join()"))
+                        + "const spilling = [...document.querySelectorAll('td .part')].filter(one => box(one).right > box(one.closest('td')).right + 1);"
+                        + "return [...outside, ...broken, ...spilling].map(one => one.textContent).join()"))
                 .as(name)
                 .isEqualTo("");
     }

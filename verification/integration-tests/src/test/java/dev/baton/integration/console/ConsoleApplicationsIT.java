@@ -145,6 +145,12 @@ class ConsoleApplicationsIT {
                 browser.awaitText("0 failed last time");
                 assertThat(outcomes(report)).containsExactly(JobOutcome.DONE, JobOutcome.FAILED, JobOutcome.DONE);
 
+                String longName = "com.example.shop.OrderService.cleanUpExpiredReservations";
+                try (ScheduledJob unused = scheduler.schedule(longName, Duration.ofHours(1), run -> {})) {
+                    browser.awaitText(longName);
+                    browser.checkOnEachScreen("jobs-long-name");
+                }
+
                 browser.clickInRow("clean-up", "Resume…");
                 browser.confirm("Resume this job");
                 assertThat(cleanUp.status().paused()).isFalse();

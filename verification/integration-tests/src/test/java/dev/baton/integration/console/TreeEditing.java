@@ -9,6 +9,7 @@ import dev.baton.data.Acl;
 import dev.baton.data.AclId;
 import dev.baton.data.Perms;
 import java.util.List;
+import org.openqa.selenium.Keys;
 
 /** An operator edits, creates and deletes znodes while another client changes them. Both consoles must pass this. */
 final class TreeEditing {
@@ -26,6 +27,7 @@ final class TreeEditing {
         browser.click("Edit…");
         browser.fill("textarea", LIMITS.formatted(2).replace("\r", ""));
         browser.awaitText("−   \"limit\": 1,\n+   \"limit\": 2,");
+        browser.press(Keys.ESCAPE);
         assertThat(browser.run("return document.querySelector('dialog .danger')"))
                 .as("a button that saves, while the console is read-only")
                 .isNull();
