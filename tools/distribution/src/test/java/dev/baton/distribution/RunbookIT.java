@@ -372,6 +372,7 @@ class RunbookIT {
 
     private static void memory(RunbookPage page) {
         run("zk1", "baton create /jobs && " + lines(200, "create /jobs/%"));
+        page.prints("zk1", "The data needs a heap of at least");
         page.prints("zk1", "znode_count", "approximate_data_size", "jvm_memory_bytes_used");
         page.succeeds("zk1", 1);
         page.prints("zk1", "jobs");
