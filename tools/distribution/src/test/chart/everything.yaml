@@ -41,7 +41,7 @@ monitoring:
   serviceMonitor: {enabled: true, labels: {release: prometheus}}
   prometheusRule: {enabled: true, labels: {release: prometheus}}
   dashboards: {enabled: true}
-backup: {enabled: true, claimName: backups, podLabels: {team: backups}, podAnnotations: {example/mesh: "false"}}
+backup: {enabled: true, claimName: backups, maxAgeHours: 2, podLabels: {team: backups}, podAnnotations: {example/mesh: "false"}}
 console:
   enabled: true
   ingress: {host: baton.example, className: nginx, annotations: {example/login: "true"}, tlsSecret: console}

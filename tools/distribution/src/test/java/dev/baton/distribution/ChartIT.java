@@ -212,6 +212,7 @@ class ChartIT {
             tls.enabled=true            | tls.existingSecret
             backup.enabled=true         | backup.claimName
             console.enabled=true        | networkPolicy.consoleFrom
+            backup.enabled=true,backup.claimName=b,backup.schedule=@daily,monitoring.prometheusRule.enabled=true | backup.maxAgeHours
             global.imageregistry=x      | global.imageregistry would have no effect
             affinity.podAntiAffinity.x=y,nodeSpread=required | nodeSpread would have no effect
             podLabels.app\\.kubernetes\\.io/name=x | The label app.kubernetes.io/name cannot be changed
@@ -431,15 +432,15 @@ class ChartIT {
                     - {series: 'kube_cronjob_status_last_successful_time{namespace="data",cronjob="baton-backup"}', values: _x60 3600x240}
                     - {series: 'kube_cronjob_status_last_successful_time{namespace="other",cronjob="baton-backup"}', values: 0+60x300}
                   promql_expr_test:
-                    - {expr: &firing 'count by (alertname, job) (ALERTS{alertstate="firing"})', eval_time: 4h, exp_samples: []}
-                    - {expr: *firing, eval_time: 4h20m, exp_samples: &stale [{labels: '{alertname="BackupStale", job="data/baton"}', value: 1}]}
+                    - {expr: &firing 'count by (alertname, job) (ALERTS{alertstate="firing"})', eval_time: 3h, exp_samples: []}
+                    - {expr: *firing, eval_time: 3h20m, exp_samples: &stale [{labels: '{alertname="BackupStale", job="data/baton"}', value: 1}]}
                 - name: no backup has ever succeeded
                   interval: 1m
                   input_series:
                     - {series: 'kube_cronjob_created{namespace="data",cronjob="baton-backup"}', values: 0x300}
                   promql_expr_test:
-                    - {expr: *firing, eval_time: 3h, exp_samples: []}
-                    - {expr: *firing, eval_time: 3h20m, exp_samples: *stale}
+                    - {expr: *firing, eval_time: 2h, exp_samples: []}
+                    - {expr: *firing, eval_time: 2h20m, exp_samples: *stale}
                 - name: there is no kube-state-metrics
                   promql_expr_test:
                     - {expr: *firing, eval_time: 20m, exp_samples: *stale}
