@@ -69,6 +69,10 @@
     <baton.test.timeout>180</baton.test.timeout>
     <baton.test.jvmTimeout>900</baton.test.jvmTimeout>
 
+    <!-- What a test prints goes to CLASS-output.txt in target/surefire-reports or target/failsafe-reports. Tests provoke
+         warnings on purpose, and those would hide the failures. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+
     <!-- Lets -Dtest and -Dit.test be combined with -am, whose other modules do not have the test. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
@@ -80,38 +84,36 @@
     <!-- Tests are short or mostly idle, so minimal JIT compilation is cheapest. For long runs: -Dbaton.test.jit= -->
     <baton.test.jit>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</baton.test.jit>
 
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <slf4j.version>2.0.20</slf4j.version>
     <jspecify.version>1.0.1</jspecify.version>
     <caffeine.version>3.3.1</caffeine.version>
     <picocli.version>4.7.7</picocli.version>
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.10</logback.version>
 
     <!-- Only the Spring modules import this BOM, so no other module ever sees Spring. -->
-    <spring-boot.version>4.1.1</spring-boot.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
     <!-- For the Spring Boot 3.5 starter. -->
     <spring-boot3.version>3.5.16</spring-boot3.version>
-    <!-- One patch release behind the version in that BOM, which was not available from Central everywhere. -->
-    <spring-integration.version>7.1.0</spring-integration.version>
 
-    <junit.version>6.0.3</junit.version>
-    <mockito.version>5.23.0</mockito.version>
+    <junit.version>6.1.3</junit.version>
+    <mockito.version>5.25.0</mockito.version>
     <!-- AssertJ and Mockito depend on different versions, and the agent must match the library. -->
-    <byte-buddy.version>1.18.3</byte-buddy.version>
+    <byte-buddy.version>1.18.17</byte-buddy.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <jackson.version>2.22.4</jackson.version>
-    <jackson3.version>3.1.8</jackson3.version>
-    <micrometer.version>1.17.1</micrometer.version>
-    <selenium.version>4.53.0</selenium.version>
-    <archunit.version>1.5.0</archunit.version>
-    <asm.version>9.9.1</asm.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <jackson.version>2.23.1</jackson.version>
+    <jackson3.version>3.1.10</jackson3.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <selenium.version>4.55.0</selenium.version>
+    <archunit.version>1.5.1</archunit.version>
+    <asm.version>9.11.1</asm.version>
     <testcontainers.version>2.0.5</testcontainers.version>
 
-    <zookeeper.version>3.9.5</zookeeper.version>
+    <zookeeper.version>3.9.7</zookeeper.version>
     <!-- ZooKeeper's server and shell need the five libraries below, but do not declare them as transitive dependencies. -->
     <zookeeper.metrics-core.version>4.1.12.1</zookeeper.metrics-core.version>
-    <zookeeper.snappy.version>1.1.10.5</zookeeper.snappy.version>
+    <zookeeper.snappy.version>1.1.10.13</zookeeper.snappy.version>
     <zookeeper.commons-cli.version>1.5.0</zookeeper.commons-cli.version>
     <zookeeper.jetty.version>9.4.58.v20250814</zookeeper.jetty.version>
     <zookeeper.jline.version>3.25.1</zookeeper.jline.version>
@@ -122,7 +124,7 @@
 
     <!-- The newest Error Prone that runs on JDK 17. -->
     <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <!-- Warning-level checks take half of the compile time. To see their findings, pass -Derrorprone.warnings= -->
     <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
     <!-- For all code: skip generated sources, and disable checks that are mostly noise. -->
@@ -418,7 +420,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -446,7 +448,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <jvm>${baton.test.jvm}</jvm>
             <argLine>${baton.test.args} ${baton.test.jit}</argLine>
@@ -472,7 +474,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <jvm>${baton.test.jvm}</jvm>
             <argLine>${baton.test.args} ${baton.test.jit}</argLine>
@@ -618,7 +620,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
           <!-- "mvn install" installs the sources of each published module, so that an IDE shows their Javadoc. -->
           <executions>
             <execution>
@@ -658,7 +660,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.1.0</version>
+        <version>3.2.0</version>
         <executions>
           <execution>
             <id>last-release</id>
@@ -693,13 +695,13 @@
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
-        <version>0.25.4</version>
+        <version>0.27.0</version>
         <dependencies>
           <!-- The plugin's own version does not run on JDK 25. -->
           <dependency>
             <groupId>org.apache.groovy</groupId>
             <artifactId>groovy-jsr223</artifactId>
-            <version>4.0.30</version>
+            <version>4.0.32</version>
           </dependency>
         </dependencies>
         <executions>

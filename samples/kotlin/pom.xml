@@ -19,7 +19,7 @@
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <baton.module.name>dev.baton.samples.kotlin</baton.module.name>
-    <kotlin.version>2.3.21</kotlin.version>
+    <kotlin.version>2.4.21</kotlin.version>
     <kotlin.compiler.jvmTarget>17</kotlin.compiler.jvmTarget>
     <!-- A daemon would outlive the build. Inside Maven's JVM, the compiler sets idea.* system properties, but Surefire
          restores the earlier properties whenever another module finishes its tests. The compiler then fails with "Could not

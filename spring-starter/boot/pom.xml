@@ -19,7 +19,7 @@
   <properties>
     <baton.module.name>dev.baton.spring</baton.module.name>
     <baton.japicmp.phase>verify</baton.japicmp.phase>
-    <spring-cloud.version>5.0.2</spring-cloud.version>
+    <spring-cloud.version>5.1.1</spring-cloud.version>
   </properties>
 
   <dependencyManagement>
@@ -31,11 +31,6 @@
         <version>${spring-boot.version}</version>
         <type>pom</type>
         <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>org.springframework.integration</groupId>
-        <artifactId>spring-integration-core</artifactId>
-        <version>${spring-integration.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

@@ -20,7 +20,9 @@
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <baton.module.name>dev.baton.spring.interop</baton.module.name>
-    <spring-cloud.version>5.0.2</spring-cloud.version>
+    <!-- Spring Cloud Zookeeper 5.0 belongs to this generation of Spring Boot and Spring Cloud. -->
+    <spring-boot.version>4.1.4</spring-boot.version>
+    <spring-cloud.version>5.0.5</spring-cloud.version>
     <spring-cloud-gateway.version>5.0.5</spring-cloud-gateway.version>
     <jasypt.version>4.0.4</jasypt.version>
     <spring-cloud-zookeeper.version>5.0.1</spring-cloud-zookeeper.version>

@@ -15,7 +15,7 @@
   <name>Baton Spring Versions: Spring Boot 4.2</name>
 
   <properties>
-    <spring-boot.version>4.2.0</spring-boot.version>
-    <spring-cloud.version>2026.0.0</spring-cloud.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
+    <spring-cloud.version>2026.0.1</spring-cloud.version>
   </properties>
 </project>
