@@ -118,6 +118,7 @@
     <zookeeper.jetty.version>9.4.58.v20250814</zookeeper.jetty.version>
     <zookeeper.jline.version>3.25.1</zookeeper.jline.version>
     <curator.version>5.9.0</curator.version>
+    <redisson.version>4.8.0</redisson.version>
     <kerby.version>2.1.2</kerby.version>
     <jmh.version>1.37</jmh.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -336,6 +337,13 @@
         <groupId>org.apache.zookeeper</groupId>
         <artifactId>zookeeper</artifactId>
         <version>${zookeeper.version}</version>
+        <exclusions>
+          <!-- Netty's BOM gives these native libraries the runtime scope, so they would get from the tests into our jars. -->
+          <exclusion>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-tcnative-boringssl-static</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>io.dropwizard.metrics</groupId>
@@ -410,6 +418,7 @@
         </includes>
       </resource>
     </resources>
+    <!-- Newer releases of Surefire, Failsafe, the Enforcer and the source plugin require Maven 3.9. -->
     <pluginManagement>
       <plugins>
         <plugin>
@@ -430,7 +439,8 @@
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <compilerArgs>
-              <arg>-Xlint:all,-options,-path,-processing,-serial,-classfile</arg>
+              <!-- "try" objects to a lock in a try-with-resources statement, and "exports" to optional dependencies. -->
+              <arg>-Xlint:all,-options,-path,-processing,-serial,-classfile,-try,-exports</arg>
               <!-- Use plain StringBuilders: linking each concatenation on first use slows down startup. -->
               <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
@@ -448,7 +458,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.7.0</version>
+          <version>3.6.1</version>
           <configuration>
             <jvm>${baton.test.jvm}</jvm>
             <argLine>${baton.test.args} ${baton.test.jit}</argLine>
@@ -474,7 +484,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.7.0</version>
+          <version>3.6.1</version>
           <configuration>
             <jvm>${baton.test.jvm}</jvm>
             <argLine>${baton.test.args} ${baton.test.jit}</argLine>
@@ -614,13 +624,19 @@
               <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                 <resource>META-INF/io.netty.versions.properties</resource>
               </transformer>
+              <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                <resource>META-INF/LICENSE.txt</resource>
+              </transformer>
+              <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                <resource>META-INF/NOTICE</resource>
+              </transformer>
             </transformers>
           </configuration>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.5.0</version>
+          <version>3.4.0</version>
           <!-- "mvn install" installs the sources of each published module, so that an IDE shows their Javadoc. -->
           <executions>
             <execution>
@@ -660,7 +676,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.2.0</version>
+        <version>3.1.0</version> <!-- 3.2.0 warns about each Maven property when it exports Ant's -->
         <executions>
           <execution>
             <id>last-release</id>
@@ -793,6 +809,7 @@
       </activation>
       <modules>
         <module>testing/containers</module>
+        <module>verification/bank</module>
         <module>verification/release</module>
         <module>verification/oldest-dependencies</module>
         <module>spring-starter/versions</module>

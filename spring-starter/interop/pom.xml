@@ -21,12 +21,11 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <baton.module.name>dev.baton.spring.interop</baton.module.name>
     <!-- Spring Cloud Zookeeper 5.0 belongs to this generation of Spring Boot and Spring Cloud. -->
-    <spring-boot.version>4.1.4</spring-boot.version>
+    <spring-boot.version>4.1.3</spring-boot.version>
     <spring-cloud.version>5.0.5</spring-cloud.version>
     <spring-cloud-gateway.version>5.0.5</spring-cloud-gateway.version>
     <jasypt.version>4.0.4</jasypt.version>
     <spring-cloud-zookeeper.version>5.0.1</spring-cloud-zookeeper.version>
-    <redisson.version>4.8.0</redisson.version>
     <shedlock.version>7.10.1</shedlock.version>
   </properties>
 

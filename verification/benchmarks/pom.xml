@@ -150,11 +150,13 @@
             <configuration>
               <outputFile>${project.basedir}/target/benchmarks.jar</outputFile>
               <filters combine.children="append">
-                <!-- Several of the bundled libraries contain this file; one copy is enough. -->
+                <!-- Several of the bundled libraries contain these files. This jar is not distributed. -->
                 <filter>
                   <artifact>*:*</artifact>
                   <excludes>
-                    <exclude>META-INF/LICENSE</exclude>
+                    <exclude>META-INF/DEPENDENCIES</exclude>
+                    <exclude>META-INF/NOTICE.txt</exclude>
+                    <exclude>about.html</exclude>
                   </excludes>
                 </filter>
               </filters>

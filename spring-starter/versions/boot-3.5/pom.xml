@@ -87,7 +87,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
-        <version>3.9.0</version>
+        <version>3.6.2</version>
         <executions>
           <execution>
             <id>shared-tests</id>

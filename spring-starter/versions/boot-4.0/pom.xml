@@ -15,7 +15,7 @@
   <name>Baton Spring Versions: Spring Boot 4.0</name>
 
   <properties>
-    <spring-boot.version>4.0.11</spring-boot.version>
+    <spring-boot.version>4.0.10</spring-boot.version>
     <spring-cloud.version>2025.1.5</spring-cloud.version>
   </properties>
 </project>

@@ -71,7 +71,6 @@ public final class DataDirectories {
      * Updates the last epoch used, which is stored in a file shared between processes. The clock alone is not enough:
      * tests use many epochs per second, so the next forked JVM would get a lower one.
      */
-    @SuppressWarnings("try") // the lock is held but never referenced
     private static synchronized long updateLastEpoch(LongUnaryOperator update) {
         Path file = ProcessDefaults.testEpochFile();
         lastEpoch = update.applyAsLong(lastEpoch);

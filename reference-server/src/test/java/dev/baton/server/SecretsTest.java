@@ -103,7 +103,7 @@ class SecretsTest {
         root.addAppender(log);
         Logger audit = (Logger) LoggerFactory.getLogger(AuditLog.LOGGER);
         audit.addAppender(log);
-        root.setLevel(Level.ALL);
+        root.setLevel(Level.TRACE);
         List<String> outputs = new ArrayList<>();
         try {
             LoadedConfig loaded = configuration();

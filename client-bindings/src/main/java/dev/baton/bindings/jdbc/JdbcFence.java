@@ -45,7 +45,6 @@ import javax.sql.DataSource;
  * <p>The supported databases are PostgreSQL, MySQL 8, MariaDB 10.6 and H2 2.2, and later versions. Instances are
  * immutable and thread-safe.
  */
-@SuppressWarnings("exports") // applications that use this class depend on the recipes themselves
 public final class JdbcFence {
     private static final int PATH_COLUMN_LENGTH = 500;
     private static final int DELETE_BATCH = 500;

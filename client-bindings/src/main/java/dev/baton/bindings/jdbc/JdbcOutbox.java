@@ -34,7 +34,6 @@ import javax.sql.DataSource;
  *
  * <p>The supported databases are those of {@link JdbcFence}. Instances are immutable and thread-safe.
  */
-@SuppressWarnings("exports") // applications that use this class depend on the recipes themselves
 public final class JdbcOutbox {
     /** The {@code retry_at} of a row that has never failed, which sorts before all retries. */
     static final long NEW_ROW = 0;

@@ -22,7 +22,6 @@ import tools.jackson.databind.exc.UnrecognizedPropertyException;
  *
  * @param <T> the type of the value
  */
-@SuppressWarnings("exports") // applications that use this class depend on Jackson themselves
 public final class Jackson3Codec<T> implements DataCodec<T> {
     private final ObjectWriter writer;
     private final ObjectReader reader;

@@ -22,7 +22,6 @@ import java.util.Objects;
  *
  * @param <T> the type of the value
  */
-@SuppressWarnings("exports") // applications that use this class depend on Jackson themselves
 public final class JacksonCodec<T> implements DataCodec<T> {
     private final ObjectWriter writer;
     private final ObjectReader reader;

@@ -23,7 +23,6 @@ import java.util.concurrent.TimeUnit;
  *   <li>{@code baton.client.state.changes}: the number of state changes, with the new state in the {@code state} tag.
  * </ul>
  */
-@SuppressWarnings("exports") // applications that use this class depend on Micrometer themselves
 public final class ConnectionMetrics implements MeterBinder {
     private final BatonClient client;
     private final Tags tags;

@@ -31,7 +31,6 @@ import java.util.function.Supplier;
  *
  * <p>The tags are the job's {@code name} and {@code path}, because Prometheus reserves the {@code job} label.
  */
-@SuppressWarnings("exports") // applications that use this class depend on Micrometer themselves
 public final class JobMetrics implements MeterBinder {
     private final Tags tags;
     private final Supplier<Optional<JobStatus>> status;

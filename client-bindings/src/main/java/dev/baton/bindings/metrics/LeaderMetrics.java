@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  *       refused participant cannot become the leader.
  * </ul>
  */
-@SuppressWarnings("exports") // applications that use this class depend on Micrometer themselves
 public final class LeaderMetrics implements LeaderListener {
     private final Map<EndReason, Counter> ended = new EnumMap<>(EndReason.class);
     private final Counter refused;

@@ -25,7 +25,6 @@ import java.util.Objects;
  *       The counters are registered up front, so that an alert catches the first loss.
  * </ul>
  */
-@SuppressWarnings("exports") // applications that use this class depend on Micrometer themselves
 public final class LockMetrics implements LockListener {
     private final Timer acquired;
     private final Map<GaveUpReason, Timer> gaveUp = new EnumMap<>(GaveUpReason.class);

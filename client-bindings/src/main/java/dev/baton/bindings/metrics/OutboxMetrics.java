@@ -16,7 +16,6 @@ import java.util.function.Supplier;
  * Reading them does not use the database. They are NaN while the relay cannot read the table. This class is
  * thread-safe.
  */
-@SuppressWarnings("exports") // applications that use this class depend on Micrometer themselves
 public final class OutboxMetrics implements MeterBinder {
     private final String table;
     private final Supplier<Optional<OutboxStatus>> status;

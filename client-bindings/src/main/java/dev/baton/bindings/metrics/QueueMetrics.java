@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Reading a gauge lists the queue, at most once every two seconds, and waits up to one second for the result. The
  * gauges are NaN while the status is unknown, for example when the client is disconnected or lacks permission.
  */
-@SuppressWarnings("exports") // applications that use this class depend on Micrometer themselves
 public final class QueueMetrics implements MeterBinder {
     private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);

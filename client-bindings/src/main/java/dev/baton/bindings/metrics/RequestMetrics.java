@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * {@code ok} or the exception's class name without the {@code Exception} suffix; a plain {@code ServerErrorException}
  * keeps its full name. This class is thread-safe.
  */
-@SuppressWarnings("exports") // applications that use this class depend on Micrometer themselves
 public final class RequestMetrics implements RequestListener {
     /** The name of the timer. */
     static final String REQUESTS = "baton.client.requests";

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * and stops before the caller's future completes. It has the keys {@code operation} and {@code outcome}, and optionally
  * {@code path}. This class is thread-safe.
  */
-@SuppressWarnings("exports") // applications that use this class depend on Micrometer themselves
 public final class RequestObservations implements RequestListener {
     /** The name of the observations. */
     static final String REQUEST = "baton.client.request";

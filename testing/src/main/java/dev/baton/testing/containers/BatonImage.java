@@ -196,6 +196,7 @@ final class BatonImage {
                 .toList();
     }
 
+    @SuppressWarnings("deprecation") // the replacement of withDockerfilePath needs the Dockerfile on a disk
     private static void build(String name, List<Path> libraries) {
         ImageFromDockerfile image = new ImageFromDockerfile(name, false);
         FILES.forEach(file -> image.withFileFromTransferable(MODULE + file, resource(file)));

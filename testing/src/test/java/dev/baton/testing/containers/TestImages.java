@@ -133,9 +133,7 @@ public final class TestImages {
                 .withFileFromClasspath("Dockerfile", "apache-zookeeper/Dockerfile")
                 .withFileFromClasspath("start.sh", "apache-zookeeper/start.sh");
         for (String entry : System.getProperty("java.class.path").split(System.getProperty("path.separator"))) {
-            if (entry.endsWith(".jar")
-                    && !entry.contains("tcnative")
-                    && APACHE_LIBRARIES.stream().anyMatch(entry::contains)) {
+            if (entry.endsWith(".jar") && APACHE_LIBRARIES.stream().anyMatch(entry::contains)) {
                 Path jar = Path.of(entry);
                 image.withFileFromPath("lib/" + jar.getFileName(), jar);
             }

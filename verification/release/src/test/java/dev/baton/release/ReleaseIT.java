@@ -169,6 +169,8 @@ class ReleaseIT {
             try (ZipFile zip = new ZipFile(jar.toFile())) {
                 assertThat(zip.getInputStream(zip.getEntry("META-INF/THIRD-PARTY")))
                         .hasBinaryContent(thirdParty.getBytes(UTF_8));
+                // The SBOM omits a library that a test dependency has brought into the jar.
+                assertThat(zip.stream().map(entry -> entry.getName())).noneMatch(name -> name.contains("tcnative_"));
             }
         }
     }

@@ -106,6 +106,7 @@ public final class ClientAcceptor {
         this.secureSocket = new ListeningSocket(eventLoop, "secure clients", bootstrap(eventLoop, true));
     }
 
+    @SuppressWarnings("deprecation") // MAX_MESSAGES_PER_READ: it tunes the allocator that the transport has chosen
     private ServerBootstrap bootstrap(ServerEventLoop eventLoop, boolean secure) {
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(eventLoop.group())

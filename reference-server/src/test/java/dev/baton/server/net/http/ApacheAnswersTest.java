@@ -125,8 +125,8 @@ class ApacheAnswersTest {
         if (node.isObject() || node.isArray()) {
             types.put(name, (node.isEmpty() ? EMPTY : "") + node.getNodeType());
             if (node.isObject()) {
-                node.fields()
-                        .forEachRemaining(member -> describe(
+                node.properties()
+                        .forEach(member -> describe(
                                 (name.isEmpty() ? "" : name + ".") + generalized(member.getKey()),
                                 member.getValue(),
                                 types));

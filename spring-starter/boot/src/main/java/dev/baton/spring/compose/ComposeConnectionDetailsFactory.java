@@ -30,6 +30,7 @@ final class ComposeConnectionDetailsFactory extends DockerComposeConnectionDetai
         private final String address;
         private final @Nullable SslBundle bundle;
 
+        @SuppressWarnings("removal") // the replacement of get(int) does not exist before Spring Boot 4.2
         Member(RunningService service) {
             super(service);
             this.name = service.name();

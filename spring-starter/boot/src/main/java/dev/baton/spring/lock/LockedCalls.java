@@ -116,7 +116,6 @@ final class LockedCalls implements CallLocks, RecipeSource {
     }
 
     /** Calls the method under its locks, with the given parent for any observations that it creates. */
-    @SuppressWarnings("try") // the scope is never referenced, only closed
     private static @Nullable Object proceed(GuardedCall call, Holds holds, Observation parent) throws Throwable {
         LeaseScope previous = LeaseScope.swap(holds.scopeInside(LeaseScope.current()));
         try (Observation.Scope scope = parent == Observation.NOOP ? Observation.Scope.NOOP : parent.openScope()) {

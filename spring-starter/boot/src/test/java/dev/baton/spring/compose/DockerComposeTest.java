@@ -55,7 +55,13 @@ class DockerComposeTest {
         public ConnectionPorts ports() {
             return new ConnectionPorts() {
                 @Override
+                @SuppressWarnings("removal")
                 public int get(int containerPort) {
+                    return get(containerPort, "tcp");
+                }
+
+                @Override
+                public int get(int containerPort, String protocol) {
                     assertThat(containerPort).isEqualTo(2181);
                     return port;
                 }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.baton.bindings.jdbc.JdbcFence;
-import dev.baton.spring.DatabaseServer;
 import dev.baton.spring.annotation.CurrentLease;
+import dev.baton.testing.harness.DatabaseServer;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,6 +1,6 @@
 package dev.baton.spring.fence;
 
-import dev.baton.spring.DatabaseServer;
+import dev.baton.testing.harness.DatabaseServer;
 import java.nio.file.Path;
 
 class PostgresFenceTest extends ServerFenceSuite {

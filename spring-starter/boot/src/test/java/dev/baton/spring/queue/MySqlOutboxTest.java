@@ -1,6 +1,6 @@
 package dev.baton.spring.queue;
 
-import dev.baton.spring.DatabaseServer;
+import dev.baton.testing.harness.DatabaseServer;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 

@@ -134,7 +134,8 @@ class RecipeLifecycleTest {
     void aRecipeStartsAfterTheRunnersAndEndsBeforeThePools() {
         ConfigurableApplicationContext application = run(WithRecipe.class);
         Events events = application.getBean(Events.class);
-        assertThat(application.getBean(RecipeLifecycle.class).recipe()).contains("a recipe");
+        RecipeLifecycle<?> lifecycle = application.getBean(RecipeLifecycle.class);
+        assertThat(lifecycle.recipe()).get().isEqualTo("a recipe");
         application.close();
         assertThat(events).containsExactly("runner", "started, the pool is open", "stopped, the pool is open");
     }
@@ -144,7 +145,8 @@ class RecipeLifecycleTest {
         try (ConfigurableApplicationContext application = run(WithRecipe.class)) {
             List<String> events = application.getBean(Events.class);
             application.stop();
-            assertThat(application.getBean(RecipeLifecycle.class).recipe()).isEmpty();
+            RecipeLifecycle<?> lifecycle = application.getBean(RecipeLifecycle.class);
+            assertThat(lifecycle.recipe()).isEmpty();
             application.start();
             assertThat(events).hasSize(4).last().asString().startsWith("started");
         }

@@ -11,7 +11,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 
 /** Reads data about a process from {@code /proc} and {@code jcmd}. */
-final class ProcessFiles {
+public final class ProcessFiles {
     /** The length of a clock tick in {@code /proc}. Linux always reports 100 ticks per second, on every kernel. */
     private static final long NANOS_PER_TICK = 10_000_000;
 
@@ -90,7 +90,7 @@ final class ProcessFiles {
                 .orElseThrow(() -> new LoadFailedException("jcmd did not print a class histogram: " + output));
     }
 
-    static void deleteTree(Path directory) throws IOException {
+    public static void deleteTree(Path directory) throws IOException {
         Files.walkFileTree(directory, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {

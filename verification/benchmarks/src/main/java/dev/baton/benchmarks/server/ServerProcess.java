@@ -42,7 +42,12 @@ public final class ServerProcess implements Deployment {
 
     /** Starts a server on an empty data directory, without waiting for it to serve. */
     public static ServerProcess start(ServerKind kind, ServerOptions options) throws IOException {
-        return start(kind, options, Ports.free(), 0, List.of("tickTime=2000"));
+        return start(kind, options, Duration.ofSeconds(2));
+    }
+
+    /** Starts a server with the given {@code tickTime}. It grants session timeouts of 2 to 20 ticks. */
+    public static ServerProcess start(ServerKind kind, ServerOptions options, Duration tick) throws IOException {
+        return start(kind, options, Ports.free(), 0, List.of("tickTime=" + tick.toMillis()));
     }
 
     /**

@@ -1,4 +1,4 @@
-package dev.baton.spring;
+package dev.baton.testing.harness;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.abort;
@@ -7,6 +7,8 @@ import dev.baton.server.PortReservation;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.Socket;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -47,8 +49,7 @@ public final class DatabaseServer implements AutoCloseable {
                 .flatMap(directories -> directories)
                 .map(directory -> Path.of(directory, program))
                 .filter(Files::isExecutable)
-                .map(DatabaseServer::realPath)
-                .filter(path -> path.endsWith(program)) // MariaDB installs a link named mysqld
+                .filter(path -> !program.equals("mysqld") || realPath(path).endsWith(program)) // not MariaDB's link
                 .findFirst()
                 .orElseGet(() -> abort(program + " is not installed"));
     }
@@ -62,7 +63,7 @@ public final class DatabaseServer implements AutoCloseable {
     }
 
     public static DatabaseServer startPostgres(Path dir) throws IOException, InterruptedException {
-        Path initdb = find("initdb");
+        Path initdb = realPath(find("initdb"));
         Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString("rwxrwxrwx"));
         Path log = dir.resolve("log");
         String data = "--pgdata=" + dir.resolve("data");
@@ -107,7 +108,7 @@ public final class DatabaseServer implements AutoCloseable {
     }
 
     public static DatabaseServer startMySql(Path dir) throws IOException, InterruptedException {
-        Path mysqld = find("mysqld");
+        Path mysqld = realPath(find("mysqld"));
         Path log = dir.resolve("log");
         if (run(log, mySqlCommand(mysqld, dir, "--initialize-insecure")).waitFor() != 0) {
             throw new IllegalStateException("cannot initialize MySQL: " + Files.readString(log));
@@ -118,6 +119,16 @@ public final class DatabaseServer implements AutoCloseable {
                     run(log, mySqlCommand(mysqld, dir, "--port=" + port, "--loose-mysqlx=0", "--skip-log-bin"));
             String url = "jdbc:mysql://127.0.0.1:" + port + "/shop?user=root&createDatabaseIfNotExist=true";
             return new DatabaseServer(server, url, log);
+        }
+    }
+
+    public static DatabaseServer startRedis(Path dir) throws IOException {
+        Path redis = find("redis-server");
+        Path log = dir.resolve("log");
+        try (PortReservation reservation = PortReservation.open()) {
+            String port = Integer.toString(reservation.port());
+            Process server = run(log, List.of(redis.toString(), "--port", port, "--bind", "127.0.0.1"));
+            return new DatabaseServer(server, "redis://127.0.0.1:" + port, log);
         }
     }
 
@@ -153,9 +164,14 @@ public final class DatabaseServer implements AutoCloseable {
 
     private boolean accepts() {
         try {
-            DriverManager.getConnection(url).close();
+            if (url.startsWith("jdbc:")) {
+                DriverManager.getConnection(url).close();
+            } else {
+                URI address = URI.create(url);
+                new Socket(address.getHost(), address.getPort()).close();
+            }
             return true;
-        } catch (SQLException e) {
+        } catch (SQLException | IOException e) {
             return false;
         }
     }

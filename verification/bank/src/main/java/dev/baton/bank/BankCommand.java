@@ -1,0 +1,109 @@
+package dev.baton.bank;
+
+import dev.baton.benchmarks.load.Frames;
+import dev.baton.benchmarks.server.ProcessFiles;
+import dev.baton.benchmarks.server.ServerKind;
+import dev.baton.benchmarks.server.ServerOptions;
+import dev.baton.benchmarks.server.ServerProcess;
+import dev.baton.testing.harness.DatabaseServer;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Starts the servers, runs a trial for each library and protection, and prints a Markdown table. */
+@Command(
+        name = "bank",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        showDefaultValues = true,
+        description = "Runs a small bank on PostgreSQL, freezes lock holders at random, and counts lost updates.",
+        footer = "Exits with 1 if the bank loses an update with Baton's fence.")
+public final class BankCommand implements Callable<Integer> {
+    static final List<String> SMALL_JVM = List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+
+    /** ZooKeeper expires sessions once per tick, so a short one keeps their timeout close to that of the other locks. */
+    private static final Duration TICK = Duration.ofMillis(100);
+
+    @Spec
+    CommandSpec spec = CommandSpec.create();
+
+    @Option(names = "--libraries", split = ",", description = "Any of ${COMPLETION-CANDIDATES}.")
+    List<Library> libraries = List.of(Library.values());
+
+    @Option(names = "--protections", split = ",", description = "Any of ${COMPLETION-CANDIDATES}.")
+    List<Protection> protections = List.of(Protection.values());
+
+    @Option(names = "--freezes", description = "Freezes per trial. Baton's fence gets four times as many.")
+    int freezes = 50;
+
+    @Option(names = "--logs", description = "The directory for the logs of the tellers.")
+    Path logs = Path.of("target", "bank");
+
+    public static void main(String[] args) {
+        System.setProperty("logback.configurationFile", "benchmarks-logback.xml");
+        // A frozen process does not react to Ctrl+C.
+        Runtime.getRuntime()
+                .addShutdownHook(new Thread(
+                        () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
+        System.exit(new CommandLine(new BankCommand())
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .execute(args));
+    }
+
+    @Override
+    public Integer call() throws Exception {
+        // PostgreSQL may run as another user, so it cannot use a directory inside of a private one.
+        Path postgresHome = Files.createTempDirectory("baton-bank-postgres-");
+        Path home = Files.createTempDirectory("baton-bank-");
+        try (var postgres = DatabaseServer.startPostgres(postgresHome);
+                var redis = DatabaseServer.startRedis(home);
+                var zooKeeper = ServerProcess.start(
+                        ServerKind.APACHE, ServerOptions.under(home).withJvmOptions(SMALL_JVM), TICK)) {
+            zooKeeper.awaitServing(Frames.getData("/"));
+            var servers = new Servers(postgres.url(), "127.0.0.1:" + zooKeeper.port(), redis.url());
+            return runTrials(servers) ? 0 : 1;
+        } finally {
+            ProcessFiles.deleteTree(postgresHome);
+            ProcessFiles.deleteTree(home);
+        }
+    }
+
+    /** Returns false if an update was lost with Baton's fence. */
+    private boolean runTrials(Servers servers) throws Exception {
+        PrintWriter out = spec.commandLine().getOut();
+        out.println("| Library | Protection | Freezes | Deposits | Stopped | Failed | Stale writes | Lost deposits |");
+        out.println("|---|---|---:|---:|---:|---:|---:|---:|");
+        boolean safe = true;
+        for (Library library : libraries) {
+            for (Protection protection :
+                    protections.stream().filter(library::supports).toList()) {
+                boolean batonsFence = library == Library.BATON && protection == Protection.FENCE;
+                int count = batonsFence ? 4 * freezes : freezes;
+                Trial.Result result = Trial.run(library, protection, count, servers, logs);
+                safe &= !batonsFence || (result.staleWrites() == 0 && result.lostDeposits() == 0);
+                out.printf(
+                        Locale.ROOT,
+                        "| %s | %s | %d | %,d | %d | %d | %d | %,d |%n",
+                        library.label,
+                        protection.name().toLowerCase(Locale.ROOT),
+                        count,
+                        result.deposits(),
+                        result.stopped(),
+                        result.failed(),
+                        result.staleWrites(),
+                        result.lostDeposits());
+                out.flush();
+            }
+        }
+        return safe;
+    }
+}

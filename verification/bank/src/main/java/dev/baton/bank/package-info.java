@@ -1,0 +1,9 @@
+/**
+ * A bank on PostgreSQL whose lock holders freeze. {@code BankCommand} starts the servers, and a {@code Trial} for each
+ * library and {@code Protection}. A trial starts processes of {@code Teller}, which use the library through
+ * {@code Locks}. The method and the results are in {@code docs/evidence/frozen-holders.md}.
+ */
+@NullMarked
+package dev.baton.bank;
+
+import org.jspecify.annotations.NullMarked;
