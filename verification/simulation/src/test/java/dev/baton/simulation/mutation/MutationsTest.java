@@ -34,7 +34,7 @@ class MutationsTest {
 
     @Test
     void everyMutationIsInTheTable() throws IOException {
-        String page = Files.readString(REPOSITORY.resolve("docs/evidence/simulation.md"));
+        String page = Files.readString(REPOSITORY.resolve("verification/simulation/mutations/README.md"));
         for (Mutation mutation : all()) {
             assertThat(page).as(mutation.name()).contains("| " + mutation.title() + " | ");
         }

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Runs 4 fixed seeds, or 16 in the extended profile. The first seed runs twice, which detects most runs that cannot be
  * repeated. {@code -Dbaton.sim.seconds=N} adds as many seeds as fit into that time, {@code -Dbaton.sim.from=S} sets the
  * first seed, and {@code -Dbaton.sim.seeds=N} the maximum number of seeds. A separate command starts the long run, see
- * docs/evidence/simulation.md.
+ * verification/simulation/README.md.
  */
 class SimulationTest {
     private static final long FIRST = Long.getLong("baton.sim.from", 1);
