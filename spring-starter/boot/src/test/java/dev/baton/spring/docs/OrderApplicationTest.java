@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 
-/** Runs the example with Spring Boot in {@code docs/how-to/write-tests.md}. */
+/** Runs the example with Spring Boot in {@code docs/spring/testing.md}. */
 @SpringBootTest
 @BatonTest
 class OrderApplicationTest {

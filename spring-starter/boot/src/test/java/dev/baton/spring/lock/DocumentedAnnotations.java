@@ -8,7 +8,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.transaction.annotation.Transactional;
 
-/** The example methods from {@code docs/how-to/use-spring-boot.md}. {@code ClusterLockTest} runs them. */
+/** The example methods from {@code docs/spring/README.md}. {@code ClusterLockTest} runs them. */
 public class DocumentedAnnotations {
     private final JdbcTemplate database;
 

@@ -7,7 +7,7 @@ import org.springframework.http.ProblemDetail;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.RestControllerAdvice;
 
-/** The code of {@code docs/how-to/use-spring-boot.md} for a busy lock. {@code LockedResultsTest} runs it. */
+/** The code of {@code docs/spring/locks.md} for a busy lock. {@code LockedResultsTest} runs it. */
 class DocumentedBusyLock {
     private final Runnable catalog;
 

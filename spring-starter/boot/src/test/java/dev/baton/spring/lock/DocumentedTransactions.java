@@ -9,7 +9,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** The example methods from {@code docs/how-to/use-spring-boot.md}. {@code TransactionTest} runs them. */
+/** The example methods from {@code docs/spring/locks.md}. {@code TransactionTest} runs them. */
 class DocumentedTransactions {
     private final BatonLockRegistry locks;
     private final BatonClient client;

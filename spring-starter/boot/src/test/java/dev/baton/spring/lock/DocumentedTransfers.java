@@ -6,7 +6,7 @@ import java.util.Objects;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.annotation.Transactional;
 
-/** The code of {@code docs/how-to/use-spring-boot.md} for several locks. {@code TransferTest} runs it. */
+/** The code of {@code docs/spring/locks.md} for several locks. {@code TransferTest} runs it. */
 public class DocumentedTransfers {
     private final JdbcTemplate database;
 
@@ -25,6 +25,7 @@ public class DocumentedTransfers {
         setBalance(from, balance(from) - amount);
         setBalance(to, balance(to) + amount);
     }
+    // end::page[]
 
     @QueueListener("closures")
     @ClusterLock(name = "accounts", key = "#closure.account") // waits for transfers from and to this account
@@ -32,7 +33,6 @@ public class DocumentedTransfers {
     public void close(Closure closure) {
         database.update("delete from accounts where id = ? and balance = 0", closure.account());
     }
-    // end::page[]
 
     private long balance(long account) {
         return Objects.requireNonNull(

@@ -34,7 +34,7 @@ import org.springframework.web.client.RestTemplate;
 @Timeout(300)
 class SpringCloudZookeeperTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final Path PAGE = Path.of("..", "..", "docs", "how-to", "use-spring-boot.md");
+    private static final Path PAGE = Path.of("..", "..", "docs", "spring", "migrate-from-spring-cloud-zookeeper.md");
 
     @TempDir
     private static Path files;

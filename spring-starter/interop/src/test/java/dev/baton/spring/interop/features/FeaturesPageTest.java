@@ -19,8 +19,7 @@ import org.junit.jupiter.api.Test;
  */
 class FeaturesPageTest {
     private static final Path SOURCES = Path.of("src/test/java/dev/baton/spring/interop/features");
-    private static final Path PAGE = Path.of("..", "..", "docs", "reference", "spring-boot.md");
-    private static final Path GUIDE = Path.of("..", "..", "docs", "how-to", "use-spring-boot.md");
+    private static final Path GUIDE = Path.of("..", "..", "docs", "spring");
     private static final Pattern REGION = Pattern.compile("(?s)// tag::(\\w+)\\[]\n(.*?)\n *// end::\\1\\[]");
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");
 
@@ -30,8 +29,8 @@ class FeaturesPageTest {
         Map<String, String> shedLock = regions("WithShedLock.java");
         Map<String, String> baton = regions("WithBaton.java");
         assertThat(baton).hasSizeGreaterThanOrEqualTo(10).containsOnlyKeys(redisson.keySet());
-        String page = Files.readString(PAGE).replaceAll("(?m)^import .*\n\n?", "");
-        assertThat(Files.readString(GUIDE))
+        String page = read("migrate-from-redisson.md");
+        assertThat(read("migrate-from-shedlock.md"))
                 .contains(block(shedLock.remove("provider")))
                 .contains(block(regions("BothLockProviders.java").get("provider")));
         assertThat(baton.keySet()).containsAll(shedLock.keySet());
@@ -57,12 +56,12 @@ class FeaturesPageTest {
      */
     @Test
     void noFeatureNeedsMorePropertiesThanWithSpringCloudZookeeper() throws IOException {
-        String page = Files.readString(PAGE);
-        String guide = Files.readString(GUIDE);
+        String page = read("migrate-from-spring-cloud-zookeeper.md");
         String head = "| Feature | Spring Cloud Zookeeper | Baton |\n|---|---|---|\n";
         assertThat(page).contains(head);
+        String guide = page.substring(0, page.indexOf(head)) + read("configuration.md") + read("testing.md");
         String table = page.substring(page.indexOf(head) + head.length());
-        table.substring(0, table.indexOf("\n\n")).lines().forEach(row -> {
+        table.lines().takeWhile(row -> row.startsWith("|")).forEach(row -> {
             String[] cells = row.split(" \\| ");
             assertThat(cells).as(row).hasSize(3);
             assertThat(CODE.matcher(cells[1] + cells[2]).results().map(code -> code.group(1)))
@@ -74,6 +73,10 @@ class FeaturesPageTest {
                         .isLessThanOrEqualTo(CODE.matcher(cells[1]).results().count());
             }
         });
+    }
+
+    private static String read(String page) throws IOException {
+        return Files.readString(GUIDE.resolve(page));
     }
 
     private static String section(String page, String code) {

@@ -1,4 +1,4 @@
-/** The same features with Redisson, ShedLock and Baton. {@code docs/reference/spring-boot.md} shows them. */
+/** The same features with Redisson, ShedLock and Baton. {@code docs/spring/migrate-from-redisson.md} shows them. */
 @NullMarked
 package dev.baton.spring.interop.features;
 
