@@ -481,7 +481,7 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
      * <p>Recipes renew the lease while they hold or wait for something. Otherwise only the application's own writes
      * extend it, so a client that only reads sees its lease run out even though its session stays alive. If the client
      * is connected to an Apache ZooKeeper observer that follows an observer master, the result can be an overestimate;
-     * see {@code docs/explanations/sessions-and-leases.md}.
+     * see {@code docs/guarantees.md}.
      */
     public Duration remainingLease() {
         return Duration.ofNanos(Math.max(0, leaseExpiryNanos() - System.nanoTime()));

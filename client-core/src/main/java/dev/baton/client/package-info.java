@@ -18,6 +18,8 @@
  *   <li><b>Blocking in callbacks.</b> A callback may make blocking requests, whose results can be ahead of the events
  *       that wait behind it. It must not wait for a future. Methods that wait for other clients, such as a lock's
  *       {@code acquire}, could deadlock there and throw an {@link java.lang.IllegalStateException}.
+ *   <li><b>Class loaders.</b> Callbacks run with the context class loader of the thread that created the client, and
+ *       inherit no thread-locals. In an application server, close an application's clients when you undeploy it.
  *   <li><b>Timeouts.</b> No request hangs forever: it gets a reply, times out, or fails because the session expires or
  *       the client is closed. {@code withTimeout} returns a view of the client with a different timeout.
  *   <li><b>Cancellation.</b> Cancelling a future or interrupting a call only stops the wait; the client still sends the

@@ -3,6 +3,15 @@
  * and exception, and {@link dev.baton.recipes.HealthCheck}.
  *
  * <p>The recipes themselves, such as {@link dev.baton.recipes.lock.Mutex}, are in the subpackages.
+ *
+ * <p>Interrupting a recipe's blocking call has the same effect as cancelling the future of its asynchronous variant:
+ *
+ * <ul>
+ *   <li>A wait, such as {@code acquire} or {@code take}, stops. A lock, permit or item that arrives later is released.
+ *   <li>An update, such as {@code put} or {@code set}, sends no further write. One that was sent may still be applied.
+ *   <li>Cleanup, such as {@code ack} or {@code close}, finishes in the background. So does a change to data that a
+ *       recipe keeps up to date, such as that of a registration.
+ * </ul>
  */
 @NullMarked
 package dev.baton.recipes;

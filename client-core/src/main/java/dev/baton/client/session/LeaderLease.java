@@ -27,7 +27,7 @@ package dev.baton.client.session;
  *
  * <p>An observer that follows an observer master reports in two hops, and this proof covers only the first. Covering
  * both would make every idle client's first acquisition wait for a reporting period, since a client cannot tell what
- * kind of server it is talking to. {@code docs/explanations/sessions-and-leases.md} describes the consequence.
+ * kind of server it is talking to. {@code docs/guarantees.md} describes the consequence.
  */
 final class LeaderLease {
     /**

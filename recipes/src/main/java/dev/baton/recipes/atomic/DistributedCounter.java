@@ -24,7 +24,8 @@ import java.util.function.LongUnaryOperator;
  *
  * <p>The data format is that of Curator's {@code DistributedAtomicLong} (eight bytes, big-endian), or of its
  * {@code SharedCount} and {@code DistributedAtomicInteger} (four bytes). The value is zero if the znode does not exist
- * or has no data.
+ * or has no data. An existing znode that has never had data may be a container, so the first write adds a child named
+ * {@code baton-keep}, which stops the server from removing it.
  *
  * <ul>
  *   <li><b>Guarantee:</b> an update that is reported as successful was applied exactly once. The results of

@@ -19,6 +19,9 @@ import java.util.function.Consumer;
  * can also publish individual keys. Objects and lists remain JSON. When decoding, the codec receives all plain values
  * as strings, which Jackson converts to numbers where the type requires it.
  *
+ * <p>During a deployment, instances read values with unknown or missing fields, so the codec should accept both. With
+ * Jackson 2, disable {@code FAIL_ON_UNKNOWN_PROPERTIES}; with Jackson 3, disable {@code FAIL_ON_NULL_FOR_PRIMITIVES}.
+ *
  * @param <T> the type of the value
  */
 public final class ConfigType<T> {

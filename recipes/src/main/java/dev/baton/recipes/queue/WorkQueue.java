@@ -152,6 +152,8 @@ public final class WorkQueue<T> implements AutoCloseable {
      * held. If the session expires during {@code handle}, another consumer can get the same item immediately, so call
      * {@link WorkItem#requireHeld()} before steps that must not happen twice.
      *
+     * <p>The handler must not close its item, which would release it without counting the attempt.
+     *
      * @param concurrency the number of items to process concurrently, each on its own daemon thread; at most 10,000
      * @throws IllegalStateException if this queue object is closed
      */

@@ -86,8 +86,8 @@ class LockLossIT {
         int from = lines.indexOf("    // tag::lockLoss[]");
         int to = lines.indexOf("    // end::lockLoss[]");
         String example = String.join("\n", lines.subList(from + 1, to)).stripIndent();
-        assertThat(Files.readString(Path.of("../docs/client.md")))
-                .as("docs/client.md must contain a ```java block with exactly this:%n%s%n", example)
+        assertThat(Files.readString(Path.of("../docs/explanations/sessions-and-leases.md")))
+                .as("the page must contain a ```java block with exactly this:%n%s%n", example)
                 .contains("```java\n" + example);
     }
 }

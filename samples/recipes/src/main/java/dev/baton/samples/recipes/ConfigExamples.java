@@ -29,23 +29,22 @@ final class ConfigExamples {
     void config() {
         // tag::config[]
         ConfigStore store = ConfigStore.on(client, "/config/shop");
-        ConfigVersion version =
-                store.publish(ConfigUpdate.of(Map.of("tax", "19", "shipping", "4.90"), "ann", "new year"));
         ConfigView view = store.view();
-        view.addListener(next -> check(next.values())); // the current version first, then each newer one
-        store.rollback(version.number() - 1, "ann", "wrong tax");
+        view.addListener(version -> System.out.println(version.values())); // now, and after each change
+        store.publish(ConfigUpdate.of(Map.of("tax", "19", "shipping", "4.90"), "ann", "new year"));
         // end::config[]
         view.close();
     }
 
     void configHistory() {
-        // tag::configHistory[]
         ConfigStore store = ConfigStore.on(client, "/config/shop");
-        List<Long> numbers = store.versionNumbers(); // oldest first
-        ConfigVersion oldest = store.version(numbers.get(0));
-        for (ConfigVersion.Difference change : store.current().since(oldest)) {
+        // tag::configHistory[]
+        ConfigVersion before = store.current();
+        ConfigVersion after = store.publish(ConfigUpdate.of(Map.of("tax", "91"), "ann", "new rate"));
+        for (ConfigVersion.Difference change : after.since(before)) {
             System.out.println(change.key() + ": " + change.before() + " -> " + change.after());
         }
+        store.rollback(before.number(), "ann", "wrong tax");
         // end::configHistory[]
     }
 

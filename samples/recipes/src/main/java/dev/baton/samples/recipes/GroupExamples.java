@@ -14,7 +14,6 @@ import dev.baton.recipes.group.ProcessGroup;
 import dev.baton.recipes.scheduler.DistributedScheduler;
 import dev.baton.recipes.scheduler.JobControl;
 import dev.baton.recipes.scheduler.JobInspector;
-import dev.baton.recipes.scheduler.JobRun;
 import dev.baton.recipes.scheduler.JobSpec;
 import dev.baton.recipes.scheduler.ScheduledJob;
 import java.time.Duration;
@@ -77,19 +76,16 @@ final class GroupExamples {
         // tag::scheduler[]
         DistributedScheduler scheduler = DistributedScheduler.on(client, "/jobs", "pod-7");
         JobSpec nightly = JobSpec.of("nightly-report", "0 3 * * *", ZoneId.of("Europe/Berlin"));
-        ScheduledJob job = scheduler.schedule(nightly, run -> {
-            run.requireHeld();
-            start("report of " + run.due(), run.fencingToken());
-        });
-        List<JobRun> latestFirst = job.history();
+        ScheduledJob job = scheduler.schedule(nightly, run -> System.out.println("report for " + run.due()));
         // end::scheduler[]
         // tag::attempts[]
         JobSpec billing = JobSpec.of("billing", "0 4 * * *", ZoneId.of("Europe/Berlin"))
                 .withMaxAttempts(5)
                 .withBackoff(Duration.ofSeconds(30), Duration.ofMinutes(10))
                 .withTimeout(Duration.ofHours(1));
+        ScheduledJob retried = scheduler.schedule(billing, run -> System.out.println("attempt " + run.attempt()));
         // end::attempts[]
-        scheduler.schedule(billing, run -> {}).close();
+        retried.close();
         // A pause creates the job's state, even if the scheduler has not written it yet.
         job.pause();
         // tag::operate[]

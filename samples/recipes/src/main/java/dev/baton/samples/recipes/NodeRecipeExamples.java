@@ -21,7 +21,6 @@ import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.recipes.queue.WorkQueueConsumer;
 import dev.baton.recipes.queue.WorkQueueOptions;
 import java.time.Duration;
-import java.util.List;
 
 /** Examples for the pages in {@code docs/recipes} on recipes that store data in znodes. */
 @SuppressWarnings("UnusedVariable") // the examples assign return values only to show them
@@ -98,10 +97,6 @@ final class NodeRecipeExamples {
         queue.put("hello");
         String item = queue.take(Duration.ofSeconds(10));
         // end::simpleQueue[]
-        // tag::bound[]
-        SimpleQueue<String> bounded = SimpleQueue.on(client, "/queues/greetings", DataCodec.utf8(), 5_000);
-        int waiting = bounded.size();
-        // end::bound[]
     }
 
     void consumer() {
@@ -125,16 +120,6 @@ final class NodeRecipeExamples {
             job.ack(); // without it, close() releases the item
         }
         // end::workQueue[]
-        // tag::remove[]
-        List<String> ids = jobs.putAll(List.of("x", "y"));
-        boolean removed = jobs.remove(ids.get(1)); // false if a consumer has claimed the item
-        // end::remove[]
-        // tag::workQueueOptions[]
-        WorkQueueOptions<String> options = WorkQueueOptions.of(urgentFirst).withMaxItems(5_000);
-        WorkQueue<String> bounded = WorkQueue.on(client, "/queues/jobs", DataCodec.utf8(), options);
-        int open = bounded.size(); // includes claimed items
-        // end::workQueueOptions[]
-        work(removed);
     }
 
     WorkQueueConsumer retries() {
@@ -181,16 +166,6 @@ final class NodeRecipeExamples {
         address.setData("10.0.0.8".getBytes(UTF_8));
         address.close();
         // end::persistentNode[]
-    }
-
-    void persistentNodes() throws InterruptedException {
-        // tag::persistentNodes[]
-        try (PersistentNode mine = PersistentNode.sequential(client, "/workers/w-", "ready".getBytes(UTF_8))
-                .start()) {
-            mine.awaitCreated(Duration.ofSeconds(10));
-            String path = mine.path(); // /workers/_c_<uuid>-w-0000000012
-        }
-        // end::persistentNodes[]
     }
 
     void persistentTtlNode() {

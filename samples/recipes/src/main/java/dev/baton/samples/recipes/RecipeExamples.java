@@ -3,7 +3,6 @@ package dev.baton.samples.recipes;
 import dev.baton.client.BatonClient;
 import dev.baton.client.Transaction;
 import dev.baton.recipes.HealthCheck;
-import dev.baton.recipes.LostReason;
 import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.recipes.leader.LeaderOptions;
 import dev.baton.recipes.leader.LeaderTask;
@@ -15,7 +14,6 @@ import dev.baton.recipes.lock.DistributedSemaphore;
 import dev.baton.recipes.lock.JavaLock;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.LockInspector;
-import dev.baton.recipes.lock.LockListener;
 import dev.baton.recipes.lock.LockOptions;
 import dev.baton.recipes.lock.LockOwner;
 import dev.baton.recipes.lock.LockParticipant;
@@ -77,42 +75,23 @@ final class RecipeExamples {
         // end::guard[]
     }
 
-    void options() {
+    Mutex options() {
         // tag::options[]
         LockOptions options = LockOptions.DEFAULT
                 .withOwner(LockOwner.of("billing", "pod-7"))
                 .withMaxHold(Duration.ofMinutes(5))
-                .withRevocationGrace(Duration.ofSeconds(10));
+                .withHealthCheck(HealthCheck.polling(store::isReachable, Duration.ofSeconds(5)));
         Mutex mutex = Mutex.on(client, "/locks/ledger", options);
-        for (LockParticipant participant : mutex.participants()) {
-            System.out.println(participant.owner() + " since " + participant.since());
-        }
-        mutex.requestRevocation(); // asks the holder to release the lock
         // end::options[]
+        return mutex;
     }
 
-    void lockObserver() {
-        // tag::lockObserver[]
-        LockOptions watched = LockOptions.DEFAULT.withListener(new LockListener() {
-            @Override
-            public void onLost(String path, Duration held, LostReason reason) {
-                System.err.println(path + " was lost after " + held + ": " + reason);
-            }
-        });
-        Mutex mutex = Mutex.on(client, "/locks/ledger", watched);
-        // end::lockObserver[]
-        mutex.acquireAsync(Duration.ofSeconds(10)).thenAccept(LockHandle::release);
-    }
-
-    void health(String order) throws InterruptedException {
-        // tag::health[]
-        LockOptions whileHealthy = LockOptions.DEFAULT
-                .withHealthCheck(HealthCheck.polling(store::isReachable, Duration.ofSeconds(5)))
-                .withTrace(order); // a trace ID, or a supplier if the ID changes
-        try (LockHandle lock = Mutex.on(client, "/locks/ledger", whileHealthy).acquire(Duration.ofSeconds(10))) {
-            store.write(lock.fencingToken(), "an entry");
+    void perKey(long orderId) throws InterruptedException {
+        // tag::perKey[]
+        try (LockHandle lock = Mutex.on(client, "/locks/orders/" + orderId).acquire(Duration.ofSeconds(10))) {
+            store.write(lock.fencingToken(), "shipped");
         }
-        // end::health[]
+        // end::perKey[]
     }
 
     void reentrant() {
@@ -185,12 +164,6 @@ final class RecipeExamples {
         }
         reports.setMaxPermits(5); // for all clients
         // end::semaphore[]
-        // tag::permits[]
-        System.out.println(reports.permitsTaken() + " of " + reports.maxPermits());
-        for (LockParticipant participant : reports.participants()) {
-            System.out.println(participant.owner() + " since " + participant.since());
-        }
-        // end::permits[]
     }
 
     void latch() {
@@ -216,13 +189,9 @@ final class RecipeExamples {
 
     LeaderLatch leaderOptions(LeaderTask task) {
         // tag::leaderOptions[]
-        LeaderOptions options = LeaderOptions.of("pod-7")
-                .withHealthCheck(HealthCheck.polling(store::isReachable, Duration.ofSeconds(1)))
-                .withRevocationGrace(Duration.ofSeconds(30)); // for a task that ignores its interrupt
+        HealthCheck reachable = HealthCheck.polling(store::isReachable, Duration.ofSeconds(1));
+        LeaderOptions options = LeaderOptions.of("pod-7").withHealthCheck(reachable);
         LeaderLatch latch = LeaderLatch.on(client, "/leaders/billing", options).runWhileLeader(task);
-        for (Participant participant : latch.participants()) {
-            System.out.println(participant.id() + " has the token " + participant.fencingToken());
-        }
         // end::leaderOptions[]
         return latch;
     }
@@ -231,14 +200,6 @@ final class RecipeExamples {
         // tag::resign[]
         latch.resign(Duration.ofMinutes(1)); // lets another participant lead
         // end::resign[]
-    }
-
-    void publish(LeaderLatch latch) {
-        // tag::publish[]
-        latch.elected().thenCompose(leadership -> leadership.publishAsync("10.0.0.7:8080"));
-        LeaderView view = LeaderView.on(client, "/leaders/billing").start();
-        view.addListener(leader -> System.out.println("address: " + leader.flatMap(Participant::value)));
-        // end::publish[]
     }
 
     void leaderView() {

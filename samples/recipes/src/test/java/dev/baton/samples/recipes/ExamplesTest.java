@@ -1,6 +1,5 @@
 package dev.baton.samples.recipes;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,7 +8,6 @@ import dev.baton.client.DataCodec;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.discovery.ServiceDiscovery;
 import dev.baton.recipes.discovery.ServiceInstance;
-import dev.baton.recipes.discovery.ServiceView;
 import dev.baton.recipes.group.ProcessGroup;
 import dev.baton.recipes.leader.LeaderView;
 import dev.baton.recipes.leader.Leadership;
@@ -18,7 +16,6 @@ import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.recipes.queue.WorkQueueConsumer;
-import dev.baton.samples.recipes.DiscoveryExamples.Machine;
 import dev.baton.testing.BatonTest;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,9 +49,8 @@ class ExamplesTest {
         examples.mutex();
         examples.tryLock();
         examples.guardedWork();
-        examples.options();
-        examples.lockObserver();
-        examples.health("order-17");
+        examples.options().acquire(Duration.ofSeconds(60)).release();
+        examples.perKey(17);
         examples.reentrant();
         examples.readWrite();
         examples.multi();
@@ -153,9 +149,7 @@ class ExamplesTest {
 
     @Test
     void persistentNodes(BatonClient client) throws Exception {
-        NodeRecipeExamples examples = new NodeRecipeExamples(client);
-        examples.persistentNode();
-        examples.persistentNodes();
+        new NodeRecipeExamples(client).persistentNode();
     }
 
     @Test
@@ -164,27 +158,16 @@ class ExamplesTest {
                 .register(ServiceInstance.of("payments", "payments-1", "10.0.0.8", 8080))) {
             payments.registered().get(60, TimeUnit.SECONDS);
             new DiscoveryExamples(client).discovery();
-            try (ServiceView view = ServiceDiscovery.on(client, "/services").view("payments")) {
-                assertThat(view.awaitReady(Duration.ofSeconds(60))).isTrue();
-                new DiscoveryExamples(client).zones(view);
-            }
         }
     }
 
     @Test
     void otherExamplesOfDiscovery(BatonClient client) throws Exception {
-        DataCodec<Machine> codec = DataCodec.of(
-                machine -> String.valueOf(machine.cores()).getBytes(UTF_8),
-                json -> new Machine(Integer.parseInt(new String(json, UTF_8))));
-        ServiceDiscovery discovery = ServiceDiscovery.on(client, "/services");
         DiscoveryExamples examples = new DiscoveryExamples(client);
         examples.health();
         examples.permanent();
         // The view writes this file in the background, so JUnit cannot delete its directory safely.
         examples.viewOptions(Path.of("target", "payments"));
-        try (ServiceView view = discovery.view("payments")) {
-            examples.payload(codec, view);
-        }
     }
 
     @Test

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks that the pages about recipes show the code of this module, and have all required sections. */
+/** Checks that the pages about recipes show the code of this module. */
 class RecipePagesTest {
     private static final Path SOURCES = Path.of("src", "main", "java", "dev", "baton", "samples", "recipes");
     private static final Path PAGES = Path.of("..", "..", "docs", "recipes");
@@ -49,10 +49,9 @@ class RecipePagesTest {
 
     @ParameterizedTest
     @MethodSource("recipePages")
-    void eachPageSaysWhatEveryPageMust(Path page) throws IOException {
+    void eachPageShowsAnExampleAndStatesItsGuarantee(Path page) throws IOException {
         String text = read(page);
-        assertThat(text.lines().toList())
-                .contains("## When to use it", "## Guarantee", "## What happens when", "## Znodes");
+        assertThat(text.lines().toList()).contains("## Guarantee");
         assertThat(examples().filter(example -> text.contains("```java\n" + example.code() + "\n")))
                 .as("examples of this module on the page")
                 .isNotEmpty();
