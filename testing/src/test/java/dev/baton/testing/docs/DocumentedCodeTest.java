@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Compares each Java code block of the testing guide with a file in this package, or in its counterparts for recipes
+ * Compares each Java code block of the testing guides with a file in this package, or in its counterparts for recipes
  * and Spring. The build compiles these files and, except for the container examples, runs them. {@code ReleaseIT}
  * compiles the blocks themselves.
  */
@@ -22,6 +22,7 @@ class DocumentedCodeTest {
             Path.of("../samples/testing/src/test/java/dev/baton/samples/testing/docs"),
             Path.of("..", "spring-starter", "boot", "src", "test", "java", "dev", "baton", "spring", "docs"));
     private static final Path MANUAL = Path.of("..", "docs", "how-to", "write-tests.md");
+    private static final Path SPRING_MANUAL = Path.of("..", "docs", "spring", "testing.md");
     private static final Path README = Path.of("..", "README.md");
     private static final Pattern BLOCK = Pattern.compile("(?s)```java\n(.*?\n)```");
 
@@ -36,8 +37,10 @@ class DocumentedCodeTest {
             }
         }
         assertThat(examples).hasSizeGreaterThanOrEqualTo(6);
-        assertThat(blocks(MANUAL))
-                .as("each Java block of " + MANUAL + " must be a file of " + SOURCES)
+        List<String> shown = new ArrayList<>(blocks(MANUAL));
+        shown.addAll(blocks(SPRING_MANUAL));
+        assertThat(shown)
+                .as("each Java block of " + MANUAL + " and " + SPRING_MANUAL + " must be a file of " + SOURCES)
                 .containsExactlyInAnyOrderElementsOf(examples);
     }
 

@@ -2,8 +2,6 @@ package dev.baton.testing.docs;
 
 import dev.baton.client.BatonClient;
 import dev.baton.testing.BatonTest;
-import dev.baton.testing.TestEnsemble;
-import dev.baton.testing.TestMember;
 import dev.baton.testing.history.History;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
@@ -22,17 +20,5 @@ class ShopTest {
                 return second.getData("/price").data();
             });
         }
-    }
-
-    @Test
-    void noAcknowledgedOrderIsLost(TestEnsemble servers, BatonClient shop, History history) {
-        shop.create("/orders", null);
-        for (TestMember member : servers.members()) {
-            String order = "order-" + member.id();
-            history.add("orders", order, () -> shop.create("/orders/" + order, null));
-            member.kill();
-            member.restart();
-        }
-        history.readAll("orders", () -> shop.getChildren("/orders").names());
     }
 }

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /** Creates user projects from the code blocks in the documentation. They specify only the version of the BOM. */
 final class UserProjects {
-    private static final int EXAMPLES_MIN = 10;
+    private static final int EXAMPLES_MIN = 7;
     private static final Pattern BOM_VERSION = Pattern.compile("(baton-bom(?:</artifactId>\\s*<version>|:))[\\w.-]+");
 
     private final Path source;
@@ -48,15 +48,15 @@ final class UserProjects {
         return createWriteTests(folder.resolve("write-tests"));
     }
 
-    /** Creates the README's program with the tutorial's build file. It takes Baton from the given repository. */
+    /** Creates the tutorial's program with its Gradle build file. It takes Baton from the given repository. */
     void createForGradle(Path project, Path repository) throws IOException {
-        String build = block(Files.readString(source.resolve("docs/tutorials/first-lock.md")), "kotlin", "baton-bom");
+        String tutorial = Files.readString(source.resolve("docs/tutorials/first-lock.md"));
+        String build = block(tutorial, "kotlin", "baton-bom");
         String released = "maven { url = uri(\"" + repository.toUri() + "\") }\n    mavenCentral()";
         write(
                 project.resolve("build.gradle.kts"),
                 build.replaceAll(".*mavenLocal.*\n", "").replace("mavenCentral()", released));
-        String readme = Files.readString(source.resolve("README.md"));
-        write(project.resolve("src/main/java/FirstLock.java"), block(readme, "java", "class FirstLock"));
+        write(project.resolve("src/main/java/FirstLock.java"), block(tutorial, "java", "class FirstLock"));
     }
 
     /** Returns the README's command that starts the demonstration without a checkout. */
@@ -74,7 +74,7 @@ final class UserProjects {
     }
 
     /**
-     * Copies the testing guide's code blocks. The Spring Boot one is left out, because its starter is built later.
+     * Copies the testing guide's code blocks.
      *
      * @return the number of tests that run everywhere
      */
@@ -87,12 +87,10 @@ final class UserProjects {
         write(project.resolve("src/test/java/SkippedTest.java"), resource("SkippedTest.java.txt"));
         int tests = 0;
         for (String code : blocks(Files.readString(testsPage), "java")) {
-            if (!code.contains("org.springframework")) {
-                Matcher name = Pattern.compile("(?m)^class (\\w+)").matcher(code);
-                assertThat(name.find()).as(code).isTrue();
-                write(project.resolve("src/test/java/" + name.group(1) + ".java"), code);
-                tests += name.group(1).endsWith("InContainersTest") ? 0 : code.split("@Test\\b", -1).length - 1;
-            }
+            Matcher name = Pattern.compile("(?m)^class (\\w+)").matcher(code);
+            assertThat(name.find()).as(code).isTrue();
+            write(project.resolve("src/test/java/" + name.group(1) + ".java"), code);
+            tests += name.group(1).endsWith("InContainersTest") ? 0 : code.split("@Test\\b", -1).length - 1;
         }
         assertThat(tests).as("tests in " + testsPage).isGreaterThanOrEqualTo(EXAMPLES_MIN);
         return tests;

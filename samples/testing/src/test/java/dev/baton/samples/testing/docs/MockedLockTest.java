@@ -7,10 +7,7 @@ import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import dev.baton.recipes.lock.FencedLock;
-import dev.baton.recipes.lock.LockContext;
 import dev.baton.recipes.lock.LockHandle;
-import dev.baton.recipes.lock.LockTimeoutException;
-import dev.baton.recipes.lock.LockedTask;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -19,13 +16,7 @@ class MockedLockTest {
         String post() throws InterruptedException {
             try (LockHandle held = lock.acquire(Duration.ofSeconds(10))) {
                 return "posted with token " + held.fencingToken();
-            } catch (LockTimeoutException e) {
-                return "not posted: " + e.getMessage();
             }
-        }
-
-        String audit() throws InterruptedException {
-            return lock.withLock(Duration.ofSeconds(10), held -> "audited with token " + held.fencingToken());
         }
     }
 
@@ -39,22 +30,5 @@ class MockedLockTest {
 
         assertThat(new Ledger(lock).post()).isEqualTo("posted with token 42");
         verify(handle).close();
-    }
-
-    @Test
-    void postsNothingWithoutTheLock() throws InterruptedException {
-        when(lock.acquire(any())).thenThrow(LockTimeoutException.class);
-
-        assertThat(new Ledger(lock).post()).startsWith("not posted");
-    }
-
-    @Test
-    void auditsUnderTheLock() throws InterruptedException {
-        LockContext context = mock(LockContext.class);
-        when(context.fencingToken()).thenReturn(42L);
-        when(lock.withLock(any(), any()))
-                .then(call -> call.<LockedTask<?, ?>>getArgument(1).run(context));
-
-        assertThat(new Ledger(lock).audit()).isEqualTo("audited with token 42");
     }
 }
