@@ -1,0 +1,55 @@
+"""Draws what an application loses when lock holders freeze and when servers restart, from the tables of two pages."""
+from svg import BAD, GOOD, MUTED, PLAIN, box, line, picture, text
+
+COLUMNS, CELL_WIDTH, ROW_HEIGHT = (190, 410, 630), 210, 44
+
+
+def table(page, head):
+    """Returns the rows of the table whose first line starts with head, as dictionaries."""
+    lines = page[page.index(head):].split("\n\n")[0].splitlines()
+    names, _, *rows = ([cell.strip() for cell in each.strip("|").split("|")] for each in lines)
+    return [dict(zip(names, row)) for row in rows]
+
+
+def grid(y, heading, detail, columns, rows):
+    """Draws rows of a name and three cells. A cell is its words and its style."""
+    parts = [text(20, y + 29, heading, font_size=16, font_weight=600), text(20, y + 50, detail, MUTED, font_size=12.5)]
+    parts += [text(x + CELL_WIDTH // 2, y + 80, name, MUTED, text_anchor="middle") for x, name in zip(COLUMNS, columns)]
+    for index, (name, cells) in enumerate(rows):
+        top = y + 90 + index * ROW_HEIGHT
+        parts.append(text(20, top + 23, name, font_weight=600))
+        parts += [box(x, top, CELL_WIDTH, *cell) for x, cell in zip(COLUMNS, cells)]
+    return parts, y + 100 + len(rows) * ROW_HEIGHT
+
+
+def outcome(count, words):
+    return words, GOOD if count == "0" else BAD
+
+
+def draw(frozen_page, benchmarks_page):
+    bank = {(row["Library"], row["Protection"]): row for row in table(frozen_page, "| Library | Protection |")}
+    restarts = [row for row in table(benchmarks_page, "| Library | Server | Events |") if row["Server"] == "Apache"]
+
+    def lost(library, protection):
+        row = bank.get((library, protection))
+        if not row:
+            return "no fencing token", PLAIN
+        origin = "" if protection != "fence" else ", built in" if library == "Baton" else ", written by hand"
+        return outcome(row["Lost deposits"], f"{row['Lost deposits']} lost{origin}")
+
+    libraries = list(dict.fromkeys(library for library, _ in bank))
+    top, y = grid(0, "Lock holders freeze: lost updates in PostgreSQL",
+                  f"{bank['Baton', 'none']['Freezes']} freezes in each cell, and {bank['Baton', 'fence']['Freezes']} with Baton's fence",
+                  ("lock alone", "check before the write", "fence in the database"),
+                  [(library, [lost(library, protection) for protection in ("none", "check", "fence")]) for library in libraries])
+    bottom, height = grid(y, "Servers restart: what the application notices",
+                          f"{restarts[0]['Events']} restarts and leader kills of three Apache ZooKeeper servers",
+                          ("errors", "lost or duplicated effects", "leadership changes"),
+                          [(row["Library"], [outcome(count, count) for count in (
+                              row["Errors"], str(int(row["Lost"]) + int(row["Duplicated"])), row["Leadership changes"])])
+                           for row in restarts])
+    alone = ", ".join(f"{library} {bank[library, 'none']['Lost deposits']}" for library in libraries)
+    fenced = ", ".join(f"{library} {row['Lost deposits']}" for (library, protection), row in bank.items() if protection == "fence")
+    errors = ", ".join(f"{row['Library']} {row['Errors']}" for row in restarts)
+    title = f"Updates lost to frozen holders with a lock alone: {alone}. With a fence: {fenced}. Errors during server restarts: {errors}."
+    return picture(title, height, top + [line(f"M20 {y}H840")] + bottom)
