@@ -34,8 +34,11 @@ def draw(frozen_page, benchmarks_page):
         row = bank.get((library, protection))
         if not row:
             return "no fencing token", PLAIN
-        origin = "" if protection != "fence" else ", built in" if library == "Baton" else ", written by hand"
-        return outcome(row["Lost deposits"], f"{row['Lost deposits']} lost{origin}")
+        count = row["Lost deposits"]
+        if protection == "fence":
+            return outcome(count, f"{count} lost, " + ("built in" if library == "Baton" else "written by hand"))
+        # Only a fence rules losses out.
+        return ("0 lost in this run", PLAIN) if count == "0" else (f"{count} lost", BAD)
 
     libraries = list(dict.fromkeys(library for library, _ in bank))
     top, y = grid(0, "Lock holders freeze: lost updates in PostgreSQL",
