@@ -8,6 +8,8 @@ import java.util.List;
 /**
  * A batch of reads that {@link BatonClient#multiRead(ReadBatch)} sends in one request. Each read succeeds or fails
  * independently. Instances are immutable: adding a read returns a new batch.
+ *
+ * <p>Recent releases of Apache ZooKeeper reject a batch of more than 1,000 reads ({@code zookeeper.multiRead.maxOps}).
  */
 public final class ReadBatch {
     /** The empty batch, from which all others are built. */

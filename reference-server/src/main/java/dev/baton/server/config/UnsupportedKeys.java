@@ -140,6 +140,7 @@ final class UnsupportedKeys {
             Map.entry("ssl.quorum.allowReverseDnsLookup", REVERSE_LOOKUP),
             Map.entry("kerberos.canonicalizeHostNames", KERBEROS),
             Map.entry("kerberos.minReLoginTimeMs", KERBEROS),
+            Map.entry("kerberos.shutdownTimeoutMs", KERBEROS),
             Map.entry("kinit", KERBEROS),
             Map.entry("requireKerberosConfig", KERBEROS));
 
@@ -202,6 +203,7 @@ final class UnsupportedKeys {
             "pathStats.",
             "metricsProvider.",
             "multiAddress.",
+            "multiRead.",
             "nio.",
             "netty.",
             "commitProcessor.",
