@@ -47,6 +47,12 @@
       <artifactId>spring-boot-health</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- Spring Boot's Health class has these annotations, and javac warns if it cannot find them. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-annotations</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
@@ -106,6 +112,7 @@
                   </excludes>
                   <includes>
                     <include>*:*:*:*:test</include>
+                    <include>*:*:*:*:provided</include>
                     <include>dev.baton:baton-spring-boot</include>
                     <include>dev.baton:baton-client</include>
                     <include>dev.baton:baton-recipes</include>

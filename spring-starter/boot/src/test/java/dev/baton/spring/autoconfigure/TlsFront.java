@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -59,10 +60,11 @@ final class TlsFront implements AutoCloseable {
                         PASSWORD,
                         "-keystore",
                         keyStore.toString()))
-                .inheritIO()
+                .redirectErrorStream(true)
                 .start();
+        String output = new String(keytool.getInputStream().readAllBytes(), Charset.defaultCharset());
         if (!keytool.waitFor(60, TimeUnit.SECONDS) || keytool.exitValue() != 0) {
-            throw new IllegalStateException("keytool failed");
+            throw new IllegalStateException("keytool failed: " + output);
         }
         TlsFront front = new TlsFront(
                 keyStore,
