@@ -5,12 +5,18 @@ import dev.baton.server.BatonServer;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.autoconfigure.BatonConnectionDetails;
+import java.util.List;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.BindResult;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
@@ -44,7 +50,29 @@ public final class BatonEmbeddedAutoConfiguration {
                         "Remove the property from this profile, and set baton.connect-string to the addresses of the"
                                 + " ensemble.");
             }
+            if (!overridesConnectString(environment)) {
+                throw new BatonConfigurationException(
+                        PROPERTY,
+                        "true",
+                        "baton.connect-string is set too, and each instance would lock on its own embedded server",
+                        "Remove one of the two properties, or enable the embedded server only in a development profile.");
+            }
             return EmbeddedBatonServer.start(properties);
+        }
+
+        /** Returns false if a connect string comes from the same property source, or from one that takes precedence. */
+        private static boolean overridesConnectString(Environment environment) {
+            for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
+                Binder binder = new Binder(List.of(source), new PropertySourcesPlaceholdersResolver(environment));
+                BindResult<String> connectString = binder.bind("baton.connect-string", String.class);
+                if (connectString.isBound()) {
+                    return connectString.get().isBlank();
+                }
+                if (binder.bind(PROPERTY, String.class).isBound()) {
+                    break;
+                }
+            }
+            return true;
         }
 
         @Bean

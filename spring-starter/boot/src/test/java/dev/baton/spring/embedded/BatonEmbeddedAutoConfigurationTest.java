@@ -12,19 +12,26 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.core.env.MapPropertySource;
 
 class BatonEmbeddedAutoConfigurationTest {
+    private static final MapPropertySource CONNECT_STRING =
+            new MapPropertySource("ensemble", Map.of("baton.connect-string", "127.0.0.1:1"));
+
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(
                     AutoConfigurations.of(BatonAutoConfiguration.class, BatonEmbeddedAutoConfiguration.class))
-            .withPropertyValues(
-                    "baton.connect-string=127.0.0.1:1", "baton.close-timeout=100ms", "baton.startup-timeout=60s");
+            // Like a profile, the properties of each test take precedence over this connect string.
+            .withInitializer(
+                    context -> context.getEnvironment().getPropertySources().addLast(CONNECT_STRING))
+            .withPropertyValues("baton.close-timeout=100ms", "baton.startup-timeout=60s");
 
     private final ApplicationContextRunner enabled =
             runner.withPropertyValues("baton.embedded.enabled=true", "baton.startup=wait");
@@ -94,6 +101,15 @@ class BatonEmbeddedAutoConfigurationTest {
     void needsTheClientOnTheClassPath() {
         enabled.withClassLoader(new FilteredClassLoader(BatonClient.class))
                 .run(context -> assertThat(context).doesNotHaveBean(EmbeddedBatonServer.class));
+    }
+
+    @Test
+    void doesNotIgnoreAConnectStringOfEqualOrHigherPrecedence() {
+        enabled.withPropertyValues("baton.connect-string=zk1:2181")
+                .run(context -> assertThat(mistake(context)).hasMessageContaining("baton.connect-string is set too"));
+        enabled.withInitializer(
+                        context -> context.getEnvironment().getPropertySources().addFirst(CONNECT_STRING))
+                .run(context -> assertThat(mistake(context)).hasMessageContaining("baton.connect-string is set too"));
     }
 
     @Test

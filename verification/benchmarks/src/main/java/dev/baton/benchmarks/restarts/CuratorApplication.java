@@ -21,6 +21,7 @@ import org.apache.curator.framework.recipes.queue.QueueSerializer;
 import org.apache.curator.framework.recipes.shared.SharedCount;
 import org.apache.curator.framework.recipes.shared.VersionedValue;
 import org.apache.curator.framework.state.ConnectionState;
+import org.apache.curator.framework.state.ConnectionStateErrorPolicy;
 import org.apache.curator.retry.ExponentialBackoffRetry;
 import org.apache.curator.retry.RetryNTimes;
 
@@ -41,9 +42,13 @@ final class CuratorApplication implements Application {
     private final LeaderLatch latch;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
 
-    CuratorApplication(String servers, String name, Ledger ledger) throws Exception {
+    CuratorApplication(String servers, String name, Ledger ledger, ConnectionStateErrorPolicy policy) throws Exception {
         this.ledger = ledger;
-        client = CuratorFrameworkFactory.newClient(servers, new ExponentialBackoffRetry(1_000, 3));
+        client = CuratorFrameworkFactory.builder()
+                .connectString(servers)
+                .retryPolicy(new ExponentialBackoffRetry(1_000, 3))
+                .connectionStateErrorPolicy(policy)
+                .build();
         client.start();
         Items items = new Items(ledger);
         // Without a lock path, Curator would remove each item before it is processed. A put in the background would not

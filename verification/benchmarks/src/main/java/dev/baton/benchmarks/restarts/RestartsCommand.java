@@ -12,6 +12,8 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.curator.framework.state.SessionConnectionStateErrorPolicy;
+import org.apache.curator.framework.state.StandardConnectionStateErrorPolicy;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -34,7 +36,9 @@ public final class RestartsCommand implements Callable<Integer> {
 
     private enum Library {
         BATON("Baton"),
-        CURATOR("Curator");
+        CURATOR("Curator"),
+        /** Keeps a leadership while the connection is suspended, until the session is lost. */
+        CURATOR_SESSION("Curator, tuned");
 
         final String label;
 
@@ -43,9 +47,12 @@ public final class RestartsCommand implements Callable<Integer> {
         }
 
         Application start(String servers, String name, Ledger ledger) throws Exception {
-            return this == BATON
-                    ? new BatonApplication(servers, name, ledger)
-                    : new CuratorApplication(servers, name, ledger);
+            return switch (this) {
+                case BATON -> new BatonApplication(servers, name, ledger);
+                case CURATOR -> new CuratorApplication(servers, name, ledger, new StandardConnectionStateErrorPolicy());
+                case CURATOR_SESSION ->
+                    new CuratorApplication(servers, name, ledger, new SessionConnectionStateErrorPolicy());
+            };
         }
     }
 
@@ -61,7 +68,7 @@ public final class RestartsCommand implements Callable<Integer> {
     @Option(
             names = "--libraries",
             split = ",",
-            defaultValue = "baton,curator",
+            defaultValue = "baton,curator,curator_session",
             description = "Default: ${DEFAULT-VALUE}.")
     List<String> libraries = List.of();
 

@@ -47,7 +47,7 @@ final class TenTasks {
         // tag::taskTryLock[]
         Optional<LockHandle> lock = Mutex.on(client, "/locks/report").tryAcquire(Duration.ofSeconds(1));
         if (lock.isEmpty()) {
-            ledger.log("another instance is writing the report");
+            ledger.log("the lock is not available, skipping the report");
             return;
         }
         try (LockHandle held = lock.get()) {
