@@ -53,6 +53,6 @@ def draw(frozen_page, benchmarks_page):
                            for row in restarts])
     alone = ", ".join(f"{library} {bank[library, 'none']['Lost deposits']}" for library in libraries)
     fenced = ", ".join(f"{library} {row['Lost deposits']}" for (library, protection), row in bank.items() if protection == "fence")
-    errors = ", ".join(f"{row['Library']} {row['Errors']}" for row in restarts)
-    title = f"Updates lost to frozen holders with a lock alone: {alone}. With a fence: {fenced}. Errors during server restarts: {errors}."
+    effects = "; ".join(f"{row['Library']} {int(row['Lost']) + int(row['Duplicated'])}" for row in restarts)
+    title = f"Updates lost to frozen holders with a lock alone: {alone}. With a fence: {fenced}. Effects lost or duplicated during server restarts: {effects}."
     return picture(title, height, top + [line(f"M20 {y}H840")] + bottom)

@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = "Restarts the members of an ensemble in turn, and kills the leader at every fourth event, while"
-                + " two clients with default options use the recipes.",
+                + " two clients use the recipes.",
         footer = "Exits with 1 if Baton's recipes had an error, a lost or duplicated effect, or a leadership change.")
 public final class RestartsCommand implements Callable<Integer> {
     private static final int MEMBERS = 3;
