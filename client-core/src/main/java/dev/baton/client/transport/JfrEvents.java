@@ -4,11 +4,16 @@ import dev.baton.client.error.BatonException;
 import dev.baton.client.event.ConnectionStateChange;
 import jdk.jfr.Category;
 import jdk.jfr.Event;
+import jdk.jfr.FlightRecorder;
 import jdk.jfr.Label;
 import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
 
-/** JDK Flight Recorder events. They cost almost nothing unless a recording is running. */
+/**
+ * JDK Flight Recorder events. They cost almost nothing unless a recording is running. No event class is loaded before
+ * the recorder is in use, because the first one makes the JDK read its event metadata, which would delay the first
+ * connection by about 100 ms.
+ */
 final class JfrEvents {
     private JfrEvents() {}
 
@@ -51,6 +56,9 @@ final class JfrEvents {
     }
 
     static void stateChanged(ConnectionStateChange change) {
+        if (!FlightRecorder.isInitialized()) {
+            return;
+        }
         StateChanged event = new StateChanged();
         if (event.isEnabled()) {
             event.previous = change.previous().name();
@@ -63,6 +71,9 @@ final class JfrEvents {
     }
 
     static void operationFailed(BatonException error) {
+        if (!FlightRecorder.isInitialized()) {
+            return;
+        }
         OperationFailed event = new OperationFailed();
         if (event.isEnabled()) {
             event.error = error.errorId();
