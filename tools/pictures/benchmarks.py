@@ -114,5 +114,5 @@ def update_page(results, page):
         for row in results.values() if "apache" in row)
     head = "| Workload | Metric | Baton | Apache | Ratio |\n|---|---|---:|---:|---:|\n"
     page = replace_once(re.escape(head) + r"(?:\|.*\n)+", head + servers, page)
-    lock = table_row("Apache", LOCK + ", 1/s", *cells(results[LOCK, "THROUGHPUT"])).rstrip()
-    return replace_once(rf"\| Apache \| {LOCK}(?:[^|]*\|){{4}}", lock, page)
+    lock = table_row(LOCK + ", 1/s", *cells(results[LOCK, "THROUGHPUT"])).rstrip()
+    return replace_once(rf"\| {LOCK}(?:[^|]*\|){{4}}", lock, page)
