@@ -4,6 +4,9 @@ site_description: Distributed locks, leader election, queues, service discovery 
 copyright: Apache-2.0
 docs_dir: theme
 hooks: [pages.py]
+plugins:
+  # By default, punctuation is part of a word, and a search for ClusterLock would not find @ClusterLock(...).
+  - search: {separator: '[\s\-@,:;=()\[\]"/]+|\.(?=\s)|&[lg]t;'}
 
 theme:
   name: material

@@ -20,6 +20,7 @@ REPOSITORY = ElementTree.parse(ROOT / "tools/release/pom.xml").find("{*}properti
 REVISION = "HEAD" if VERSION.endswith("-SNAPSHOT") else "v" + VERSION
 CONTENTS = "docs/README.md"
 ICON = "reference-server/src/main/resources/dev/baton/server/console/icon.svg"
+INTERNALS = ("docs/decisions/", "docs/design/", "docs/protocol/", "verification/")
 
 # Also matches code, so that text inside code is not mistaken for a link. Only links set the group "target".
 CODE_OR_LINK = re.compile(r"(?ms)^ *```.*?^ *```|`[^`\n]*`|\]\((?![a-z]+:|#)(?P<target>[^)\s#]+)(?P<anchor>#[^)\s]*)?\)")
@@ -170,7 +171,9 @@ def on_files(files, config):
     sources = set()
     for path in found:
         if is_page(path):
-            add(path, content=in_python_markdown(with_site_links(path, read(path))))
+            # Most searches come from users, so pages for contributors rank last.
+            rank = "---\nsearch: {boost: 0.1}\n---\n" if path.startswith(INTERNALS) else ""
+            add(path, content=rank + in_python_markdown(with_site_links(path, read(path))))
         elif is_picture(path):
             add(path, abs_src_path=str(ROOT / path))
         elif not REPOSITORY:
