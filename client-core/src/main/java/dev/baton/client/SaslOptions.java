@@ -48,7 +48,10 @@ public final class SaslOptions {
         this.mechanism = mechanism;
     }
 
-    /** Uses DIGEST-MD5 with a user name and a password. */
+    /**
+     * Uses DIGEST-MD5 with a user name and a password. Recent releases of Apache ZooKeeper 3.9 refuse this mechanism
+     * unless the server runs with {@code -Dzookeeper.fips-mode=false}.
+     */
     public static SaslOptions digestMd5(String user, String password) {
         Arguments.notBlank("user", user);
         Objects.requireNonNull(password, "password");

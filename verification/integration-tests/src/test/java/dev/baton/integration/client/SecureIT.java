@@ -129,6 +129,8 @@ class SecureIT {
                 .withConfig("ssl.trustStore.location", clientTrust.toString())
                 .withConfig("ssl.trustStore.password", KeyStores.PASSWORD)
                 .withConfig("authProvider.1", "org.apache.zookeeper.server.auth.SASLAuthenticationProvider")
+                // Otherwise Apache ZooKeeper refuses DIGEST-MD5.
+                .withProperty("zookeeper.fips-mode", "false")
                 .withProperty("java.security.auth.login.config", jaas.toString());
     }
 

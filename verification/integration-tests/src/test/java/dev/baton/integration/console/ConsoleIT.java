@@ -55,6 +55,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.openqa.selenium.Keys;
@@ -69,6 +70,7 @@ import org.slf4j.LoggerFactory;
  */
 @ExtendWith({Browser.Needed.class, ServerLogs.class})
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Isolated("It measures how fast pages appear.")
 @Tag("extended")
 class ConsoleIT {
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleIT.class);

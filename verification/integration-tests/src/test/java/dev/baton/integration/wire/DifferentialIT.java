@@ -40,14 +40,6 @@ class DifferentialIT {
     private static final int STEPS = 1_500;
     private static final int SESSIONS = 3;
 
-    /**
-     * The zxid that marks the events caused by setWatches. The comparison leaves these events out, because Apache
-     * ZooKeeper 3.9.5 reports znodes that the client may not read, whereas 3.9.6 and Baton do not.
-     *
-     * <p>{@code ProtocolIT} and {@code ReconnectIT} test these events.
-     */
-    private static final long CATCH_UP = -1;
-
     private static final List<String> SAME_METRICS = List.of(
             "server_state",
             "znode_count",
@@ -152,9 +144,6 @@ class DifferentialIT {
             List<Long> zxids = connection.eventZxids();
             var taken = connection.takeEvents();
             for (int i = 0; i < taken.size(); i++) {
-                if (zxids.get(i) == CATCH_UP) {
-                    continue;
-                }
                 events.get(session).add(taken.get(i) + " zxid=" + zxids.get(i));
             }
         }

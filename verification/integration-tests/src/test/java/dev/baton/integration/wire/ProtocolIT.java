@@ -50,16 +50,10 @@ class ProtocolIT extends ServerSuite {
         connection.awaitClosed(10_000);
     }
 
-    /** Apache ZooKeeper 3.9.5 still executes these server-to-server requests from a client. Baton rejects them. */
     @Test
     void operationsBetweenServersAreRefused() {
-        DeleteContainer.Request reap = new DeleteContainer.Request(root.getBytes(StandardCharsets.UTF_8));
-        if (kind == ServerProduct.APACHE) {
-            assertThat(session().call(reap).error()).isEqualTo(ErrorCode.OK);
-            return;
-        }
         refusedAndClosed(new CreateSession.Request(1_000));
-        refusedAndClosed(reap);
+        refusedAndClosed(new DeleteContainer.Request(root.getBytes(StandardCharsets.UTF_8)));
         assertThat(connection.call(new Exists.Request(root, false)).error()).isEqualTo(ErrorCode.OK);
     }
 
