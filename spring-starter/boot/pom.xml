@@ -89,13 +89,6 @@
       <optional>true</optional>
     </dependency>
     <dependency>
-      <groupId>dev.baton</groupId>
-      <artifactId>baton-testing</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-testcontainers</artifactId>
       <optional>true</optional>
@@ -362,4 +355,25 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- With -Dmaven.test.skip, as in a release, no test jar is built, and plugins that resolve the test scope would fail. -->
+    <profile>
+      <id>test-harness</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.baton</groupId>
+          <artifactId>baton-testing</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

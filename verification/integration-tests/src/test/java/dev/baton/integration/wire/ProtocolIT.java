@@ -52,7 +52,9 @@ class ProtocolIT extends ServerSuite {
 
     @Test
     void operationsBetweenServersAreRefused() {
-        refusedAndClosed(new CreateSession.Request(1_000));
+        if (kind == ServerProduct.BATON) { // Apache ZooKeeper answers APIERROR.
+            refusedAndClosed(new CreateSession.Request(1_000));
+        }
         refusedAndClosed(new DeleteContainer.Request(root.getBytes(StandardCharsets.UTF_8)));
         assertThat(connection.call(new Exists.Request(root, false)).error()).isEqualTo(ErrorCode.OK);
     }
