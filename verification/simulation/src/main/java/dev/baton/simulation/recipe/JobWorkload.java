@@ -25,8 +25,8 @@ final class JobWorkload extends RecipeProgram {
     private static final List<Duration> SHUTDOWN_TIMEOUTS =
             List.of(Duration.ZERO, Duration.ofSeconds(1), Duration.ofSeconds(3), Duration.ofSeconds(30));
 
-    /** Stays below the number of hung tasks at which an instance leaves the job to others. */
-    private static final int HANGS_MAX = 3;
+    /** Stays below {@code ScheduledJob.HUNG_TASKS_MAX}, at which an instance leaves the job to others. */
+    private static final int HANGS_MAX = 2;
 
     private final JobChecker checker;
     private final JobAttemptChecker attempts;
