@@ -35,6 +35,28 @@ jobs:
         uses: actions/upload-artifact@v7
         with: { name: "reports-jdk-${{ matrix.jdk }}", path: "**/target/*-reports/" }
 
+  # What an application's developer runs. Baton's other tests are not portable to Windows.
+  development:
+    name: Demo and test kit on ${{ matrix.os }} with JDK ${{ matrix.jdk }}
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 20
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [windows-2025, macos-15]
+        jdk: [17, 25]
+    steps:
+      - uses: actions/checkout@v6
+        with: { persist-credentials: false }
+      - uses: actions/setup-java@v5
+        with: { distribution: temurin, java-version: "${{ matrix.jdk }}", cache: maven }
+      - run: mvn -B -ntp -DskipTests install
+      - run: java -jar samples/quickstart/target/quickstart.jar
+      - run: mvn -B -ntp -pl samples/testing test
+      - if: failure()
+        uses: actions/upload-artifact@v7
+        with: { name: "reports-${{ matrix.os }}-jdk-${{ matrix.jdk }}", path: "**/target/*-reports/" }
+
   extended:
     name: Extended tests
     runs-on: ubuntu-24.04

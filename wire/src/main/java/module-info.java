@@ -23,6 +23,9 @@ module dev.baton.wire {
     exports dev.baton.wire.certificate to
             dev.baton.client,
             dev.baton.server;
+    exports dev.baton.wire.host to
+            dev.baton.recipes,
+            dev.baton.server;
     exports dev.baton.wire.session to
             dev.baton.client,
             dev.baton.server,

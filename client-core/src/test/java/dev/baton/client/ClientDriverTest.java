@@ -264,7 +264,7 @@ class ClientDriverTest {
                             .join())
                     .hasCauseInstanceOf(OverloadedException.class);
             CompletableFuture<NodeData> late = CompletableFuture.supplyAsync(
-                    () -> waiting.getDataAsync("/x").join());
+                    () -> waiting.getDataAsync("/x").join(), task -> new Thread(task).start());
             answer.countDown();
             assertThat(late.get(30, TimeUnit.SECONDS).data()).hasSize(3);
             calls.forEach(CompletableFuture::join);

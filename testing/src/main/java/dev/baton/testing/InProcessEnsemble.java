@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -45,6 +46,7 @@ import java.util.function.UnaryOperator;
  */
 public final class InProcessEnsemble implements AutoCloseable {
     private static final Duration START_LIMIT = Duration.ofSeconds(60);
+    private static final int START_ATTEMPTS_MAX = 5;
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final Duration TICK = Duration.ofMillis(500);
     private static final int INIT_LIMIT_TICKS = 20;
@@ -96,7 +98,7 @@ public final class InProcessEnsemble implements AutoCloseable {
      */
     @CheckReturnValue
     public static InProcessEnsemble start(int voters, int observers, UnaryOperator<ServerOptions> settings) {
-        return start(prepare(voters, observers, settings), GrowingTokens::initialize);
+        return start(voters, observers, settings, GrowingTokens::initialize);
     }
 
     /**
@@ -106,22 +108,36 @@ public final class InProcessEnsemble implements AutoCloseable {
      */
     @CheckReturnValue
     public static InProcessEnsemble startEmpty(int voters, int observers, UnaryOperator<ServerOptions> settings) {
-        return start(prepare(voters, observers, settings), members -> {});
+        return start(voters, observers, settings, members -> {});
     }
 
-    private static InProcessEnsemble start(InProcessEnsemble ensemble, Consumer<Collection<ServerOptions>> initialize) {
-        try {
-            initialize.accept(ensemble.options.values());
-            ensemble.options.values().forEach(member -> GrowingTokens.follow(member.dataDir()));
-            for (long id : ensemble.options.keySet()) {
-                ensemble.restart(id);
+    /** Starts over with new ports if one has been taken, because only Linux can reserve them. */
+    static InProcessEnsemble start(
+            int voters,
+            int observers,
+            UnaryOperator<ServerOptions> settings,
+            Consumer<Collection<ServerOptions>> initialize) {
+        for (int attempt = 1; ; attempt++) {
+            InProcessEnsemble ensemble = prepare(voters, observers, settings);
+            try {
+                initialize.accept(ensemble.options.values());
+                ensemble.startMembers();
+                ensemble.awaitServing(START_LIMIT);
+                return ensemble;
+            } catch (RuntimeException | Error e) {
+                ensemble.close();
+                if (attempt == START_ATTEMPTS_MAX || !Restart.isPortTaken(e)) {
+                    throw e;
+                }
             }
-            ensemble.awaitServing(START_LIMIT);
-            return ensemble;
-        } catch (RuntimeException | Error e) {
-            ensemble.close();
-            throw e;
         }
+    }
+
+    private synchronized void startMembers() {
+        options.forEach((id, member) -> {
+            GrowingTokens.follow(member.dataDir());
+            running.put(id, faults(id).start(member));
+        });
     }
 
     private static InProcessEnsemble prepare(int voters, int observers, UnaryOperator<ServerOptions> settings) {
@@ -129,20 +145,21 @@ public final class InProcessEnsemble implements AutoCloseable {
             throw new IllegalArgumentException("invalid ensemble of " + voters + " voters and " + observers
                     + " observers: expected at least one voter and at most " + MEMBERS_MAX + " members");
         }
-        List<PortReservation> ports = new ArrayList<>();
+        // A port that cannot be reserved may be chosen twice.
+        Map<Integer, PortReservation> ports = new HashMap<>();
+        while (ports.size() < 3 * (voters + observers)) {
+            PortReservation reservation = PortReservation.open();
+            ports.put(reservation.port(), reservation);
+        }
+        Iterator<Integer> free = ports.keySet().iterator();
         List<EnsembleMember> members = new ArrayList<>();
         for (long id = 1; id <= voters + observers; id++) {
-            int[] own = new int[3];
-            for (int i = 0; i < own.length; i++) {
-                PortReservation port = PortReservation.open();
-                ports.add(port);
-                own[i] = port.port();
-            }
-            EnsembleMember member = EnsembleMember.of(id, HOST, own[0], own[1]).withClientAddress(HOST, own[2]);
+            EnsembleMember member =
+                    EnsembleMember.of(id, HOST, free.next(), free.next()).withClientAddress(HOST, free.next());
             members.add(id <= voters ? member : member.asObserver());
         }
         Path dir = TemporaryDirectory.create("baton-ensemble-");
-        InProcessEnsemble ensemble = new InProcessEnsemble(dir, ports);
+        InProcessEnsemble ensemble = new InProcessEnsemble(dir, List.copyOf(ports.values()));
         Map<Integer, ServerFaults> faultsByPort = new HashMap<>();
         EnsembleConfig all = EnsembleConfig.of(members);
         String secret = UUID.randomUUID().toString();
@@ -333,7 +350,7 @@ public final class InProcessEnsemble implements AutoCloseable {
      */
     public synchronized void restart(long id) {
         stop(id);
-        running.put(id, faults(id).start(options(id)));
+        running.put(id, Restart.onSamePort(options(id), faults(id)));
     }
 
     /**

@@ -32,7 +32,8 @@ final class Restart {
         }
     }
 
-    private static boolean isPortTaken(Throwable error) {
+    /** Returns whether a server failed to start because another socket has one of its ports. */
+    static boolean isPortTaken(Throwable error) {
         for (Throwable cause = error; cause != null; cause = cause.getCause()) {
             // Netty's native transport reports this error with a different exception type.
             if (cause instanceof BindException

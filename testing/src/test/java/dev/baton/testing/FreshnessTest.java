@@ -154,19 +154,22 @@ class FreshnessTest {
         await("the cut to be noticed").atMost(LIMIT).until(() -> freshness.get().level() == Level.STALE);
         writing.setData(NODE, bytes("new"));
         List<Look> looks = new CopyOnWriteArrayList<>();
-        CompletableFuture<Void> reader = CompletableFuture.runAsync(() -> {
-            Level level = Level.STALE;
-            while (level != Level.LIVE && !stopped.get()) {
-                level = freshness.get().level();
-                // Read the data after the freshness level, because the cache must show the change as soon as the level
-                // is LIVE.
-                Look look = new Look(level, current.getAsBoolean());
-                if (looks.isEmpty() || !looks.get(looks.size() - 1).equals(look)) {
-                    looks.add(look);
-                }
-                Thread.onSpinWait();
-            }
-        });
+        CompletableFuture<Void> reader = CompletableFuture.runAsync(
+                () -> {
+                    Level level = Level.STALE;
+                    while (level != Level.LIVE && !stopped.get()) {
+                        level = freshness.get().level();
+                        // Read the data after the freshness level, because the cache must show the change as soon as
+                        // the level
+                        // is LIVE.
+                        Look look = new Look(level, current.getAsBoolean());
+                        if (looks.isEmpty() || !looks.get(looks.size() - 1).equals(look)) {
+                            looks.add(look);
+                        }
+                        Thread.onSpinWait();
+                    }
+                },
+                task -> new Thread(task).start());
         await("the reader to look").atMost(LIMIT).until(() -> !looks.isEmpty());
         holding.set(true);
         proxy.heal();

@@ -3,6 +3,7 @@ package dev.baton.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
@@ -10,6 +11,7 @@ import dev.baton.client.CreateOptions;
 import dev.baton.client.error.OutcomeUnknownException;
 import dev.baton.server.ServerStatus;
 import dev.baton.server.ServerStatus.Role;
+import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.ServerOptions;
 import java.io.IOException;
@@ -29,6 +31,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks an ensemble in this JVM, with real sockets and files. */
 @Timeout(300)
@@ -283,5 +287,30 @@ class InProcessEnsembleTest {
         assertThatThrownBy(() -> ensemble.deleteData(2)).isInstanceOf(IllegalStateException.class);
         ensemble.close();
         assertThat(dir).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"client", "quorum", "election"})
+    void startsOnNewPortsIfOneHasBeenTaken(String kind) throws IOException {
+        ensemble.close();
+        try (ServerSocket other = new ServerSocket()) {
+            ensemble = InProcessEnsemble.start(3, 0, PATIENT, options -> {
+                EnsembleMember member = options.iterator()
+                        .next()
+                        .ensembleConfig()
+                        .orElseThrow()
+                        .members()
+                        .get(2L);
+                int port = switch (kind) {
+                    case "client" -> member.clientPort();
+                    case "quorum" -> member.quorumPort();
+                    default -> member.electionPort();
+                };
+                if (!other.isBound()) {
+                    assertDoesNotThrow(() -> other.bind(new InetSocketAddress(member.host(), port)));
+                }
+            });
+            create(2, "/started");
+        }
     }
 }

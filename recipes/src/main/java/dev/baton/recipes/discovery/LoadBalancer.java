@@ -3,9 +3,8 @@ package dev.baton.recipes.discovery;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.error.RequestInterruptedException;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.recipe.ConnectFailures;
 import dev.baton.recipes.internal.node.Failures;
-import java.net.ConnectException;
-import java.net.NoRouteToHostException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -175,23 +174,11 @@ public final class LoadBalancer implements AutoCloseable {
                 || error instanceof CancellationException) {
             stats.end();
         } else {
-            int failures = isUnreachable(error) ? Math.max(1, outliers.consecutiveFailures()) : 1;
+            int failures = ConnectFailures.isUnreachable(error) ? Math.max(1, outliers.consecutiveFailures()) : 1;
             if (stats.fail(callNanos, now, failures)) {
                 ejectIfNecessary(stats, now);
             }
         }
-    }
-
-    /**
-     * Returns whether the error means that the instance does not accept connections, as when its process has exited.
-     */
-    private static boolean isUnreachable(Throwable error) {
-        for (Throwable cause = error; cause != null; cause = cause.getCause()) {
-            if (cause instanceof ConnectException || cause instanceof NoRouteToHostException) {
-                return true;
-            }
-        }
-        return false;
     }
 
     /** Returns the sorted ids of the instances that are currently ejected because of failures. */

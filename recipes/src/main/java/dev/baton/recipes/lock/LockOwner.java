@@ -1,15 +1,9 @@
 package dev.baton.recipes.lock;
 
-import dev.baton.client.internal.recipe.RecipeContext;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
+import dev.baton.wire.host.LocalHost;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The owner of a lock, as shown to operators and other clients. Immutable.
@@ -24,9 +18,6 @@ public final class LockOwner {
 
     /** An owner with no service or instance name. */
     public static final LockOwner UNNAMED = new LockOwner("", "", "", 0, "", "");
-
-    /** The cached host name; null until first use. */
-    private static volatile @Nullable String thisHost;
 
     private final Values values;
 
@@ -91,41 +82,10 @@ public final class LockOwner {
         return new LockOwner(
                 service(),
                 instance(),
-                hostName(),
+                LocalHost.hostName(),
                 ProcessHandle.current().pid(),
                 Thread.currentThread().getName(),
                 trace());
-    }
-
-    /** Returns the host name, or an empty string while it is not yet known. Never blocks. */
-    static String hostName() {
-        String known = thisHost;
-        if (known == null) {
-            known = readHostName(Path.of("/proc/sys/kernel/hostname"));
-            thisHost = known;
-            if (known.isEmpty()) {
-                // Look the name up in the background, because that may query the network.
-                RecipeContext.withoutClient().newWorker().execute(() -> thisHost = fromSystem());
-            }
-        }
-        return known;
-    }
-
-    /** Returns the host name that the operating system provides locally, or an empty string if there is none. */
-    static String readHostName(Path kernels) {
-        try {
-            return Files.readString(kernels).strip();
-        } catch (IOException notThisSystem) {
-            return "";
-        }
-    }
-
-    private static String fromSystem() {
-        try {
-            return InetAddress.getLocalHost().getHostName();
-        } catch (UnknownHostException e) {
-            return "";
-        }
     }
 
     /** Returns the data of the participant's znode. */

@@ -177,7 +177,7 @@ class WorkQueueConsumerIT extends RecipeSuite {
             goOn.await();
         });
         get(started);
-        CompletableFuture<Void> closed = CompletableFuture.runAsync(consumer::close);
+        CompletableFuture<Void> closed = CompletableFuture.runAsync(consumer::close, task -> new Thread(task).start());
         await().atMost(LIMIT).until(() -> consumer.toString().contains("closed"));
         assertThat(closed).isNotDone();
         goOn.countDown();

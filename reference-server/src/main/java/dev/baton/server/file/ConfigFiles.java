@@ -173,7 +173,7 @@ public final class ConfigFiles {
         // The main file can contain passwords, so neither its new version nor its copy may have wider permissions.
         FileAttribute<?>[] permissions = permissionsOf(main);
         replace(main.resolveSibling(main.getFileName() + ".bak"), ConfigText.bytes(text), permissions);
-        String pointer = "dynamicConfigFile=" + dynamic.toString().replace('\\', '/') + "\n";
+        String pointer = "dynamicConfigFile=" + ConfigText.valueOf(dynamic) + "\n";
         ByteArrayOutputStream changed = new ByteArrayOutputStream();
         kept.forEach(line -> changed.writeBytes(ConfigText.bytes(line + "\n")));
         changed.writeBytes(pointer.getBytes(StandardCharsets.UTF_8));

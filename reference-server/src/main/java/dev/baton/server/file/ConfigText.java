@@ -1,5 +1,6 @@
 package dev.baton.server.file;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
@@ -31,12 +32,15 @@ public final class ConfigText {
      */
     public record Entry(int line, String key, String value) {}
 
+    /** An option such as {@code dataDir=C:\data} or {@code dataDir=.\data}, which would silently lose its backslash. */
+    private static final Pattern WINDOWS_PATH = Pattern.compile("\\s*[\\w.-]+\\s*=\\s*([A-Za-z]:|\\.\\.?)\\\\\\w");
+
     private ConfigText() {}
 
     /**
      * Returns the options of a file in line order. An option can span several lines.
      *
-     * @throws IllegalArgumentException if a line has an invalid escape sequence
+     * @throws IllegalArgumentException if a line has an invalid escape sequence, or an unescaped Windows path
      */
     public static List<Entry> entries(Path file) throws IOException {
         List<Entry> entries = new ArrayList<>();
@@ -48,6 +52,11 @@ public final class ConfigText {
             number++;
             option.append(line).append('\n');
             if (number == lines.length || !isContinued(option.toString())) {
+                if (WINDOWS_PATH.matcher(option).lookingAt()) {
+                    throw new IllegalArgumentException(
+                            "line " + first + " has a path with backslashes, which are escape"
+                                    + " characters in this file. Use forward slashes, as in C:/baton/data.");
+                }
                 Properties read = new Properties();
                 read.load(new StringReader(option.toString()));
                 for (String key : read.stringPropertyNames()) {
@@ -63,6 +72,11 @@ public final class ConfigText {
     /** Returns whether an option continues on the next line, that is, ends with an odd number of backslashes. */
     static boolean isContinued(String option) {
         return CONTINUED.matcher(option).find() && !COMMENT.matcher(option).find();
+    }
+
+    /** Returns a path as the value of an option, in which a backslash would start an escape sequence. */
+    public static String valueOf(Path path) {
+        return path.toString().replace(File.separatorChar, '/').replace("\\", "\\\\");
     }
 
     /** Returns the text of a file. */

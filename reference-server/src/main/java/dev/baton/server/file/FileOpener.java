@@ -49,8 +49,14 @@ public interface FileOpener {
         return Files.deleteIfExists(file);
     }
 
-    /** Syncs a directory, so that file creations, renames and deletions in it are durable. */
+    /**
+     * Syncs a directory, so that file creations, renames and deletions in it are durable. Does nothing on Windows, where
+     * Java cannot open a directory.
+     */
     default void sync(Path dir) throws IOException {
+        if (!isPosix(dir)) {
+            return;
+        }
         try (FileChannel channel = FileChannel.open(dir, StandardOpenOption.READ)) {
             channel.force(true);
         }

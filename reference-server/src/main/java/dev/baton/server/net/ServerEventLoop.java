@@ -96,6 +96,7 @@ public final class ServerEventLoop implements AutoCloseable {
 
     private static ServerEventLoop create(
             String threadName, long spinNanos, Consumer<Throwable> onError, FaultHooks hooks) {
+        requireNetty42();
         Transport transport = Transport.best();
         EventLoopGroup group =
                 new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory(threadName, true), transport.handlers()) {
@@ -111,6 +112,18 @@ public final class ServerEventLoop implements AutoCloseable {
                 hooked(() -> closedPorts.track(transport.newServerChannel()), hooks),
                 hooked(transport::newSocketChannel, hooks),
                 closedPorts);
+    }
+
+    /** Must precede any use of {@link Transport}, because verifying that class can already load Netty's. */
+    private static void requireNetty42() {
+        try {
+            Class.forName("io.netty.channel.IoHandler");
+        } catch (ClassNotFoundException e) {
+            throw new IllegalStateException(
+                    "the server needs Netty 4.2, but the class path has an older version. Replace the dependencies"
+                            + " baton-testing and baton-server with baton-testing-shaded, which has its own Netty.",
+                    e);
+        }
     }
 
     private static <C extends Channel> ChannelFactory<C> hooked(ChannelFactory<C> factory, FaultHooks hooks) {

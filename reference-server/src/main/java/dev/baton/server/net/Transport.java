@@ -17,20 +17,8 @@ public enum Transport {
     EPOLL,
     NIO;
 
-    /**
-     * Returns the fastest transport that this process may use.
-     *
-     * @throws IllegalStateException if Netty is too old
-     */
+    /** Returns the fastest transport that this process may use. */
     public static Transport best() {
-        try {
-            Class.forName("io.netty.channel.IoHandler");
-        } catch (ClassNotFoundException e) {
-            throw new IllegalStateException(
-                    "the server needs Netty 4.2, but the class path has an older version. Replace the dependencies"
-                            + " baton-testing and baton-server with baton-testing-shaded, which has its own Netty.",
-                    e);
-        }
         return Epoll.isAvailable() ? EPOLL : NIO;
     }
 

@@ -3,8 +3,6 @@ package dev.baton.server.start;
 import dev.baton.server.file.FileStorage;
 import dev.baton.server.net.admin.FileFacts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -63,7 +61,6 @@ final class FileFactsReader {
                 freeBytes(storage.logDir()),
                 snapshot(storage.lastSnapshot()),
                 certificates.firstExpiry(),
-                hostName(),
                 System.currentTimeMillis());
         CompletableFuture<FileFacts> done;
         synchronized (this) {
@@ -78,14 +75,6 @@ final class FileFactsReader {
 
     private static FileFacts.@Nullable Snapshot snapshot(FileStorage.@Nullable SnapshotFile last) {
         return last == null ? null : new FileFacts.Snapshot(last.zxid(), last.wallMillis());
-    }
-
-    private static String hostName() {
-        try {
-            return InetAddress.getLocalHost().getHostName();
-        } catch (UnknownHostException e) {
-            return FileFacts.NONE.hostName();
-        }
     }
 
     private static long freeBytes(Path directory) {

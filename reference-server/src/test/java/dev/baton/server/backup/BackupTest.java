@@ -159,13 +159,15 @@ class BackupTest {
         write(0, 99);
         List<CompletableFuture<Backup>> running = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
-            running.add(CompletableFuture.supplyAsync(() -> {
-                try {
-                    return Backup.save(data, data, backups, NOW);
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-            }));
+            running.add(CompletableFuture.supplyAsync(
+                    () -> {
+                        try {
+                            return Backup.save(data, data, backups, NOW);
+                        } catch (IOException e) {
+                            throw new UncheckedIOException(e);
+                        }
+                    },
+                    task -> new Thread(task).start()));
         }
         List<Backup> saved = running.stream().map(CompletableFuture::join).toList();
 
@@ -196,11 +198,13 @@ class BackupTest {
     @Test
     void aPurgeDuringABackupDoesNoHarm() throws IOException {
         AtomicBoolean ended = new AtomicBoolean();
-        CompletableFuture<Void> purging = CompletableFuture.runAsync(() -> {
-            while (!ended.get()) {
-                purge();
-            }
-        });
+        CompletableFuture<Void> purging = CompletableFuture.runAsync(
+                () -> {
+                    while (!ended.get()) {
+                        purge();
+                    }
+                },
+                task -> new Thread(task).start());
         for (int round = 0; round < 8; round++) {
             long last = write(100 * round, 100 * round + 99);
             Backup backup = Backup.save(data, data, dir.resolve("one.zip"), NOW);

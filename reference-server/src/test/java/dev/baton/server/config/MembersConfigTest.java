@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
+import dev.baton.server.file.ConfigText;
 import dev.baton.server.options.InvalidOptionException;
 import dev.baton.server.options.PeerOptions;
 import dev.baton.server.options.ServerOptions;
@@ -67,6 +68,20 @@ class MembersConfigTest {
         assertThat(loaded.options().dataDir()).isEqualTo(data);
         assertThat(loaded.options().ensembleConfig()).isPresent();
         assertThat(loaded.warnings()).isEmpty();
+    }
+
+    @Test
+    void aPathDoesNotLoseItsBackslashes() throws IOException {
+        Path file = dir.resolve("zoo.cfg");
+        for (String path : List.of("C:\\data\\baton", "c:\\users\\me", "..\\data")) {
+            Files.writeString(file, "# dataDir=" + path + "\ndataDir=" + path);
+            assertThatThrownBy(() -> ConfigLoader.load(file, new Properties(), true))
+                    .hasMessageContainingAll("line 2", "Use forward slashes");
+
+            Files.writeString(file, "dataDir=" + ConfigText.valueOf(Path.of(path)));
+            assertThat(ConfigLoader.load(file, new Properties(), true).options().dataDir())
+                    .isEqualTo(Path.of(path));
+        }
     }
 
     /**

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -133,6 +134,12 @@ class StarterArchitectureTest {
                             || (call.getName().endsWith("Async") && !hasExecutor));
         });
         noClasses().should().callMethodWhere(usesThem).check(STARTER);
+    }
+
+    /** On many Macs, that call would delay the application's startup by five seconds. */
+    @Test
+    void nothingResolvesTheNameOfThisMachine() {
+        noClasses().should().callMethod(InetAddress.class, "getLocalHost").check(STARTER);
     }
 
     /** Features know only the shared packages, and only the actuator endpoint knows features. */

@@ -29,7 +29,8 @@ class ComposeFileIT {
     private static final Duration START_MAX = Duration.ofMinutes(4);
 
     /** The keys that this test understands. With any other key, it would not start the same thing as Docker Compose. */
-    private static final Set<String> KEYS = Set.of("image", "build", "restart", "ports", "volumes", "environment");
+    private static final Set<String> KEYS =
+            Set.of("image", "build", "pull_policy", "restart", "ports", "volumes", "environment");
 
     @Test
     @SuppressWarnings("unchecked")

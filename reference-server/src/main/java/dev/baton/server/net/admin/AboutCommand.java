@@ -2,6 +2,7 @@ package dev.baton.server.net.admin;
 
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
+import dev.baton.wire.host.LocalHost;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -17,11 +18,11 @@ final class AboutCommand {
         String name = firstValue(context, NAME_OPTIONS);
         EnsembleConfig config = context.view().ensembleConfig();
         List<String> hosts = config == null
-                ? List.of(context.files().hostName())
+                ? List.of(LocalHost.hostName())
                 : config.members().values().stream().map(EnsembleMember::host).toList();
         String port = firstValue(context, List.of("clientPort", "secureClientPort"));
         String connect = config == null
-                ? address(context.files().hostName(), port)
+                ? address(LocalHost.hostName(), port)
                 : config.members().values().stream()
                         .map(member -> address(
                                 member.host(),

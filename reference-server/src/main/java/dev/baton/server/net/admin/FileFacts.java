@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param logDirFreeBytes the free space on the log disk, or negative if unknown
  * @param lastSnapshot the newest snapshot, or null if there is none
  * @param certificateExpires when the first TLS certificate expires, or null if there is none
- * @param hostName the name of this machine
  * @param readMillis when the values were read, in milliseconds since the Unix epoch
  */
 public record FileFacts(
@@ -23,10 +22,9 @@ public record FileFacts(
         long logDirFreeBytes,
         @Nullable Snapshot lastSnapshot,
         @Nullable Instant certificateExpires,
-        String hostName,
         long readMillis) {
     /** Placeholder values until the first read. */
-    public static final FileFacts NONE = new FileFacts(0, 0, -1, -1, null, null, "<NA>", 0);
+    public static final FileFacts NONE = new FileFacts(0, 0, -1, -1, null, null, 0);
 
     /**
      * A snapshot file on disk.

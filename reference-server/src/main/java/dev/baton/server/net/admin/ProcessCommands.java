@@ -2,6 +2,7 @@ package dev.baton.server.net.admin;
 
 import dev.baton.server.statemachine.ServerView.ZxidDigest;
 import dev.baton.server.txn.TxnDigest;
+import dev.baton.wire.host.LocalHost;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -69,7 +70,7 @@ final class ProcessCommands {
         Map<String, String> properties = ManagementFactory.getRuntimeMXBean().getSystemProperties();
         Map<String, String> environment = new LinkedHashMap<>();
         environment.put("zookeeper.version", context.info().version());
-        environment.put("host.name", context.files().hostName());
+        environment.put("host.name", LocalHost.hostName());
         PROPERTIES.forEach(name -> environment.put(name, properties.getOrDefault(name, "<NA>")));
         Runtime runtime = Runtime.getRuntime();
         environment.put("os.memory.free", runtime.freeMemory() / MIB + "MB");

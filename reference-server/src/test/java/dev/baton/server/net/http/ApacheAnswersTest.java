@@ -15,6 +15,7 @@ import dev.baton.wire.op.Exists;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -217,6 +218,9 @@ class ApacheAnswersTest {
                     missing.get(reasons.get(0)).add("`" + name + "`");
                 }
             }
+        }
+        if (!Files.exists(Path.of("/proc/self/status"))) {
+            expected.remove("process_resident_memory_bytes"); // only Linux reports it
         }
         assertThat(actual).containsAllEntriesOf(expected);
         assertThat(missing)

@@ -1,6 +1,7 @@
 package dev.baton.spring.compose;
 
 import dev.baton.spring.autoconfigure.BatonConnectionDetails;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.docker.compose.core.RunningService;
 import org.springframework.boot.docker.compose.service.connection.DockerComposeConnectionDetailsFactory;
@@ -12,11 +13,21 @@ import org.springframework.boot.ssl.SslBundle;
  * another image, set the label {@code org.springframework.boot.service-connection} to {@code zookeeper}.
  */
 final class ComposeConnectionDetailsFactory extends DockerComposeConnectionDetailsFactory<BatonConnectionDetails> {
-    private static final String[] NAMES = {"baton", "zookeeper", "bitnami/zookeeper", "bitnamilegacy/zookeeper"};
+    private static final String LABEL = "org.springframework.boot.service-connection";
+
+    /** Spring Boot's own matching compares whole names, but a published Baton image has its owner in the name. */
+    private static final Pattern NAMES = Pattern.compile("(.+/)?baton|((library|bitnami|bitnamilegacy)/)?zookeeper");
+
     private static final int CLIENT_PORT = 2181;
 
     ComposeConnectionDetailsFactory() {
-        super(NAMES);
+        super(source -> isServer(source.getRunningService()));
+    }
+
+    private static boolean isServer(RunningService service) {
+        return NAMES.matcher(
+                        service.labels().getOrDefault(LABEL, service.image().getName()))
+                .matches();
     }
 
     @Override

@@ -2,10 +2,9 @@ package dev.baton.spring.config;
 
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.config.ConfigInstance;
+import dev.baton.recipes.lock.LockOwner;
 import dev.baton.spring.config.BatonPropertySource.Imported;
 import dev.baton.spring.internal.CoalescedTask;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -118,16 +117,8 @@ final class ConfigFollower implements SmartLifecycle {
 
     private ConfigInstance instance() {
         String id = properties.instanceId();
-        return new ConfigInstance(
-                id == null ? hostName() + "-" + ProcessHandle.current().pid() : id, properties.labels());
-    }
-
-    private static String hostName() {
-        try {
-            return InetAddress.getLocalHost().getHostName();
-        } catch (UnknownHostException e) {
-            return "unknown-host";
-        }
+        LockOwner here = LockOwner.UNNAMED.forCurrentThread();
+        return new ConfigInstance(id == null ? here.host() + "-" + here.pid() : id, properties.labels());
     }
 
     private void refresh() {

@@ -5,6 +5,7 @@ import dev.baton.recipes.discovery.ServiceDiscovery;
 import dev.baton.recipes.discovery.ServiceInstance;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
+import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -164,12 +165,18 @@ public final class BatonDiscoveryAutoConfiguration {
         return new BatonRegistration(
                 name,
                 or(properties.instanceId(), UUID.randomUUID().toString()),
-                address != null
-                        ? address
-                        : network.findFirstNonLoopbackHostInfo().getIpAddress(),
+                address != null ? address : localAddress(network),
                 port,
                 isSecure(environment),
                 metadata);
+    }
+
+    private static String localAddress(InetUtils network) {
+        // The host info has the configured default address, but it waits for a reverse DNS lookup.
+        InetAddress found = network.findFirstNonLoopbackAddress();
+        return found != null
+                ? found.getHostAddress()
+                : network.findFirstNonLoopbackHostInfo().getIpAddress();
     }
 
     private static String or(@Nullable String value, String other) {

@@ -2,11 +2,9 @@ package dev.baton.spring.discovery;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import java.net.ConnectException;
-import java.net.NoRouteToHostException;
+import dev.baton.client.internal.recipe.ConnectFailures;
 import java.time.Duration;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.CompletionContext;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerLifecycle;
@@ -66,7 +64,7 @@ final class BatonInstanceListSupplier
     public void onComplete(CompletionContext<Object, ServiceInstance, Object> call) {
         Response<ServiceInstance> chosen = call.getLoadBalancerResponse();
         ServiceInstance instance = chosen == null ? null : chosen.getServer();
-        if (instance != null && isUnreachable(call.getThrowable())) {
+        if (instance != null && ConnectFailures.isUnreachable(call.getThrowable())) {
             unreachable.put(idOf(instance), true);
         }
     }
@@ -75,14 +73,5 @@ final class BatonInstanceListSupplier
     private static String idOf(ServiceInstance instance) {
         String id = instance.getInstanceId();
         return id == null ? instance.getHost() + ":" + instance.getPort() : id;
-    }
-
-    private static boolean isUnreachable(@Nullable Throwable error) {
-        for (Throwable cause = error; cause != null; cause = cause.getCause()) {
-            if (cause instanceof ConnectException || cause instanceof NoRouteToHostException) {
-                return true;
-            }
-        }
-        return false;
     }
 }

@@ -1,6 +1,7 @@
 package dev.baton.spring.job;
 
 import dev.baton.client.BatonClient;
+import dev.baton.recipes.lock.LockOwner;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.recipes.scheduler.ScheduledJob;
 import dev.baton.spring.annotation.ClusterScheduled;
@@ -11,8 +12,6 @@ import dev.baton.spring.intercept.TransactionGuardConfiguration;
 import dev.baton.spring.recipes.RecipeLifecycle;
 import dev.baton.spring.recipes.RecipeSource;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -41,16 +40,8 @@ public final class BatonJobAutoConfiguration {
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static ClusterJobs batonClusterJobs(ConfigurableListableBeanFactory beans, Environment environment) {
-        return new ClusterJobs(beans, environment, instance());
-    }
-
-    private static String instance() {
-        long process = ProcessHandle.current().pid();
-        try {
-            return InetAddress.getLocalHost().getHostName() + "-" + process;
-        } catch (UnknownHostException e) {
-            return "process-" + process;
-        }
+        LockOwner here = LockOwner.UNNAMED.forCurrentThread();
+        return new ClusterJobs(beans, environment, here.host() + "-" + here.pid());
     }
 
     @Bean

@@ -30,7 +30,12 @@ class DockerComposeTest {
             .withPropertyValues("baton.connect-string=127.0.0.1:1", "baton.close-timeout=100ms");
 
     /** A service that Docker Compose has started. */
-    private record Service(String name, String imageName, int port) implements RunningService {
+    private record Service(String name, String imageName, int port, Map<String, String> labels)
+            implements RunningService {
+        Service(String name, String imageName, int port) {
+            this(name, imageName, port, Map.of());
+        }
+
         @Override
         public ImageReference image() {
             return ImageReference.of(imageName);
@@ -43,11 +48,6 @@ class DockerComposeTest {
 
         @Override
         public Map<String, String> env() {
-            return Map.of();
-        }
-
-        @Override
-        public Map<String, String> labels() {
             return Map.of();
         }
 
@@ -105,7 +105,9 @@ class DockerComposeTest {
 
     @Test
     void connectsToOneService() {
-        for (String image : new String[] {"zookeeper:3.9", "bitnami/zookeeper:3.9", "baton:latest"}) {
+        for (String image : new String[] {
+            "zookeeper:3.9", "bitnami/zookeeper:3.9", "baton:latest", "registry.example/owner/baton:0.1.0"
+        }) {
             with(new Service("coordination", image, 32_001)).run(context -> {
                 BatonConnectionDetails details = context.getBean(BatonConnectionDetails.class);
                 assertThat(details.getConnectString()).isEqualTo("127.0.0.1:32001");
@@ -119,7 +121,11 @@ class DockerComposeTest {
     void severalServicesAreOneEnsemble() {
         with(
                         new Service("a", "baton:latest", 32_001),
-                        new Service("b", "baton:latest", 32_002),
+                        new Service(
+                                "b",
+                                "custom",
+                                32_002,
+                                Map.of("org.springframework.boot.service-connection", "zookeeper")),
                         new Service("c", "zookeeper", 32_003),
                         new Service("database", "postgres", 32_004))
                 .run(context -> assertThat(
@@ -129,7 +135,7 @@ class DockerComposeTest {
 
     @Test
     void otherServicesHaveNoEffect() {
-        with(new Service("database", "postgres", 32_001))
+        with(new Service("database", "postgres", 32_001), new Service("app", "owner/uses-baton", 32_002))
                 .run(context -> assertThat(
                                 context.getBean(BatonConnectionDetails.class).getConnectString())
                         .isEqualTo("127.0.0.1:1"));

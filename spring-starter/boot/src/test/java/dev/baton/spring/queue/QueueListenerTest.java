@@ -271,7 +271,8 @@ class QueueListenerTest {
                     assertThat(slow.started.await(60, TimeUnit.SECONDS)).isTrue();
                     QueueListeners listeners = context.getBean(QueueListeners.class);
                     Object consumer = listeners.recipes().findFirst().orElseThrow();
-                    CompletableFuture<?> closed = CompletableFuture.runAsync(context::close);
+                    CompletableFuture<?> closed =
+                            CompletableFuture.runAsync(context::close, task -> new Thread(task).start());
                     await().atMost(LIMIT).until(() -> consumer.toString().contains("closed"));
                     if (finishes) {
                         slow.proceed.countDown();
@@ -342,7 +343,8 @@ class QueueListenerTest {
                     assertThat(handler.started.await(60, TimeUnit.SECONDS)).isTrue();
                     // Allow less than the consumer's default timeout of 30 seconds, to show that the context's timeout
                     // applies.
-                    CompletableFuture.runAsync(context::close).get(25, TimeUnit.SECONDS);
+                    CompletableFuture.runAsync(context::close, task -> new Thread(task).start())
+                            .get(25, TimeUnit.SECONDS);
                     assertThat(handler.rolledBack).isTrue();
                 });
     }

@@ -76,11 +76,13 @@ class PublishedVersionTest {
 
             Set<String> seen = ConcurrentHashMap.newKeySet();
             AtomicBoolean done = new AtomicBoolean();
-            CompletableFuture<Void> reader = CompletableFuture.runAsync(() -> {
-                do {
-                    running.forEach(application -> seen.addAll(prices(application)));
-                } while (!done.get());
-            });
+            CompletableFuture<Void> reader = CompletableFuture.runAsync(
+                    () -> {
+                        do {
+                            running.forEach(application -> seen.addAll(prices(application)));
+                        } while (!done.get());
+                    },
+                    task -> new Thread(task).start());
             try {
                 assertThat(publish(deployment, "1,600", "JPY")).isEqualTo(ExitCode.FAILED);
                 assertThat(output.toString())

@@ -8,6 +8,7 @@ import dev.baton.server.BatonServer;
 import dev.baton.server.PortReservation;
 import dev.baton.server.config.ConfigLoader;
 import dev.baton.server.ensemble.EnsembleMember;
+import dev.baton.server.file.ConfigText;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.ServerOptions;
 import java.io.IOException;
@@ -76,7 +77,7 @@ final class BackupObserver implements AutoCloseable {
                 PortReservation election = PortReservation.open()) {
             String own = "server." + number + "=127.0.0.1:" + quorum.port() + ":" + election.port() + ":observer";
             String members = ensemble.replaceFirst("(?m)^version=.*$", "").strip();
-            String settings = "multiAddress.enabled=true\ndataDir=" + dataDir.toAbsolutePath();
+            String settings = "multiAddress.enabled=true\ndataDir=" + ConfigText.valueOf(dataDir.toAbsolutePath());
             Files.writeString(config, members + "\n" + own + "\n" + settings + "\n");
             Files.writeString(dataDir.resolve("myid"), number + "\n");
             ServerOptions options = ConfigLoader.load(config, MemberSettings.forObserver(memberConfig), false)

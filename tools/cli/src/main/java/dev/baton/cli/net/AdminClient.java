@@ -6,6 +6,7 @@ import dev.baton.client.AuthInfo;
 import dev.baton.server.net.admin.JsonReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
@@ -35,6 +36,9 @@ public record AdminClient(
         int timeoutMillis,
         @Nullable Long member,
         @Nullable AdminClient fallback) {
+    /** A command may take minutes, but a host that is up accepts the connection within seconds. */
+    private static final int CONNECT_MILLIS_MAX = 5_000;
+
     /**
      * Creates a client whose commands run on the server that receives them, without being relayed to a specific member.
      */
@@ -90,7 +94,11 @@ public record AdminClient(
         }
     }
 
-    /** Prepares a request, and fails if the host does not respond. The caller reads the response. */
+    /**
+     * Prepares a request. The caller reads the response.
+     *
+     * @throws ConnectException if the host is unknown or unreachable, refuses the connection, or does not respond
+     */
     public HttpURLConnection open(String method, String command) throws IOException {
         // If the command already has a member parameter, it takes precedence over the one appended here, because the
         // server uses the first value.
@@ -98,8 +106,12 @@ public record AdminClient(
         URL target = URI.create(url + "/commands/" + command + query).toURL();
         int port = target.getPort() < 0 ? target.getDefaultPort() : target.getPort();
         // Check first that the host responds, because the connection below cannot be interrupted.
-        Connections.open(new InetSocketAddress(target.getHost(), port), timeoutMillis)
-                .close();
+        try {
+            Connections.open(new InetSocketAddress(target.getHost(), port), Math.min(timeoutMillis, CONNECT_MILLIS_MAX))
+                    .close();
+        } catch (IOException e) {
+            throw (ConnectException) new ConnectException(e.getMessage()).initCause(e);
+        }
         // Use HttpURLConnection, because the JDK's newer HttpClient needs a fifth of a second for its first request.
         HttpURLConnection http = (HttpURLConnection) target.openConnection();
         if (tls != null && http instanceof HttpsURLConnection https) {

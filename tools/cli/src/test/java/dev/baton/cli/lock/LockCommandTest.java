@@ -20,8 +20,9 @@ class LockCommandTest {
     void aSignalEndsTheCommandAndWaitsForTheRelease() throws IOException {
         Process process = new ProcessBuilder("sleep", "60").start();
         CountDownLatch released = new CountDownLatch(1);
-        CompletableFuture<Void> end =
-                CompletableFuture.runAsync(() -> LockCommand.end(process, () -> fail("the lock must stay"), released));
+        CompletableFuture<Void> end = CompletableFuture.runAsync(
+                () -> LockCommand.end(process, () -> fail("the lock must stay"), released),
+                task -> new Thread(task).start());
 
         assertThat(process.onExit().orTimeout(20, TimeUnit.SECONDS).join().isAlive())
                 .isFalse();

@@ -253,12 +253,14 @@ class AnyMemberTest {
         awaitFollower();
         assertThat(run(0, "backup save " + dir.resolve("backup.zip"))).contains("backup.zip");
 
-        // The first server in the connect string has no open admin port, so the backup must fall back to the second,
-        // which is on this machine.
+        // The backup must fall back to the server on this machine, however the first one fails. 127.0.0.2 refuses
+        // connections on Linux and is silent on macOS, and a multicast address is unreachable for TCP.
         int here = awaitFollower();
-        connect = "127.0.0.2:1,localhost:" + servers.get(here).clientPort();
         admin = "http://{host}:" + servers.get(here).adminPort();
-        assertThat(run(0, "backup save " + dir.resolve("local.zip"))).contains("on this machine", "local.zip");
+        for (String host : List.of("127.0.0.2", "224.0.0.1")) {
+            connect = host + ":1,localhost:" + servers.get(here).clientPort();
+            assertThat(run(0, "backup save " + dir.resolve(host + ".zip"))).contains("on this machine", host + ".zip");
+        }
     }
 
     @Test

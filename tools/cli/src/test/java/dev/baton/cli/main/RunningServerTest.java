@@ -655,7 +655,8 @@ class RunningServerTest {
     void theLockCommandNamesTheHolderWhileItWaits() throws InterruptedException {
         CompletableFuture<String> waiting;
         try (LockHandle held = Mutex.on(client, "/lock").acquire(Duration.ofSeconds(30))) {
-            waiting = CompletableFuture.supplyAsync(() -> run(0, "lock /lock -- true"));
+            waiting =
+                    CompletableFuture.supplyAsync(() -> run(0, "lock /lock -- true"), task -> new Thread(task).start());
             awaitNote("Waiting for /lock: held by process "
                     + ProcessHandle.current().pid() + " on ");
             assertThat(held.isHeld()).isTrue();
@@ -682,7 +683,8 @@ class RunningServerTest {
             // The new member's port accepts connections but never responds.
             try (ServerSocket silent = new ServerSocket(ports[5])) {
                 assertThat(silent.isBound()).isTrue();
-                adding = CompletableFuture.supplyAsync(() -> run(0, "member add --wait " + second + options));
+                adding = CompletableFuture.supplyAsync(
+                        () -> run(0, "member add --wait " + second + options), task -> new Thread(task).start());
                 awaitNote("Waiting for the new member to join, for up to 60 s");
             }
             try (BatonServer two = member(2, first + "\n" + second)) {

@@ -212,7 +212,8 @@ class RestartCommandTest {
                             "http://127.0.0.1:" + adminPort),
                     Path.of("/nonexistent"));
             String command = "cd " + dir + "; touch ask{member}; while [ -e ask{member} ]; do sleep 0.1; done";
-            CompletableFuture<Integer> exit = CompletableFuture.supplyAsync(() -> restart(settings, "60", command));
+            CompletableFuture<Integer> exit = CompletableFuture.supplyAsync(
+                    () -> restart(settings, "60", command), task -> new Thread(task).start());
             List<Integer> restarted = new ArrayList<>();
             await().atMost(Duration.ofMinutes(3)).pollInSameThread().until(() -> {
                 for (int id = 1; id <= 5; id++) {

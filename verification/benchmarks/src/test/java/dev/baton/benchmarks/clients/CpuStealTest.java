@@ -1,7 +1,10 @@
 package dev.baton.benchmarks.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 class CpuStealTest {
@@ -16,6 +19,7 @@ class CpuStealTest {
 
     @Test
     void canBeReadHere() {
+        assumeTrue(Files.exists(Path.of("/proc/stat")), "only Linux reports steal time");
         CpuSteal now = CpuSteal.now();
         assertThat(now.ticks()).isPositive();
         assertThat(CpuSteal.now().shareSince(now)).isBetween(0.0, 1.0);

@@ -1,5 +1,6 @@
 package dev.baton.integration.architecture;
 
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -8,6 +9,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import dev.baton.server.ensemble.EnsembleConfig;
+import java.net.InetAddress;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.util.Arrays;
@@ -144,6 +146,12 @@ class ArchitectureTest {
                         "ConfigZnode",
                         "ReconfigParser",
                         "Restore");
+    }
+
+    /** On many Macs, that call takes five seconds. {@code LocalHost} has the name without a lookup. */
+    @Test
+    void nothingResolvesTheNameOfThisMachine() {
+        noClasses().should().callMethod(InetAddress.class, "getLocalHost").check(PRODUCT);
     }
 
     /** Returns the top-level classes of the server that call a class, in alphabetical order. */

@@ -84,7 +84,7 @@ record PackageMap(String root) {
      */
     DescribedPredicate<JavaClass> pure() {
         return JavaClass.Predicates.resideInAnyPackage(purePackages())
-                .and(JavaClass.Predicates.resideOutsideOfPackages(all(List.of("wire.certificate.."))))
+                .and(JavaClass.Predicates.resideOutsideOfPackages(all(List.of("wire.certificate..", "wire.host"))))
                 .or(member().and(HasName.Predicates.nameMatching(".*(Machine|\\.Cron|\\.StickyAssignment)(\\$.*)?")));
     }
 
@@ -156,7 +156,7 @@ record PackageMap(String root) {
 
     /** Returns the packages that read the environment of the process. */
     String[] configuration() {
-        return all(List.of("server.config..", "client.config..", "cli.config..", "testing.containers"));
+        return all(List.of("server.config..", "client.config..", "cli.config..", "testing.containers", "wire.host"));
     }
 
     String[] main() {

@@ -44,7 +44,7 @@ public final class InstrumentingClassLoader extends ClassLoader {
                     "dev/baton/client/transport/BackgroundThreads.afterNanos",
                     "dev/baton/client/transport/BackgroundThreads.background",
                     "dev/baton/client/transport/BackgroundThreads.newThread",
-                    "dev/baton/recipes/lock/LockOwner.hostName")
+                    "dev/baton/wire/host/LocalHost.hostName")
             .stream()
             .collect(Collectors.toUnmodifiableMap(call -> call, call -> HOME + "SimulatedJdk"));
 

@@ -53,7 +53,8 @@ class ShedLockTest {
         };
         try (AnnotationConfigApplicationContext first = start(servers, slow);
                 AnnotationConfigApplicationContext second = start(servers, fast)) {
-            CompletableFuture<Void> end = CompletableFuture.runAsync(first.getBean(WithShedLock.class)::sendInvoices);
+            CompletableFuture<Void> end = CompletableFuture.runAsync(
+                    first.getBean(WithShedLock.class)::sendInvoices, task -> new Thread(task).start());
             running.await();
             second.getBean(WithShedLock.class).sendInvoices();
             assertThat(runs).hasValue(0);
