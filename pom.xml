@@ -69,6 +69,18 @@
     <baton.test.timeout>180</baton.test.timeout>
     <baton.test.jvmTimeout>900</baton.test.jvmTimeout>
 
+    <!-- JUnit's configuration in the modules whose test classes run concurrently. Their tests mostly wait, and in one
+         JVM they share servers and loaded classes. -->
+    <baton.test.threads>8</baton.test.threads>
+    <baton.test.concurrent>
+      junit.jupiter.testclass.order.default = org.junit.jupiter.api.ClassOrderer$OrderAnnotation
+      junit.jupiter.execution.parallel.enabled = true
+      junit.jupiter.execution.parallel.mode.classes.default = concurrent
+      junit.jupiter.execution.parallel.config.strategy = fixed
+      junit.jupiter.execution.parallel.config.fixed.parallelism = ${baton.test.threads}
+      junit.jupiter.execution.parallel.config.fixed.max-pool-size = ${baton.test.threads}
+    </baton.test.concurrent>
+
     <!-- What a test prints goes to CLASS-output.txt in target/surefire-reports or target/failsafe-reports. Tests provoke
          warnings on purpose, and those would hide the failures. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
@@ -824,6 +836,7 @@
       <properties>
         <baton.extended>true</baton.extended>
         <baton.test.excludedTags/>
+        <baton.test.threads>4</baton.test.threads>
         <baton.test.timeout>1800</baton.test.timeout>
         <baton.test.jvmTimeout>7200</baton.test.jvmTimeout>
       </properties>

@@ -110,15 +110,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- The tests mostly wait, so they run in parallel. They share the loaded classes. -->
           <properties>
-            <configurationParameters>
-              junit.jupiter.execution.parallel.enabled = true
-              junit.jupiter.execution.parallel.mode.classes.default = concurrent
-              junit.jupiter.execution.parallel.config.strategy = fixed
-              junit.jupiter.execution.parallel.config.fixed.parallelism = 4
-              junit.jupiter.execution.parallel.config.fixed.max-pool-size = 4
-            </configurationParameters>
+            <configurationParameters>${baton.test.concurrent}</configurationParameters>
           </properties>
         </configuration>
       </plugin>

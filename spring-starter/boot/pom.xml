@@ -271,6 +271,14 @@
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- Two JVMs instead of concurrent classes, because Spring applications change the logging of their JVM. -->
+          <forkCount>2</forkCount>
+        </configuration>
+      </plugin>
       <!-- The tests of the starters use the test server of this module. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

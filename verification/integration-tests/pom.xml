@@ -142,17 +142,9 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- The suites mostly wait for servers, so four run at a time. They share servers and loaded classes.
-               JUnit runs a parameterized class on one fixed thread, unless it has @Execution(CONCURRENT). -->
+          <!-- JUnit runs a parameterized class on one fixed thread, unless it has @Execution(CONCURRENT). -->
           <properties>
-            <configurationParameters>
-              junit.jupiter.testclass.order.default = org.junit.jupiter.api.ClassOrderer$OrderAnnotation
-              junit.jupiter.execution.parallel.enabled = true
-              junit.jupiter.execution.parallel.mode.classes.default = concurrent
-              junit.jupiter.execution.parallel.config.strategy = fixed
-              junit.jupiter.execution.parallel.config.fixed.parallelism = 4
-              junit.jupiter.execution.parallel.config.fixed.max-pool-size = 4
-            </configurationParameters>
+            <configurationParameters>${baton.test.concurrent}</configurationParameters>
           </properties>
         </configuration>
       </plugin>

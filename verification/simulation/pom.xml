@@ -139,12 +139,14 @@
 
   <build>
     <plugins>
-      <!-- Reruns the recipe tests on SimulatedBackEnd. Waiting costs nothing in virtual time, so no tag is excluded. -->
+      <!-- Reruns the recipe tests on SimulatedBackEnd. The gate runs those that it excludes on real servers, because
+           waiting costs nothing in virtual time. The extended profile excludes none, and so runs all of them here. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <dependenciesToScan>dev.baton:baton-recipes:test-jar</dependenciesToScan>
+          <groups>${baton.test.excludedTags}</groups>
           <excludedGroups combine.self="override"/>
         </configuration>
       </plugin>

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** Opens and closes hundreds of clients, in each state, and checks that no thread, socket, buffer or request remains. */
 @Isolated("It counts the threads and files of the process.")
 @Timeout(240)
+@Tag("extended")
 class LeakTest {
     private static final int CYCLES =
             Integer.getInteger("baton.leak.cycles", Boolean.getBoolean("baton.full") ? 300 : 100);

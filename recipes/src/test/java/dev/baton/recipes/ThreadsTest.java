@@ -13,11 +13,13 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Checks that no recipe threads remain after the last client closes, which is when a container unloads the application.
  */
 @Timeout(120)
+@Isolated("It counts the threads of the process.")
 class ThreadsTest {
     /**
      * The time within which all threads must exit. Idle threads waiting for more work would stay for at least a second.

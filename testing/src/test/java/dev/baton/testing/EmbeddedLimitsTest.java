@@ -22,6 +22,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -83,6 +84,7 @@ class EmbeddedLimitsTest {
     }
 
     @Test
+    @Tag("extended")
     void manyEnsemblesRunSideBySideAndLeaveNothing() throws InterruptedException, ExecutionException {
         Set<String> threadsBefore = threads();
         List<EmbeddedEnsemble> ensembles = new ArrayList<>();

@@ -42,7 +42,8 @@ import org.junit.jupiter.api.Test;
  * hit must match the tree. At the end, the cache must equal the tree.
  */
 class NearCacheSimTest {
-    private static final int SEEDS = Integer.getInteger("baton.near.seeds", 200);
+    private static final int SEEDS =
+            Integer.getInteger("baton.near.seeds", Boolean.getBoolean("baton.extended") ? 200 : 50);
     private static final String ROOT = "/r";
     private static final List<String> PATHS = List.of("/r", "/r/a", "/r/b", "/r/a/c", "/r-not");
     private static final long ABSENT = -1;

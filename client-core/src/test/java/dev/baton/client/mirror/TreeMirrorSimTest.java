@@ -37,7 +37,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  * change exactly once or report a gap that covers it. Whenever it has caught up, its changes must add up to its copy.
  */
 class TreeMirrorSimTest {
-    private static final int SEEDS = Integer.getInteger("baton.mirror.seeds", 1_000);
+    private static final int SEEDS =
+            Integer.getInteger("baton.mirror.seeds", Boolean.getBoolean("baton.extended") ? 1_000 : 100);
     private static final String ROOT = "/r";
 
     @ParameterizedTest

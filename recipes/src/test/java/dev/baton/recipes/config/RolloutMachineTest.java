@@ -1,5 +1,6 @@
 package dev.baton.recipes.config;
 
+import static dev.baton.recipes.Seeds.SEEDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.recipes.config.RolloutRecorder.Act;
@@ -12,8 +13,6 @@ import org.junit.jupiter.api.Test;
 
 /** Tests {@link RolloutMachine} with instances that apply, fail, start and stop at random. */
 class RolloutMachineTest {
-    private static final int SEEDS = Integer.getInteger("baton.recipes.seeds", 250);
-
     @Test
     void aStepNeedsEnoughInstancesAndTooManyFailuresRollBack() {
         int promoted = 0;

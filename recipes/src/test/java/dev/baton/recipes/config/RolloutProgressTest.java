@@ -1,5 +1,6 @@
 package dev.baton.recipes.config;
 
+import static dev.baton.recipes.Seeds.SEEDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.recipes.config.RolloutRecorder.Act;
@@ -21,7 +22,6 @@ import org.junit.jupiter.api.Test;
  * that got the version have vanished.
  */
 class RolloutProgressTest {
-    private static final int SEEDS = Integer.getInteger("baton.recipes.seeds", 250);
     private static final String PATH = "/config";
     private static final long NUMBER = 7;
 

@@ -1,5 +1,6 @@
 package dev.baton.recipes.group;
 
+import static dev.baton.recipes.Seeds.SEEDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayDeque;
@@ -19,8 +20,6 @@ import org.junit.jupiter.api.Test;
  * writes with stale fencing tokens.
  */
 class PartitionMachineSimTest {
-    private static final int SEEDS = Integer.getInteger("baton.recipes.seeds", 250);
-
     @Test
     void eachPartitionHasOneOwnerPerTokenAndFinallyAnOwner() {
         int handOvers = 0;

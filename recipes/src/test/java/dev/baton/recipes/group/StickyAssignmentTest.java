@@ -1,5 +1,6 @@
 package dev.baton.recipes.group;
 
+import static dev.baton.recipes.Seeds.SEEDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Random;
@@ -14,8 +15,6 @@ import org.junit.jupiter.api.Test;
  * necessary.
  */
 class StickyAssignmentTest {
-    private static final int SEEDS = Integer.getInteger("baton.recipes.seeds", 250);
-
     private static SortedSet<String> partitions(int count) {
         SortedSet<String> names = new TreeSet<>();
         for (int i = 0; i < count; i++) {

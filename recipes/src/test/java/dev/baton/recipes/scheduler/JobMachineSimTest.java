@@ -1,5 +1,6 @@
 package dev.baton.recipes.scheduler;
 
+import static dev.baton.recipes.Seeds.SEEDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -20,7 +21,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * by the misfire policy.
  */
 class JobMachineSimTest {
-    private static final int SEEDS = Integer.getInteger("baton.recipes.seeds", 250);
     private static final long EVERY = 10_000;
 
     /** Closing a job must not wait for a pending read, which can take a long time without a connection. */

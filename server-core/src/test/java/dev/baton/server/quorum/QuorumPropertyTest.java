@@ -22,9 +22,11 @@ import org.junit.jupiter.params.provider.MethodSource;
  * configurations.
  */
 class QuorumPropertyTest {
+    private static final int CASES = Boolean.getBoolean("baton.extended") ? 150 : 30;
+
     static java.util.stream.LongStream seeds() {
         Long pinned = Long.getLong("baton.seed");
-        return pinned != null ? java.util.stream.LongStream.of(pinned) : java.util.stream.LongStream.range(0, 150);
+        return pinned != null ? java.util.stream.LongStream.of(pinned) : java.util.stream.LongStream.range(0, CASES);
     }
 
     @ParameterizedTest(name = "seed {0}")

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
  * stop the server, and no rejected request is partially applied.
  */
 class HostileClientTest {
-    private static final int SEEDS = Integer.getInteger("baton.hostile.seeds", 300);
+    private static final int SEEDS =
+            Integer.getInteger("baton.hostile.seeds", Boolean.getBoolean("baton.extended") ? 300 : 30);
     private static final int STEPS = 300;
 
     private final List<ClientChannel> channels = new ArrayList<>();

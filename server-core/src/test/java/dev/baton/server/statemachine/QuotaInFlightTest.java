@@ -43,7 +43,9 @@ class QuotaInFlightTest {
 
     static LongStream seeds() {
         long from = Long.getLong("baton.seed", 0);
-        long count = Long.getLong("baton.seed") != null ? 1 : Long.getLong("baton.seeds", 20);
+        long count = Long.getLong("baton.seed") != null
+                ? 1
+                : Long.getLong("baton.seeds", Boolean.getBoolean("baton.extended") ? 20 : 4);
         return LongStream.range(from, from + count);
     }
 

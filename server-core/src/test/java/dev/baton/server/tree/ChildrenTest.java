@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Compares the child tables with a HashMap while they grow through all their representations and shrink again. */
 class ChildrenTest {
     /** The number of random cases. {@code -Dbaton.full=true} raises it to 200. */
-    private static final int CASES = Boolean.getBoolean("baton.full") ? 200 : 50;
+    private static final int CASES = Boolean.getBoolean("baton.extended") ? 200 : 10;
 
     private final Map<String, Znode> expected = new HashMap<>();
     private final List<String> names = new ArrayList<>();

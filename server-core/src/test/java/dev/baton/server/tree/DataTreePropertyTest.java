@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Applies random histories to the tree and to a naive one, and compares all their content. */
 class DataTreePropertyTest {
     /** The number of random histories. {@code -Dbaton.full=true} raises it to 300. */
-    private static final int CASES = Boolean.getBoolean("baton.full") ? 300 : 75;
+    private static final int CASES = Boolean.getBoolean("baton.extended") ? 300 : 15;
 
     static LongStream seeds() {
         Long replay = Long.getLong("baton.seed");

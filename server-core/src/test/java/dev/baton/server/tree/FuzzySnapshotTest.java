@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class FuzzySnapshotTest {
     /** The number of random cases. {@code -Dbaton.full=true} raises it to 600. */
-    private static final int CASES = Boolean.getBoolean("baton.full") ? 600 : 150;
+    private static final int CASES = Boolean.getBoolean("baton.extended") ? 600 : 50;
 
     static LongStream seeds() {
         Long replay = Long.getLong("baton.seed");

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * deleted one.
  */
 @Tag("memory")
+@Tag("extended")
 class TreeMemoryTest {
     private static final int ZNODES = 200_000;
     private static final int BYTES_MAX = 250;

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests that a snapshot taken while the tree changes equals a copy made when the snapshot began. */
 class TreeSnapshotterTest {
     /** The number of random cases. {@code -Dbaton.full=true} raises it to 400. */
-    private static final int CASES = Boolean.getBoolean("baton.full") ? 400 : 100;
+    private static final int CASES = Boolean.getBoolean("baton.extended") ? 400 : 25;
 
     private static final int SNAPSHOTS_PER_CASE = 6;
 

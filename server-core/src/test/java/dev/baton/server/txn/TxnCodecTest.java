@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests the encoding of every transaction type with captured bytes, round trips and corrupted bytes. */
 class TxnCodecTest {
     /** The number of random cases. {@code -Dbaton.full=true} raises it to 400. */
-    private static final int CASES = Boolean.getBoolean("baton.full") ? 400 : 100;
+    private static final int CASES = Boolean.getBoolean("baton.extended") ? 400 : 20;
 
     static LongStream seeds() {
         Long replay = Long.getLong("baton.seed");

@@ -117,6 +117,19 @@ class MetadataTest {
             "management.endpoint.baton.cache.time-to-live",
             "management.health.baton.enabled");
 
+    /** The properties records by prefix. */
+    private static final Map<String, Class<?>> RECORDS = Map.of(
+            "baton", BatonProperties.class,
+            "baton.config", BatonConfigProperties.class,
+            "baton.discovery", BatonDiscoveryProperties.class,
+            "baton.election", BatonElectionProperties.class,
+            "baton.embedded", BatonEmbeddedProperties.class,
+            "baton.fence", BatonFenceProperties.class,
+            "baton.jobs", BatonJobProperties.class,
+            "baton.listeners", BatonListenerProperties.class,
+            "baton.outbox", BatonOutboxProperties.class,
+            "baton.lock", BatonLockProperties.class);
+
     /** Properties with several values. */
     private static final List<String> COLLECTIONS = List.of("baton.auth", "baton.discovery.metadata");
 
@@ -142,8 +155,8 @@ class MetadataTest {
     void everyPropertyBinds() throws IOException {
         for (String name : properties().keySet()) {
             if (!SWITCHES.contains(name) && !COLLECTIONS.contains(name)) {
-                Object bound = value(name, bind(name, VALUES.get(name)));
-                assertThat(bound).as(name).isNotNull().isNotEqualTo(value(name, bind("unrelated", "x")));
+                Object bound = value(name, Map.of(name, VALUES.get(name)));
+                assertThat(bound).as(name).isNotNull().isNotEqualTo(value(name, Map.of()));
             }
         }
     }
@@ -170,9 +183,7 @@ class MetadataTest {
         properties().forEach((name, property) -> {
             JsonNode said = property.get("defaultValue");
             if (said != null && !SWITCHES.contains(name)) {
-                assertThat(value(name, bind(name, said.asText())))
-                        .as(name)
-                        .isEqualTo(value(name, bind("unrelated", "x")));
+                assertThat(value(name, Map.of(name, said.asText()))).as(name).isEqualTo(value(name, Map.of()));
             }
         });
     }
@@ -181,29 +192,13 @@ class MetadataTest {
         return new Binder(new MapConfigurationPropertySource(values));
     }
 
-    /** Binds all properties records with a single property set. */
-    private static Map<String, Object> bind(String name, String text) {
-        Binder binder = binder(Map.of(name, text));
-        return Map.of(
-                "baton", binder.bindOrCreate("baton", BatonProperties.class),
-                "baton.config", binder.bindOrCreate("baton.config", BatonConfigProperties.class),
-                "baton.discovery", binder.bindOrCreate("baton.discovery", BatonDiscoveryProperties.class),
-                "baton.election", binder.bindOrCreate("baton.election", BatonElectionProperties.class),
-                "baton.embedded", binder.bindOrCreate("baton.embedded", BatonEmbeddedProperties.class),
-                "baton.fence", binder.bindOrCreate("baton.fence", BatonFenceProperties.class),
-                "baton.jobs", binder.bindOrCreate("baton.jobs", BatonJobProperties.class),
-                "baton.listeners", binder.bindOrCreate("baton.listeners", BatonListenerProperties.class),
-                "baton.outbox", binder.bindOrCreate("baton.outbox", BatonOutboxProperties.class),
-                "baton.lock", binder.bindOrCreate("baton.lock", BatonLockProperties.class));
-    }
-
-    /** Reads a property's value by following the accessors that its name implies. */
-    private static Object value(String name, Map<String, Object> records) {
-        String prefix = records.keySet().stream()
+    /** Binds the given properties, and reads the value of one by following the accessors that its name implies. */
+    private static Object value(String name, Map<String, String> given) {
+        String prefix = RECORDS.keySet().stream()
                 .filter(candidate -> name.startsWith(candidate + "."))
                 .max(Comparator.comparingInt(String::length))
                 .orElseThrow();
-        Object value = records.get(prefix);
+        Object value = binder(given).bindOrCreate(prefix, RECORDS.get(prefix));
         for (String part : name.substring(prefix.length() + 1).split("\\.")) {
             value = component(value, part);
         }

@@ -21,12 +21,14 @@ import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Checks that users can import Baton's types alongside those of the JDK, Spring and Micrometer, because no two have the
  * same simple name.
  */
+@Tag("extended")
 class PublicNamesTest {
     private static final Pattern LIBRARIES =
             Pattern.compile("(org/springframework/(boot|cloud|integration)|io/micrometer)/.*/(\\w+)\\.class");

@@ -29,6 +29,8 @@ public final class TestServer implements AutoCloseable {
                 .withDataDir(dir)
                 .withClientPort(port)
                 .with(OptionTable.CLIENT_PORT_ADDRESS, "127.0.0.1")
+                .with(OptionTable.FORCE_SYNC, false)
+                .with(OptionTable.PRE_ALLOC_SIZE, 0)
                 .withTickTime(Duration.ofMillis(500))
                 .withSessionTimeouts(Duration.ofSeconds(1), Duration.ofSeconds(60));
     }

@@ -11,7 +11,7 @@ import java.util.Map;
  * A class data sharing (CDS) archive of the classes that a server loads at startup. It roughly halves the CPU time of a
  * start.
  *
- * <p>Each test run writes one archive for each kind of server that it starts as a process.
+ * <p>Each extended test run writes one archive for each kind of server that it starts as a process.
  */
 public final class ClassArchive {
     private static final Path DIRECTORY = Path.of("target", "class-archives");

@@ -25,7 +25,8 @@ import org.junit.jupiter.params.support.ParameterDeclarations;
  * BATON_ENSEMBLE,APACHE_ENSEMBLE}.
  *
  * <p>If the class path provides a {@code BackEnd} as a service, the test runs on that one alone. This is how the
- * simulator reruns the recipe tests. It ignores {@code @Tag("extended")}, because waiting costs nothing there.
+ * simulator reruns the recipe tests. The gate does so only for those with {@code @Tag("extended")}, because waiting
+ * costs nothing there.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

@@ -146,7 +146,8 @@ public final class ServerUnderTest implements AutoCloseable {
     }
 
     private String useArchive() {
-        return "-XX:SharedArchiveFile=" + ClassArchive.of(kind);
+        // Writing the archive costs a start, which pays off only with the many processes of the extended tier.
+        return ServerProduct.isExtendedTier() ? "-XX:SharedArchiveFile=" + ClassArchive.of(kind) : "-Xshare:auto";
     }
 
     /** Runs a server briefly, so that its JVM writes the archive on exit. */

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Checks the encoding of all operations with random values, including operations that are added later. */
 class OpCodecTest {
     /** The number of random cases per operation. {@code -Dbaton.full=true} raises it to 60. */
-    private static final int CASES = Boolean.getBoolean("baton.full") ? 60 : 15;
+    private static final int CASES = Boolean.getBoolean("baton.extended") ? 60 : 5;
 
     static Stream<Arguments> seededOps() {
         Long replay = Long.getLong("baton.seed");

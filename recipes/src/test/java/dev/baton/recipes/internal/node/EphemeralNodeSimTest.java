@@ -1,5 +1,6 @@
 package dev.baton.recipes.internal.node;
 
+import static dev.baton.recipes.Seeds.SEEDS;
 import static dev.baton.recipes.internal.node.NodeWorld.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,8 +14,6 @@ import org.junit.jupiter.api.Test;
 
 /** Tests {@link EphemeralNodeMachine} under all the faults of {@link NodeWorld}. */
 class EphemeralNodeSimTest {
-    private static final int SEEDS = Integer.getInteger("baton.recipes.seeds", 250);
-
     private static Function<NodeCommands, EphemeralNodeMachine> machine(String data, boolean takesOver, boolean brief) {
         return commands -> new EphemeralNodeMachine(commands, NodeWorld.PATH, bytes(data), takesOver, brief);
     }

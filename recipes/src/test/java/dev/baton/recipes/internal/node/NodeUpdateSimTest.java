@@ -1,5 +1,6 @@
 package dev.baton.recipes.internal.node;
 
+import static dev.baton.recipes.Seeds.SEEDS;
 import static dev.baton.recipes.internal.node.NodeWorld.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,8 +21,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that {@link NodeUpdate} reports the true outcome of each change under random faults. */
 class NodeUpdateSimTest {
-    private static final int SEEDS = Integer.getInteger("baton.recipes.seeds", 250);
-
     @RegisterExtension
     final SimulatedClients clients = new SimulatedClients();
 

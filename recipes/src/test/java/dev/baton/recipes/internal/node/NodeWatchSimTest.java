@@ -1,5 +1,6 @@
 package dev.baton.recipes.internal.node;
 
+import static dev.baton.recipes.Seeds.SEEDS;
 import static dev.baton.recipes.internal.node.NodeWorld.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,14 +17,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
 /**
  * Under random faults, a {@link NodeWatch} completes when its condition is met, and never because of an event alone.
  */
+@Isolated("It reads the log of all recipes.")
 class NodeWatchSimTest {
-    private static final int SEEDS = Integer.getInteger("baton.recipes.seeds", 250);
-
     @RegisterExtension
     final SimulatedClients clients = new SimulatedClients();
 

@@ -1,5 +1,6 @@
 package dev.baton.recipes.internal.node;
 
+import static dev.baton.recipes.Seeds.SEEDS;
 import static dev.baton.recipes.internal.node.NodeWorld.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,8 +16,6 @@ import org.junit.jupiter.api.Test;
  * session ever has two znodes.
  */
 class SequentialNodeSimTest {
-    private static final int SEEDS = Integer.getInteger("baton.recipes.seeds", 250);
-
     private static Function<NodeCommands, EphemeralNodeMachine> presence(NodeWorld world, String data) {
         UUID id = new UUID(world.random().nextLong(), world.random().nextLong());
         return commands -> EphemeralNodeMachine.sequential(commands, NodeWorld.PATH + "/name", bytes(data), id);

@@ -1,5 +1,6 @@
 package dev.baton.recipes.internal.node;
 
+import static dev.baton.recipes.Seeds.SEEDS;
 import static dev.baton.recipes.internal.node.NodeWorld.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,8 +16,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests {@link TtlNode} under all the faults of {@link NodeWorld}. */
 class TtlNodeSimTest {
-    private static final int SEEDS = Integer.getInteger("baton.recipes.seeds", 250);
-
     @RegisterExtension
     final SimulatedClients clients = new SimulatedClients();
 

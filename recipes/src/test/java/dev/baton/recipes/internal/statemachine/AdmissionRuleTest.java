@@ -1,5 +1,6 @@
 package dev.baton.recipes.internal.statemachine;
 
+import static dev.baton.recipes.Seeds.SEEDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -11,8 +12,6 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the state of a lock as seen by its participants and by other clients. */
 class AdmissionRuleTest {
-    private static final int SEEDS = Integer.getInteger("baton.recipes.seeds", 250);
-
     @Test
     void recognisesParticipantsByTheirNames() {
         assertThat(List.of(

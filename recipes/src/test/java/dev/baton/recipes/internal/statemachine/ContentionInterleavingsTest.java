@@ -6,9 +6,12 @@ import dev.baton.recipes.internal.statemachine.ContentionWorld.Move;
 import dev.baton.recipes.internal.statemachine.ContentionWorld.Rules;
 import java.util.EnumSet;
 import java.util.List;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Tests every interleaving of requests, replies, events and a limited number of faults among a few participants. In
@@ -19,6 +22,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * <p>The asserted state counts are lower bounds, which show that the search went as far as expected.
  * {@code -Dbaton.full=true} also searches larger models.
  */
+@Order(1) // This class takes the longest, so it starts first.
+@Execution(ExecutionMode.CONCURRENT)
 class ContentionInterleavingsTest {
     private static final String FULL = "baton.full";
 

@@ -1,5 +1,7 @@
 package dev.baton.recipes.internal.statemachine;
 
+import static dev.baton.recipes.Seeds.SEEDS;
+
 import dev.baton.recipes.internal.statemachine.ContentionWorld.Action;
 import dev.baton.recipes.internal.statemachine.ContentionWorld.Move;
 import dev.baton.recipes.internal.statemachine.ContentionWorld.Rules;
@@ -13,7 +15,6 @@ import org.junit.jupiter.api.Test;
  * finish, and no two may ever hold at the same time. A failure prints its seed; replay it with {@code -Dbaton.seed}.
  */
 class ContentionRandomTest {
-    private static final int SEEDS = Integer.getInteger("baton.recipes.seeds", 250);
     private static final int FAULTS_MAX = 25;
 
     @Test

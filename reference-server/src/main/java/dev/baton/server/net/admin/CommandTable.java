@@ -43,7 +43,7 @@ public final class CommandTable {
             AdminCommand.of("dump", SESSIONS, SessionCommands::dump, SessionCommands::dumpJson)
                     .withText(SessionCommands::dumpText),
             AdminCommand.of("environment env envi", OPEN, ProcessCommands::environment, ProcessCommands::textsJson)
-                    .withFilesInText(ProcessCommands::environmentText),
+                    .withText(ProcessCommands::environmentText),
             AdminCommand.of("is_read_only isro", OPEN, c -> c.view().ensemble().mode(), CommandTable::readOnlyJson)
                     .withText(CommandTable::readOnlyText),
             AdminCommand.of("watch_summary wchs", OPEN, c -> c.view().watchSummary(), WatchCommands::summaryJson)

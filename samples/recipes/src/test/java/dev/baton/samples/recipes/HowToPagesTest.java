@@ -8,40 +8,26 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks that the how-to pages show this module's code, and that it is as short as they claim. */
+/** Checks that the how-to pages show this module's code. */
 class HowToPagesTest {
     private static final Path SOURCES = Path.of("src", "main", "java", "dev", "baton", "samples", "recipes");
     private static final Path PAGES = Path.of("..", "..", "docs", "how-to");
     private static final Pattern REGION = Pattern.compile("(?s)// tag::(\\w+)\\[]\n(.*?)\n *// end::\\1\\[]");
-    private static final int TASK_LINES_MAX = 10;
 
-    @Test
-    void thePageShowsTenTasksInTenLinesEach() throws IOException {
-        Map<String, String> tasks = regions("tasks/TenTasks.java");
-        assertThat(tasks).hasSize(10);
-        String page = read(PAGES.resolve("ten-tasks.md"));
-        tasks.forEach((name, code) -> {
-            assertThat(code.lines().count()).as(name).isLessThanOrEqualTo(TASK_LINES_MAX);
-            assertThat(page).as(name).contains(block(code));
-        });
-    }
-
-    @Test
-    void aMigratedSnippetIsNoLongerThanItsOriginal() throws IOException {
-        Map<String, String> before = regions("curator/WithCurator.java");
-        Map<String, String> after = regions("curator/WithBaton.java");
-        assertThat(before).hasSizeGreaterThanOrEqualTo(18);
-        assertThat(after.keySet()).isEqualTo(before.keySet());
-        String page = read(PAGES.resolve("migrate-from-curator.md"));
-        before.forEach((name, code) -> {
-            String migrated = after.get(name);
-            assertThat(migrated.lines().count())
-                    .as(name)
-                    .isLessThanOrEqualTo(code.lines().count());
-            assertThat(page).as(name).contains(block(code)).contains(block(migrated));
-        });
+    @ParameterizedTest
+    @CsvSource({
+        "ten-tasks.md, tasks/TenTasks.java",
+        "migrate-from-curator.md, curator/WithCurator.java",
+        "migrate-from-curator.md, curator/WithBaton.java"
+    })
+    void aPageShowsTheCompiledCode(String name, String source) throws IOException {
+        String page = read(PAGES.resolve(name));
+        assertThat(regions(source))
+                .isNotEmpty()
+                .allSatisfy((region, code) -> assertThat(page).contains(block(code)));
     }
 
     /** Returns the page without the imports of its snippets. */

@@ -66,7 +66,7 @@ class ConfigImportTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     /** The number of versions to publish. {@code -Dbaton.full=true} raises it to 1,000. */
-    private static final int PUBLICATIONS = Boolean.getBoolean("baton.full") ? 1_000 : 300;
+    private static final int PUBLICATIONS = Boolean.getBoolean("baton.extended") ? 1_000 : 100;
 
     @TempDir
     private Path dir;

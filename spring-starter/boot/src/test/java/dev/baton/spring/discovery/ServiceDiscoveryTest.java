@@ -65,7 +65,6 @@ import reactor.core.publisher.Mono;
 @Timeout(180)
 class ServiceDiscoveryTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final String NO_DRAIN = "baton.discovery.drain-time=0s";
 
     @TempDir
     private Path dir;
@@ -141,6 +140,7 @@ class ServiceDiscoveryTest {
                         "baton.discovery.instance-id=" + instance,
                         "baton.discovery.address=127.0.0.1",
                         "baton.discovery.read-timeout=60s",
+                        "baton.discovery.drain-time=0s",
                         "baton.discovery.port=" + port)
                 .properties(more)
                 .run();
@@ -305,7 +305,7 @@ class ServiceDiscoveryTest {
 
     @Test
     void eachChangeOfTheUsableInstancesCausesAHeartbeat() {
-        try (ConfigurableApplicationContext application = run("gateway", "gateway-1", 8080, NO_DRAIN)) {
+        try (ConfigurableApplicationContext application = run("gateway", "gateway-1", 8080)) {
             DiscoveryClient discovery = application.getBean(DiscoveryClient.class);
             HeartbeatMonitor monitor = new HeartbeatMonitor();
             AtomicInteger routes = new AtomicInteger(-1);
@@ -327,7 +327,7 @@ class ServiceDiscoveryTest {
 
     @Test
     void onlyAnOperatorPutsAnInstanceBackIntoService() {
-        try (ConfigurableApplicationContext application = run("orders", "orders-1", 8080, NO_DRAIN)) {
+        try (ConfigurableApplicationContext application = run("orders", "orders-1", 8080)) {
             BatonServiceRegistry registry = application.getBean(BatonServiceRegistry.class);
             BatonRegistration registration = application.getBean(BatonRegistration.class);
             registry.setStatus(registration, "OUT_OF_SERVICE");
@@ -359,7 +359,7 @@ class ServiceDiscoveryTest {
 
     @Test
     void aStatusThatAnOperatorWritesToTheZnodeSurvivesAChangeOfReadiness() {
-        try (ConfigurableApplicationContext application = run("orders", "orders-1", 8080, NO_DRAIN)) {
+        try (ConfigurableApplicationContext application = run("orders", "orders-1", 8080)) {
             awaitPublished(InstanceState.UP, "UP");
             String path = "/services/orders/orders-1";
             String json = new String(client.getData(path).data(), StandardCharsets.UTF_8);
@@ -397,7 +397,7 @@ class ServiceDiscoveryTest {
     void aServiceNameCanBeAPath() {
         Path copies = dir.resolve("copies");
         try (ConfigurableApplicationContext application =
-                run("/eu/orders", "orders-1", 8080, NO_DRAIN, "baton.discovery.last-known-dir=" + copies)) {
+                run("/eu/orders", "orders-1", 8080, "baton.discovery.last-known-dir=" + copies)) {
             DiscoveryClient discovery = application.getBean(DiscoveryClient.class);
             await().atMost(PATIENCE)
                     .until(() -> discovery.getInstances("/eu/orders").size() == 1);
@@ -411,7 +411,7 @@ class ServiceDiscoveryTest {
 
     @Test
     void instancesOfBatonStayUsableIfAllOfThemVanish() {
-        try (ConfigurableApplicationContext application = run("orders", "orders-1", 8080, NO_DRAIN)) {
+        try (ConfigurableApplicationContext application = run("orders", "orders-1", 8080)) {
             DiscoveryClient discovery = application.getBean(DiscoveryClient.class);
             BatonServiceRegistry registry = application.getBean(BatonServiceRegistry.class);
             List<String> ids = List.of("a", "b", "c");

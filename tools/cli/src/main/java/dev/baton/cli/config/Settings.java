@@ -38,8 +38,8 @@ public final class Settings {
             } catch (IOException e) {
                 throw new UncheckedIOException("cannot read the configuration file " + path, e);
             } catch (IllegalArgumentException e) {
-                throw new IllegalArgumentException(
-                        "cannot read the configuration file " + path + ": " + e.getMessage(), e);
+                throw new UncheckedIOException(
+                        "cannot read the configuration file " + path, new IOException(e.getMessage(), e));
             }
         }
     }

@@ -208,7 +208,9 @@ class ReconfigTest {
 
     static List<Long> seeds() {
         long from = Long.getLong("baton.seed", 0);
-        long count = Long.getLong("baton.seed") != null ? 1 : Long.getLong("baton.seeds", 8);
+        long count = Long.getLong("baton.seed") != null
+                ? 1
+                : Long.getLong("baton.seeds", Boolean.getBoolean("baton.extended") ? 8 : 2);
         return LongStream.range(from, from + count).boxed().toList();
     }
 

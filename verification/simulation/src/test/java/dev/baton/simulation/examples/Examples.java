@@ -53,9 +53,9 @@ public final class Examples {
     }
 
     /** Returns how long the test has waited. */
-    public static Duration anHourPasses() throws Exception {
+    public static Duration minutesPass() throws Exception {
         long begun = System.nanoTime();
-        if (new CountDownLatch(1).await(55, TimeUnit.MINUTES)) {
+        if (new CountDownLatch(1).await(5, TimeUnit.MINUTES)) {
             throw new AssertionError("the latch opened although nobody counted it down");
         }
         return Duration.ofNanos(System.nanoTime() - begun);

@@ -46,8 +46,8 @@ class TestHostTest {
 
     @Test
     void timePassesWhenAllThreadsWait() throws Exception {
-        assertThat((Duration) play(1, false, "anHourPasses").result())
-                .isBetween(Duration.ofMinutes(55), Duration.ofMinutes(56));
+        assertThat((Duration) play(1, false, "minutesPass").result())
+                .isBetween(Duration.ofMinutes(5), Duration.ofMinutes(6));
     }
 
     @Test

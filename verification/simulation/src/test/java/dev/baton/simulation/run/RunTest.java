@@ -48,6 +48,7 @@ class RunTest {
      * ephemeral znodes used to stay forever.
      */
     @Test
+    @Tag("extended")
     void whatADeadClientHasIsFreeInTheEndAlthoughEpochsAreShort() {
         List<Fault> faults = Fault.parse("262000:CLIENT_CRASH:103:1:1000:1,"
                 + "263000:CLIENT_CRASH:104:1:1000:1,264000:CLIENT_CRASH:105:1:1000:1");
@@ -61,6 +62,7 @@ class RunTest {
      * arrival had counted. It found no trace of its phase, and arrived a second time.
      */
     @Test
+    @Tag("extended")
     void anArrivalWhoseAnswerWasLostIsNotCountedTwice() {
         List<Fault> faults = Fault.parse("14373:SLOW_DISK:-1:3:6574:6,16603:COUP:3:1:1974:4");
         assertThat(new Simulation(1_495, faults, false).run().decided()).isPositive();
@@ -71,6 +73,7 @@ class RunTest {
      * phase, it must not be counted as present.
      */
     @Test
+    @Tag("extended")
     void aParticipantThatWithdrewIsNotCountedAsPresent() {
         List<Fault> faults =
                 Fault.parse("64971:CRASH:3:2:8577:0,67370:VOTES_LOST:2:2:19085:22,69183:ISOLATE_OUT:1:2:28477:0,"

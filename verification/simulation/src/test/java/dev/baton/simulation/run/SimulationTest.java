@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Runs 4 fixed seeds, or 16 in the extended profile. The first seed runs twice, which detects most runs that cannot be
+ * Runs one fixed seed in each mode, or 16 in the extended profile. The first seed runs twice, which detects most runs that cannot be
  * repeated. {@code -Dbaton.sim.seconds=N} adds as many seeds as fit into that time, {@code -Dbaton.sim.from=S} sets the
  * first seed, and {@code -Dbaton.sim.seeds=N} the maximum number of seeds. A separate command starts the long run, see
  * verification/simulation/README.md.
@@ -28,7 +28,7 @@ class SimulationTest {
     private static final int SEEDS_THAT_REACH_OFTEN = 16;
 
     /** The minimum number of seeds to run, even if the time is up. */
-    private static final int SEEDS_MIN = Boolean.getBoolean("baton.extended") ? SEEDS_THAT_REACH_OFTEN : 4;
+    private static final int SEEDS_MIN = Boolean.getBoolean("baton.extended") ? SEEDS_THAT_REACH_OFTEN : 1;
 
     /** The number of seeds needed to reach all coverage points except the rare ones. */
     private static final int SEEDS_THAT_REACH = 60;
@@ -40,13 +40,13 @@ class SimulationTest {
     private static final int SEEDS_THAT_REACH_RECIPES = 500;
 
     /** The number of the explorer's schedules, which take about 10 ms each. */
-    private static final int SCHEDULES = Boolean.getBoolean("baton.extended") ? 3_000 : 300;
+    private static final int SCHEDULES = Boolean.getBoolean("baton.extended") ? 3_000 : 100;
 
     private static final int SCHEDULES_TWICE = 10;
 
-    private static final int LIVENESS_SEEDS = Boolean.getBoolean("baton.extended") ? 100 : 4;
+    private static final int LIVENESS_SEEDS = Boolean.getBoolean("baton.extended") ? 100 : 1;
 
-    private static final int ROUTINE_SEEDS = Boolean.getBoolean("baton.extended") ? 50 : 2;
+    private static final int ROUTINE_SEEDS = Boolean.getBoolean("baton.extended") ? 50 : 1;
 
     private static final int SHRINK_RUNS_MAX = 200;
 
