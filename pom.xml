@@ -69,7 +69,7 @@
     <baton.test.timeout>180</baton.test.timeout>
     <baton.test.jvmTimeout>900</baton.test.jvmTimeout>
 
-    <!-- JUnit's configuration in the modules whose test classes run concurrently. Their tests mostly wait, and in one
+    <!-- JUnit's configuration in the modules whose test classes run concurrently. Many tests mostly wait, and in one
          JVM they share servers and loaded classes. -->
     <baton.test.threads>8</baton.test.threads>
     <baton.test.concurrent>

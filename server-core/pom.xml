@@ -53,6 +53,15 @@
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <properties>
+            <configurationParameters>${baton.test.concurrent}</configurationParameters>
+          </properties>
+        </configuration>
+      </plugin>
       <!-- The hostile members in the simulator send the same records as the hostile clients of this module. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

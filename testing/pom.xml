@@ -118,6 +118,14 @@
       </resource>
     </resources>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- Two JVMs instead of concurrent classes, because the test kit changes the logging of its JVM. -->
+          <forkCount>2</forkCount>
+        </configuration>
+      </plugin>
       <!-- The container tests take minutes, so they run in testing/containers, where no other module waits for them. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

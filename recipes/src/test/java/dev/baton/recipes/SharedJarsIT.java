@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,6 +66,7 @@ class SharedJarsIT extends RecipeSuite {
     }
 
     @Test
+    @Tag("extended")
     void anApplicationThatHasClosedItsClientCanBeUnloadedWhileAnotherKeepsWorking() throws Exception {
         Map<Feature, Reference<ClassLoader>> loaders = new EnumMap<>(Feature.class);
         for (Feature feature : Feature.values()) {
@@ -104,6 +106,7 @@ class SharedJarsIT extends RecipeSuite {
      * exception if no native transport is available, and its stack trace can reference the application's classes.
      */
     @Test
+    @Tag("extended")
     void theApplicationThatInitializesTheSharedJarsCanBeUnloaded() throws Exception {
         List<URL> jars = new ArrayList<>();
         for (String jar : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {

@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Member 3 acknowledges a write together with member 1, and then returns with a new disk or an old copy of its disk.
  * Member 2 was down during the write. Members 2 and 3 must not elect a leader that lacks the write.
  */
+@Order(2) // This class is slow, so it starts early.
 class LostHistoryTest {
     @TempDir
     Path dir;

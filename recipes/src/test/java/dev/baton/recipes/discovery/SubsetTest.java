@@ -11,6 +11,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -59,6 +60,7 @@ class SubsetTest {
      * deviations.
      */
     @Test
+    @Tag("extended")
     void theSubsetsOfManyClientsUseAllInstancesEqually() {
         Random random = new Random(7);
         List<IntFunction<String>> names = List.of(

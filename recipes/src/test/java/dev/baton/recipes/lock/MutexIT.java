@@ -29,10 +29,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** Tests the guarantees of {@link Mutex} and {@link LockHandle} on both servers. */
+@Order(2) // This class is slow, so it starts early.
 class MutexIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds(ensembles = true)

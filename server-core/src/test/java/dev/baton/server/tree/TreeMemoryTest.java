@@ -10,6 +10,7 @@ import java.lang.ref.Reference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -17,8 +18,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Tests the memory budget: 250 bytes in total per znode with a name of 19 bytes and 64 bytes of data, and nothing for a
  * deleted one.
  */
-@Tag("memory")
 @Tag("extended")
+@Isolated("It measures the heap of the process.")
 class TreeMemoryTest {
     private static final int ZNODES = 200_000;
     private static final int BYTES_MAX = 250;

@@ -15,10 +15,12 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares random registrations with a map of maps. */
+@Isolated("It measures the heap of the process.")
 class WatchTableTest {
     /**
      * The number of random steps. One growth and one shrink phase take 10,000; {@code -Dbaton.full=true} runs 40,000.

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
 import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,6 +50,7 @@ class ComposeFileIT {
                 assertThat(ports.stream().map(port -> port.substring(port.lastIndexOf(':') + 1)))
                         .isEqualTo(name.equals("zoo1") ? List.of("2181", "8080") : List.of("2181"));
                 containers.add(new BatonContainer(TestImages.baton())
+                        .withExposedPorts(2181, 8080)
                         .withNetwork(network)
                         .withNetworkAliases(name)
                         .withStartupTimeout(START_MAX)
@@ -59,7 +62,16 @@ class ComposeFileIT {
             try (BatonClient client = BatonClient.connect(
                     ClientOptions.of(String.join(",", addresses)).withOperationTimeout(Duration.ofSeconds(60)))) {
                 client.create("/composed", null);
+                assertThat(client.sessionTimeout())
+                        .isEqualTo(ClientOptions.of("zoo1:2181").sessionTimeout());
             }
+
+            GenericContainer<?> first = containers.get(0);
+            URI sessions =
+                    URI.create("http://" + first.getHost() + ":" + first.getMappedPort(8080) + "/commands/sessions");
+            HttpURLConnection console = (HttpURLConnection) sessions.toURL().openConnection();
+            console.setRequestProperty("Authorization", "digest admin:admin");
+            assertThat(console.getResponseCode()).isEqualTo(HttpURLConnection.HTTP_OK);
         } finally {
             containers.forEach(GenericContainer::stop);
             network.close();

@@ -18,12 +18,16 @@ public final class FourLetterWords {
      * @param server {@code host:port}
      */
     public static String ask(String server, String word) {
+        return ask(server, word, ANSWER_MILLIS_MAX);
+    }
+
+    static String ask(String server, String word, int timeoutMillis) {
         int colon = server.lastIndexOf(':');
         try (Socket socket = new Socket()) {
             socket.connect(
                     new InetSocketAddress(server.substring(0, colon), Integer.parseInt(server.substring(colon + 1))),
                     CONNECT_MILLIS_MAX);
-            socket.setSoTimeout(ANSWER_MILLIS_MAX);
+            socket.setSoTimeout(timeoutMillis);
             socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
             socket.getOutputStream().flush();
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -207,7 +207,8 @@ public final class ServerUnderTest implements AutoCloseable {
     }
 
     private boolean servesOrDied() {
-        return !alive() || serves();
+        // While it starts, Apache ZooKeeper can leave a connection open forever, so give up early and ask again.
+        return !alive() || FourLetterWords.ask(connectString(), "srvr", 1_000).contains("Mode: ");
     }
 
     /** Kills the server, as in a crash, and waits for it to exit. */

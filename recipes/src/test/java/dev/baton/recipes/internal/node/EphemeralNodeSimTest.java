@@ -43,7 +43,8 @@ class EphemeralNodeSimTest {
     @Test
     void leavesNoNodeBehindWhenStopped() {
         int late = 0;
-        for (long seed = 0; seed < SEEDS; seed++) {
+        // Few seeds have a create that arrives after the stop.
+        for (long seed = 0; seed < 5 * SEEDS; seed++) {
             NodeWorld world = new NodeWorld(seed);
             NodeWorld.Side side = world.add(machine("a", false, seed % 2 == 0));
             world.shake(world.random().nextInt(40));

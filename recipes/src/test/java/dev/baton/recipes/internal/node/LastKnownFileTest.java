@@ -53,6 +53,7 @@ class LastKnownFileTest {
             recording.dump(events);
         }
         assertThat(RecordingFile.readAllEvents(events))
+                .filteredOn(event -> event.getEventType().getName().equals("jdk.FileForce"))
                 .extracting(event -> event.getString("path"))
                 .contains(file + ".new");
     }

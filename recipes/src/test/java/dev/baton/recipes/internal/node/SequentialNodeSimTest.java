@@ -73,7 +73,8 @@ class SequentialNodeSimTest {
     void leavesNoNodeBehindWhenStopped() {
         int found = 0;
         int late = 0;
-        for (long seed = 0; seed < SEEDS; seed++) {
+        // Few seeds have a create that arrives after the stop.
+        for (long seed = 0; seed < 5 * SEEDS; seed++) {
             NodeWorld world = new NodeWorld(seed);
             NodeWorld.Side side = world.add(presence(world, "a"));
             world.shake(world.random().nextInt(40));

@@ -22,10 +22,12 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the connections for elections between members 1 to 3. For some members, the test writes and reads the bytes itself. */
+@Order(2) // This class is slow, so it starts early.
 class ElectionConnectionsTest extends PeerSuite {
 
     @Test
