@@ -146,8 +146,10 @@ public final class ConfigLoader {
                 byOption.computeIfAbsent(bare(entry.key()), key -> new ArrayList<>())
                         .add(entry);
             }
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IOException e) {
             throw new InvalidOptionException("Configuration file " + file + " cannot be read: " + e);
+        } catch (IllegalArgumentException e) {
+            throw new InvalidOptionException("Configuration file " + file + " cannot be read: " + e.getMessage());
         }
         List<String> servers = byOption.keySet().stream()
                 .filter(key -> key.startsWith("server.") && isMemberKey(key))

@@ -32,8 +32,10 @@ public final class ConfigText {
      */
     public record Entry(int line, String key, String value) {}
 
-    /** An option such as {@code dataDir=C:\data} or {@code dataDir=.\data}, which would silently lose its backslash. */
-    private static final Pattern WINDOWS_PATH = Pattern.compile("\\s*[\\w.-]+\\s*=\\s*([A-Za-z]:|\\.\\.?)\\\\\\w");
+    /** An option for a path with a backslash that would silently be lost, as in {@code dataDir=C:\data}. */
+    private static final Pattern WINDOWS_PATH = Pattern.compile("\\s*[\\w.]*(?i:dir|file|path|location)\\s*="
+            + "([^\\\\]++|\\\\[\\\\:=#!\\s]|\\\\u\\p{XDigit}{4})*+" // text and intended escape sequences
+            + "\\\\");
 
     private ConfigText() {}
 
@@ -90,6 +92,10 @@ public final class ConfigText {
      */
     static String bytesAsText(Path file) throws IOException {
         String text = new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1);
+        if (text.startsWith("\u00FF\u00FE")) { // UTF-16, which Windows PowerShell writes for "echo 1 > myid"
+            byte[] utf8 = new String(bytes(text), StandardCharsets.UTF_16).getBytes(StandardCharsets.UTF_8);
+            return new String(utf8, StandardCharsets.ISO_8859_1);
+        }
         return text.startsWith(BYTE_ORDER_MARK) ? text.substring(BYTE_ORDER_MARK.length()) : text;
     }
 

@@ -10,6 +10,7 @@ import dev.baton.server.options.InvalidOptionException;
 import dev.baton.server.options.PeerOptions;
 import dev.baton.server.options.ServerOptions;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the entries that describe an ensemble. */
 class MembersConfigTest {
@@ -56,14 +58,16 @@ class MembersConfigTest {
      * Windows editors may start a file with a byte order mark. If that corrupted the dataDir key, the server would
      * start without its data.
      */
-    @Test
-    void readsFilesThatBeginWithAByteOrderMark() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE"})
+    void readsFilesThatBeginWithAByteOrderMark(Charset charset) throws IOException {
         Path data = Files.createDirectory(dir.resolve("data"));
-        Files.writeString(data.resolve("myid"), "\uFEFF2\r\n");
+        Files.writeString(data.resolve("myid"), "\uFEFF2\r\n", charset);
         Path file = Files.writeString(
                 dir.resolve("zoo.cfg"),
                 "\uFEFFdataDir=" + data + "\r\nserver.1=zoo1:2888:3888\r\nserver.2=zoo2:2888:3888\r\n"
-                        + "server.3=zoo3:2888:3888\r\n");
+                        + "server.3=zoo3:2888:3888\r\n",
+                charset);
         LoadedConfig loaded = ConfigLoader.load(file, new Properties(), true);
         assertThat(loaded.options().dataDir()).isEqualTo(data);
         assertThat(loaded.options().ensembleConfig()).isPresent();
@@ -73,7 +77,7 @@ class MembersConfigTest {
     @Test
     void aPathDoesNotLoseItsBackslashes() throws IOException {
         Path file = dir.resolve("zoo.cfg");
-        for (String path : List.of("C:\\data\\baton", "c:\\users\\me", "..\\data")) {
+        for (String path : List.of("C:\\data\\baton", "c:\\users\\me", "data\\zk", "\\tmp", "C:/baton\\.data")) {
             Files.writeString(file, "# dataDir=" + path + "\ndataDir=" + path);
             assertThatThrownBy(() -> ConfigLoader.load(file, new Properties(), true))
                     .hasMessageContainingAll("line 2", "Use forward slashes");

@@ -40,7 +40,7 @@ record Violation(String summary, List<Operation> operations) {
             double seconds = (double) operation.startNanos() / TimeUnit.SECONDS.toNanos(1);
             table.append(String.format(
                     Locale.ROOT,
-                    "%n  %8.3f s  %-" + thread + "s  %-" + text + "s  %s",
+                    "\n  %8.3f s  %-" + thread + "s  %-" + text + "s  %s",
                     seconds,
                     operation.thread(),
                     operation.describe(),

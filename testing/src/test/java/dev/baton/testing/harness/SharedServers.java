@@ -21,7 +21,9 @@ public final class SharedServers {
     private SharedServers() {}
 
     public static synchronized ServerUnderTest of(ServerProduct kind) {
-        ServerUnderTest server = RUNNING.computeIfAbsent(kind, ServerProduct::server);
+        // No test crashes these servers, and a sync is slow on macOS.
+        ServerUnderTest server = RUNNING.computeIfAbsent(
+                kind, product -> product.server(ServerSettings.forSuites().withConfig("forceSync", "no")));
         if (!server.alive()) {
             server.start();
         }

@@ -1,7 +1,7 @@
 package dev.baton.cli.config;
 
-import dev.baton.server.file.ConfigText;
 import java.io.IOException;
+import java.io.Reader;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,13 +33,10 @@ public final class Settings {
         String named = environment.get(PREFIX + "CONFIG");
         Path path = named == null ? home.resolve(".baton").resolve("config") : Path.of(named);
         if (named != null || Files.exists(path)) {
-            try {
-                ConfigText.entries(path).forEach(entry -> file.put(entry.key(), entry.value()));
+            try (Reader reader = Files.newBufferedReader(path)) {
+                file.load(reader);
             } catch (IOException e) {
                 throw new UncheckedIOException("cannot read the configuration file " + path, e);
-            } catch (IllegalArgumentException e) {
-                throw new UncheckedIOException(
-                        "cannot read the configuration file " + path, new IOException(e.getMessage(), e));
             }
         }
     }

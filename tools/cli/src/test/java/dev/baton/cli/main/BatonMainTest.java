@@ -219,16 +219,16 @@ class BatonMainTest {
                 new Settings(environment, Path.of("/nonexistent"), stream -> columns),
                 "status",
                 "--connect",
-                "127.100.100.100:1");
+                "127.0.0.1:1");
         return out.toString();
     }
 
     @Test
     void aNarrowTerminalLeavesOutColumnsFromTheRight() {
         assertThat(statusAt(0, Map.of())).contains("DISK FREE  VERSION\n");
-        assertThat(statusAt(92, Map.of())).contains("DISK FREE  VERSION\n");
-        assertThat(statusAt(91, Map.of())).contains("DISK FREE\n");
-        for (int columns : List.of(58, 20)) {
+        assertThat(statusAt(86, Map.of())).contains("DISK FREE  VERSION\n");
+        assertThat(statusAt(85, Map.of())).contains("DISK FREE\n");
+        for (int columns : List.of(52, 20)) {
             assertThat(statusAt(columns, Map.of())).containsPattern("^MEMBER +ROLE +ADDRESS +STATE +LAG\n");
         }
     }
