@@ -9,6 +9,9 @@ import org.junit.platform.launcher.LauncherSessionListener;
 public final class ShortPolling implements LauncherSessionListener {
     @Override
     public void launcherSessionOpened(LauncherSession session) {
-        Awaitility.setDefaultPollInterval(Duration.ofMillis(20));
+        // Many extended tests poll by running a command, and would compete with the servers that they measure.
+        if (!ServerProduct.isExtendedTier()) {
+            Awaitility.setDefaultPollInterval(Duration.ofMillis(20));
+        }
     }
 }
