@@ -9,7 +9,6 @@ services:
       ZOO_MY_ID: "1"
       ZOO_INIT_LIMIT: "10"
       ZOO_SYNC_LIMIT: "5"
-      ZOO_CFG_EXTRA: silenceLimit=2
       ZOO_SERVERS: server.1=zoo1:2888:3888;2181 server.2=zoo2:2888:3888;2181 server.3=zoo3:2888:3888;2181
   zoo2: { <<: *member, ports: ["127.0.0.1:2182:2181"], environment: { <<: *settings, ZOO_MY_ID: "2" } }
   zoo3: { <<: *member, ports: ["127.0.0.1:2183:2181"], environment: { <<: *settings, ZOO_MY_ID: "3" } }
