@@ -18,6 +18,8 @@
   <properties>
     <baton.module.name>dev.baton.client</baton.module.name>
     <baton.japicmp.phase>verify</baton.japicmp.phase>
+    <!-- All clients share an event loop, so more concurrent tests would stall those with short timeouts. -->
+    <baton.test.threads>4</baton.test.threads>
   </properties>
 
   <dependencies>

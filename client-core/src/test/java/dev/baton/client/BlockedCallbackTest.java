@@ -180,10 +180,11 @@ class BlockedCallbackTest {
                     .ignoreException(DeadlineExceededException.class)
                     .until(() -> {
                         start.set(System.nanoTime());
-                        return client.withTimeout(Duration.ofSeconds(1)).getData("/y") != null;
+                        // A reply just before the timeout would leave no time to find the watcher blocked.
+                        return client.withTimeout(Duration.ofSeconds(5)).getData("/y") != null;
                     });
             assertThat(Duration.ofNanos(System.nanoTime() - start.get()))
-                    .isBetween(Duration.ofMillis(900), SECONDS_30.dividedBy(2));
+                    .isBetween(Duration.ofMillis(4_900), SECONDS_30.dividedBy(2));
             start.set(System.nanoTime());
             client.getData("/y");
             assertThat(Duration.ofNanos(System.nanoTime() - start.get())).isLessThan(SECONDS_30.dividedBy(2));
