@@ -561,25 +561,56 @@ public final class SimClient implements Host, Receiver {
     // ---- transport ----
 
     private void dial(SessionOutput.Connect order) {
-        long mine = order.attempt();
-        attempt = mine;
+        attempt = order.attempt();
         greeted = false;
         connection = null;
-        SessionMachine asking = running();
-        HostPort wanted = order.hosts().get(0);
-        network.dial(this, this, servers.apply(wanted), Network.CLIENT_PORT, made -> {
-            if (attempt != mine || machine != asking) {
+        new Race(order).dial(0);
+    }
+
+    /** Races the hosts of one attempt, as the client's {@code Dialer} does. */
+    private final class Race {
+        private static final long STAGGER_NANOS = 75 * SimContext.MILLI;
+
+        private final SessionOutput.Connect order;
+        private final SessionMachine asking = running();
+        private int started;
+        private int failed;
+        private boolean won;
+
+        Race(SessionOutput.Connect order) {
+            this.order = order;
+        }
+
+        private boolean isOver() {
+            return won || attempt != order.attempt() || machine != asking;
+        }
+
+        void dial(int index) {
+            if (isOver() || index < started || index == order.hosts().size()) {
+                return;
+            }
+            HostPort host = order.hosts().get(started++);
+            network.dial(
+                    SimClient.this, SimClient.this, servers.apply(host), Network.CLIENT_PORT, made -> onOutcome(host, made));
+            after(STAGGER_NANOS, () -> dial(index + 1));
+        }
+
+        private void onOutcome(HostPort host, @Nullable Connection made) {
+            if (isOver()) {
                 if (made != null) {
-                    made.close(this);
+                    made.close(SimClient.this);
                 }
-            } else if (made == null) {
-                step(new SessionInput.TransportDown(mine, "no connection"));
-            } else {
+            } else if (made != null) {
+                won = true;
                 connection = made;
                 xids.beginConnection();
-                step(new SessionInput.TransportUp(mine, wanted));
+                step(new SessionInput.TransportUp(attempt, host));
+            } else if (++failed == order.hosts().size()) {
+                step(new SessionInput.TransportDown(attempt, "no connection"));
+            } else {
+                dial(started);
             }
-        });
+        }
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.baton.simulation.fault;
 
+import dev.baton.simulation.net.Traffic;
 import dev.baton.simulation.client.SimClient;
 import dev.baton.simulation.context.CoveragePoint;
 import dev.baton.simulation.context.SimContext;
@@ -121,6 +122,14 @@ public final class FaultInjector {
         switch (fault.kind()) {
             case CRASH, CRASH_AT_STEP, CRASH_TWICE, POWER_LOSS, CRASH_ALL, CRASH_MAJORITY, ROLLING_RESTART ->
                 crash(fault, server, nanos);
+            case SILENT_DEATH -> {
+                if (fault.amount() == 1) {
+                    crash(server, nanos, true);
+                }
+                Predicate<Traffic> everything = traffic -> traffic.involves(server);
+                network.block(everything);
+                context.events().after(nanos, () -> network.unblock(everything));
+            }
             case PAUSE -> {
                 reached(server.isLeader() ? CoveragePoint.FAULT_PAUSE_LEADER : CoveragePoint.FAULT_PAUSE);
                 server.pause(nanos);

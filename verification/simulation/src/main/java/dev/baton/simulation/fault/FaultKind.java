@@ -102,7 +102,12 @@ public enum FaultKind {
      * An operator transfers leadership to the member in the fault's {@code other} field. {@link FaultPlan} adds this
      * fault to some of the runs.
      */
-    MOVE_LEADER(0);
+    MOVE_LEADER(0),
+    /**
+     * A machine loses its network and, if the fault's amount is 1, its power. Neither members nor clients are notified,
+     * and their attempts to connect hang. Only routine schedules have this fault.
+     */
+    SILENT_DEATH(0);
 
     private final int weight;
 

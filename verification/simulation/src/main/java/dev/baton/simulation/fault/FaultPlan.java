@@ -56,11 +56,19 @@ public final class FaultPlan {
         return faults;
     }
 
-    /** Draws a schedule of restarts, leader changes and broken connections, which leave every lease intact. */
-    public List<Fault> drawRoutine(long millis) {
+    /** Draws a schedule of restarts, silent deaths, leader changes and broken connections. */
+    public List<Fault> drawRoutine(long millis, long sessionMillis) {
         List<Fault> faults = new ArrayList<>();
         long start = tickMillis * 6;
+        long nextDeath = start + random.nanos(millis / 3);
         for (long at = start; at < millis; at += tickMillis + random.exponential(tickMillis * 4)) {
+            if (at >= nextDeath) {
+                long deadMillis = sessionMillis + tickMillis + random.nanos(sessionMillis / 2);
+                faults.add(new Fault(at, FaultKind.SILENT_DEATH, member(), 0, deadMillis, random.nextInt(2)));
+                at += deadMillis;
+                nextDeath = at + random.nanos(millis / 2);
+                continue;
+            }
             long downMillis = 1 + random.nanos(tickMillis * 4);
             faults.add(
                     switch (random.nextInt(6)) {
@@ -94,7 +102,7 @@ public final class FaultPlan {
         boolean favourites = random.oneIn(2);
         for (FaultKind kind : kinds) {
             int weight = kind == FaultKind.CLOCK_FAST && !fastClocks ? 0 : kind.weight();
-            boolean favourite = favourites && kind != FaultKind.MOVE_LEADER && random.oneIn(6);
+            boolean favourite = favourites && kind.weight() > 0 && random.oneIn(6);
             weights[kind.ordinal()] = favourite ? weight * 8 : weight;
         }
         return weights;

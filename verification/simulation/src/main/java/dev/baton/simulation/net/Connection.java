@@ -209,7 +209,8 @@ public final class Connection {
             if (packets.isEmpty()) {
                 return;
             }
-            if (network.isCut(from, to)) {
+            Traffic traffic = new Traffic(dialler(), listener(), port, this == toDialler, /* connecting= */ false);
+            if (network.isCut(from, to) || network.isBlocked(traffic)) {
                 network.waitsForHealing(Connection.this);
                 return;
             }

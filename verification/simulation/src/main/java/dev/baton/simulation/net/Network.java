@@ -1,5 +1,6 @@
 package dev.baton.simulation.net;
 
+import java.util.function.Predicate;
 import dev.baton.simulation.context.CoveragePoint;
 import dev.baton.simulation.context.SeededRandom;
 import dev.baton.simulation.context.SimContext;
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The simulated network: connections, delays and cuts. Cuts are counted, so overlapping cuts heal independently.
  * {@link #healAll} heals all of them, and later calls to {@link #mend} for those cuts have no effect.
+ *
+ * <p>An attempt to connect across a cut fails quickly, as if a router had reported it. One that is {@linkplain #block
+ * blocked} hangs.
  */
 public final class Network {
     /** The port on which members accept clients. */
@@ -35,6 +39,9 @@ public final class Network {
     /** The TCP retransmission timeout. */
     private static final long RETRANSMISSION_NANOS = 200 * SimContext.MILLI;
 
+    /** The last wait for an answer to a SYN. Linux starts with a second and doubles it six times. */
+    private static final long SYN_TIMEOUT_MAX = 64 * SimContext.SECOND;
+
     private final SimContext context;
     private final SeededRandom random;
     private final int[] cuts = new int[ADDRESSES * ADDRESSES];
@@ -43,6 +50,7 @@ public final class Network {
     private final List<Connection> connections = new ArrayList<>();
     private final Set<Connection> waiting = new LinkedHashSet<>();
     private final Set<Runnable> congestionEnds = new LinkedHashSet<>();
+    private final List<Predicate<Traffic>> blocks = new ArrayList<>();
     private final long calmDelayMax;
     private long delayMax;
     private double lossOfVotes;
@@ -63,6 +71,22 @@ public final class Network {
      */
     public void dial(Host from, Receiver receiver, Host to, int port, Consumer<@Nullable Connection> outcome) {
         attempts.add(from, to, port);
+        sendSyn(from, receiver, to, port, outcome, SimContext.SECOND);
+    }
+
+    private void sendSyn(
+            Host from, Receiver receiver, Host to, int port, Consumer<@Nullable Connection> outcome, long timeout) {
+        if (isBlocked(new Traffic(from, to, port, /* reply= */ false, /* connecting= */ true))
+                || isBlocked(new Traffic(from, to, port, /* reply= */ true, /* connecting= */ true))) {
+            context.events().after(timeout, () -> {
+                if (timeout < SYN_TIMEOUT_MAX) {
+                    sendSyn(from, receiver, to, port, outcome, timeout * 2);
+                } else {
+                    from.whenAwake(() -> outcome.accept(null));
+                }
+            });
+            return;
+        }
         boolean lost = isCut(from, to) || isCut(to, from);
         context.events().after(delay(from, to) + (lost ? calmDelayMax * 10 : 0), () -> {
             boolean reachable = to.isUp() && !isCut(from, to) && !isCut(to, from);
@@ -76,7 +100,25 @@ public final class Network {
         });
     }
 
-    /** Blocks everything that one host sends to another. */
+    /** Silently drops the matching packets, until {@link #unblock} or {@link #healAll}. TCP then retransmits them. */
+    public void block(Predicate<Traffic> rule) {
+        blocks.add(rule);
+    }
+
+    public void unblock(Predicate<Traffic> rule) {
+        blocks.remove(rule);
+        drainWaiting();
+    }
+
+    public boolean hasBlocks() {
+        return !blocks.isEmpty();
+    }
+
+    boolean isBlocked(Traffic traffic) {
+        return hasBlocks() && blocks.stream().anyMatch(rule -> rule.test(traffic));
+    }
+
+    /** Holds back everything that one host sends to another. */
     public void cut(Host from, Host to) {
         cuts[pair(from, to)]++;
     }
@@ -92,11 +134,12 @@ public final class Network {
         drainWaiting();
     }
 
-    /** Clears all cuts, packet loss, congestion, delays and bandwidth limits, also for bytes that are already queued. */
+    /** Clears all cuts, blocks, packet loss, congestion, delays and bandwidth limits, also for queued bytes. */
     public void healAll() {
         healings++;
         java.util.Arrays.fill(cuts, 0);
         java.util.Arrays.fill(slowLinks, 0);
+        blocks.clear();
         bandwidths.clear();
         weather(0, calmDelayMax);
         connections.forEach(Connection::unthrottle);

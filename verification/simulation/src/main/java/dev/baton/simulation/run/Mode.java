@@ -21,8 +21,8 @@ public enum Mode {
     /** As {@link #BATON}, but some faults are never healed, and the run ends with a {@link QuorumAlonePhase}. */
     LIVENESS,
     /**
-     * An ordinary day: only restarts, leader changes, cut connections and lost replies, each over before a lease runs
-     * out. Any failure of a recipe that reaches the application fails the run.
+     * An ordinary day: only restarts, machines that die silently, leader changes, cut connections and lost replies, one
+     * at a time. Any failure of a recipe that reaches the application fails the run.
      */
     ROUTINE,
     /** As {@link #ROUTINE}, with the servers of {@link #APACHE}. */

@@ -1,5 +1,7 @@
 package dev.baton.simulation.run;
 
+import dev.baton.simulation.net.Traffic;
+import dev.baton.simulation.net.Network;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.zab.Wait;
@@ -29,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks that a quorum makes progress without the other members (rule I20). In the middle of the faults, this class
  * chooses a <i>core</i> of members that is a quorum of every list in force, and heals it. The other members never
- * recover, so they cannot end a stall.
+ * recover, so they cannot end a stall. Some of them stay partly reachable, and must not cause one either.
  */
 final class QuorumAlonePhase {
     /** What happens to a member outside the core. */
@@ -39,7 +41,15 @@ final class QuorumAlonePhase {
         PAUSED,
         ISOLATED,
         CANNOT_SEND,
-        CANNOT_RECEIVE
+        CANNOT_RECEIVE,
+        ALL_PORTS_BLOCKED,
+        QUORUM_PORT_BLOCKED,
+        ELECTION_PORT_BLOCKED,
+        /** Its connections keep working, and it can open new ones, but nobody can connect to it. */
+        NO_NEW_INBOUND,
+        NO_NEW_OUTBOUND,
+        /** Each combination of peer, port and direction may be blocked. */
+        SOME_PORTS_BLOCKED
     }
 
     private static final int OUTAGE_TICKS_MAX = 4 * SimOptions.SYNC_LIMIT;
@@ -81,7 +91,15 @@ final class QuorumAlonePhase {
         awaitPossibleCore();
         List<SimServer> core = chooseCore();
         healOnly(core);
-        awaitWrite(core);
+        if (awaitWrite(core, SimOptions.CLIENT_BASE + options.clients()) && cluster.network().hasBlocks()) {
+            // A blocked port may do no harm until the next election, so force one.
+            long pauseNanos = (SimOptions.SYNC_LIMIT + 1) * options.tickNanos();
+            context.print("!", "pauses the leader");
+            servers.stream().filter(SimServer::isLeader).forEach(leader -> leader.pause(pauseNanos));
+            runFor(pauseNanos);
+            // The address in between belongs to the operator's client.
+            awaitWrite(core, SimOptions.CLIENT_BASE + options.clients() + 2);
+        }
     }
 
     /** Stops at a random event. Elections, transfers and membership changes are short, so most runs aim for one. */
@@ -193,6 +211,7 @@ final class QuorumAlonePhase {
         List<SimServer> others =
                 inService().stream().filter(server -> !core.contains(server)).toList();
         injector.healAll();
+        Network network = cluster.network();
         // No time passes, so the others cannot make use of the healing.
         for (SimServer server : others) {
             Fate fate = random.of(List.of(Fate.values()));
@@ -202,6 +221,15 @@ final class QuorumAlonePhase {
                 case POWERED_OFF -> server.losePower();
                 case PAUSED -> server.pause(FOREVER_NANOS);
                 case ISOLATED, CANNOT_SEND, CANNOT_RECEIVE -> cutOff(server, fate);
+                case ALL_PORTS_BLOCKED -> network.block(traffic -> traffic.involves(server));
+                case QUORUM_PORT_BLOCKED -> blockPort(server, Network.QUORUM_PORT);
+                case ELECTION_PORT_BLOCKED -> blockPort(server, Network.ELECTION_PORT);
+                case NO_NEW_INBOUND -> network.block(traffic -> traffic.connecting() && traffic.listener() == server);
+                case NO_NEW_OUTBOUND -> network.block(traffic -> traffic.connecting() && traffic.dialler() == server);
+                case SOME_PORTS_BLOCKED -> servers.stream().filter(other -> other != server).forEach(other -> {
+                    blockSomePorts(server, other);
+                    blockSomePorts(other, server);
+                });
             }
             if (!server.isUp()) {
                 // An earlier fault may have scheduled a restart.
@@ -222,14 +250,34 @@ final class QuorumAlonePhase {
         }
     }
 
-    private void awaitWrite(List<SimServer> core) {
+    private void blockPort(SimServer server, int port) {
+        cluster.network().block(traffic -> traffic.listener() == server && traffic.port() == port);
+    }
+
+    private void blockSomePorts(SimServer dialler, SimServer listener) {
+        for (int port : List.of(Network.QUORUM_PORT, Network.ELECTION_PORT)) {
+            if (random.oneIn(2)) {
+                boolean reply = random.oneIn(2);
+                boolean onlyNew = random.oneIn(2);
+                context.print("!", "blocks %s of %s connections from m%s to m%s:%s".formatted(
+                        reply ? "replies" : "requests", onlyNew ? "new" : "all", dialler.address(), listener.address(), port));
+                cluster.network().block(new Traffic(dialler, listener, port, reply, /* connecting= */ true)::equals);
+                if (!onlyNew) {
+                    cluster.network().block(new Traffic(dialler, listener, port, reply, /* connecting= */ false)::equals);
+                }
+            }
+        }
+    }
+
+    /** Waits until a new client has written through the core. Returns false if the core rightly refuses to serve. */
+    private boolean awaitWrite(List<SimServer> core, int clientAddress) {
         List<Integer> addresses = core.stream().map(SimServer::address).toList();
         WriteProbe[] probe = new WriteProbe[1];
         new SimClient(
                         context,
                         cluster.network(),
                         host -> cluster.member(SimClient.server(host)),
-                        SimOptions.CLIENT_BASE + options.clients(),
+                        clientAddress,
                         own -> options.session(random, addresses),
                         own -> probe[0] = new WriteProbe(own, options.tickNanos() / 2),
                         options.tickNanos() * 30,
@@ -247,7 +295,7 @@ final class QuorumAlonePhase {
                         (context.now() - since) / SimContext.MILLI,
                         fates,
                         servers);
-                return;
+                return false;
             }
             int crashes = crashes(core);
             runFor(options.tickNanos() / 4);
@@ -258,6 +306,7 @@ final class QuorumAlonePhase {
                 since = context.now();
             }
         }
+        return true;
     }
 
     private static int crashes(List<SimServer> members) {

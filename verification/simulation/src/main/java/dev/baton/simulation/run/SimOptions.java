@@ -1,5 +1,6 @@
 package dev.baton.simulation.run;
 
+import dev.baton.client.ClientOptions;
 import dev.baton.client.session.Chroot;
 import dev.baton.client.session.HostPort;
 import dev.baton.client.session.SessionConfig;
@@ -119,10 +120,10 @@ public record SimOptions(
     /** In one out of this many runs in Apache mode, about half of the members behave like Baton. */
     private static final int MIXED_ONE_IN = 4;
 
-    private static final int ROUTINE_TICK_MILLIS = 1_000;
+    /** The tick of Apache ZooKeeper's sample configuration. */
+    private static final int ROUTINE_TICK_MILLIS = 2_000;
 
-    /** With these ticks, the client's default session timeout of 20 seconds. */
-    private static final int ROUTINE_SESSION_TICKS = 20;
+    private static final ClientOptions CLIENT_DEFAULTS = ClientOptions.of("unused:2181");
 
     /** Returns the options for this seed in {@link Mode#BATON}. */
     public static SimOptions draw(long seed) {
@@ -147,8 +148,8 @@ public record SimOptions(
     }
 
     /**
-     * Draws a healthy ensemble that survives the restart of any member. As with the default settings, an election takes
-     * a small part of the session timeout. There are no local sessions, since they end with their connection.
+     * Draws a healthy ensemble that survives the loss of any member, with the default timeouts.
+     * There are no local sessions, since they end with their connection.
      */
     private static SimOptions drawRoutine(long seed) {
         SeededRandom random = new SeededRandom(SeededRandom.mix(seed));
@@ -160,19 +161,19 @@ public record SimOptions(
                         ensembleConfig,
                         nodes(random, ensembleConfig, voters + observers, ROUTINE_TICK_MILLIS),
                         ROUTINE_TICK_MILLIS,
-                        random.between(50, 100),
+                        random.between(40, 70),
+                        tickNanos / random.of(List.of(200, 400)),
                         tickNanos / random.of(List.of(100, 200)),
-                        tickNanos / random.of(List.of(50, 100)),
-                        ROUTINE_SESSION_TICKS * ROUTINE_TICK_MILLIS,
+                        (int) CLIENT_DEFAULTS.sessionTimeout().toMillis(),
                         1,
                         0,
                         recipes(random),
                         random.between(2, 3),
-                        tickNanos * random.between(1, 3) / 2,
+                        tickNanos * random.between(1, 3) / 4,
                         false,
                         null)
                 .withNodes(node -> node.withEnsemble(
-                        Objects.requireNonNull(node.ensemble()).withCounterMax(Zxid.COUNTER_MAX - 1)));
+                        Objects.requireNonNull(node.ensemble()).withElection(ElectionSettings.DEFAULTS).withCounterMax(Zxid.COUNTER_MAX - 1)));
     }
 
     private static SimOptions drawEnsemble(long seed, Mode mode) {
@@ -441,12 +442,14 @@ public record SimOptions(
         for (int server : servers) {
             hosts.add(random.nextInt(hosts.size() + 1), SimClient.host(server));
         }
+        // A client with the default session timeout, as in routine mode, also reconnects with the defaults.
+        boolean defaults = sessionMillis == CLIENT_DEFAULTS.sessionTimeout().toMillis();
         return new SessionConfig(
                 hosts,
                 sessionMillis,
-                tickNanos() * 2,
-                tickNanos() / 10,
-                tickNanos(),
+                defaults ? CLIENT_DEFAULTS.connectTimeout().toNanos() : tickNanos() * 2,
+                defaults ? CLIENT_DEFAULTS.minBackoff().toNanos() : tickNanos() / 10,
+                defaults ? CLIENT_DEFAULTS.maxBackoff().toNanos() : tickNanos(),
                 tickNanos() * 4,
                 FRAME_BYTES_MAX,
                 false,

@@ -209,7 +209,7 @@ public final class Simulation implements SimCluster {
                 options.fastClocks());
         long millis = options.safetyTicks() * options.tickMillis();
         if (mode.isRoutine()) {
-            return plan.drawRoutine(millis);
+            return plan.drawRoutine(millis, options.sessionMillis());
         }
         List<Fault> faults = new ArrayList<>(plan.draw(millis));
         if (mode == Mode.APACHE) {
@@ -364,9 +364,7 @@ public final class Simulation implements SimCluster {
             injector.allowOnly(
                     fault -> fault.kind() != FaultKind.DISK_REPLACED && (!operator.isFragile() || isHarmless(fault)));
         } else if (mode.isRoutine()) {
-            // As in a rolling restart, the next member is stopped only after the last event is over.
-            injector.allowOnly(fault ->
-                    allServe() && (fault.kind().isOfClient() || clients.stream().allMatch(SimClient::isConnected)));
+            injector.allowOnly(this::isRoutineNow);
         } else if (!options.survivesReplacedDisk()) {
             injector.allowOnly(fault -> fault.kind() != FaultKind.DISK_REPLACED);
         }
@@ -381,6 +379,21 @@ public final class Simulation implements SimCluster {
             context.events().after(random.nanos(options.tickNanos()), unlisted::start);
         }
         injector.schedule(faults);
+    }
+
+    /** Returns whether Baton promises to hide this fault from the application if it happens now. */
+    private boolean isRoutineNow(Fault fault) {
+        // As in a rolling restart, the next member is stopped only after the last event is over.
+        if (!allServe() || network.hasBlocks()) {
+            return false;
+        }
+        boolean leaderDies = fault.kind() == FaultKind.SILENT_DEATH
+                && (fault.target() == Fault.LEADER || member(fault.target()).isLeader());
+        if (leaderDies && servers.stream().anyMatch(SimServer::emulatesApache)) {
+            // Apache ZooKeeper replaces a silent leader only after syncLimit, which is longer than a lease.
+            return false;
+        }
+        return fault.kind().isOfClient() || clients.stream().allMatch(SimClient::isConnected);
     }
 
     /** Returns whether the fault is too short to make empty members begin a new ensemble without the old data. */

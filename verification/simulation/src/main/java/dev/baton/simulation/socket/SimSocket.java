@@ -1,5 +1,8 @@
 package dev.baton.simulation.socket;
 
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
+import io.netty.channel.ConnectTimeoutException;
 import dev.baton.simulation.net.Connection;
 import dev.baton.simulation.net.Network;
 import dev.baton.simulation.net.Receiver;
@@ -78,10 +81,19 @@ final class SimSocket extends AbstractChannel implements SocketChannel, Receiver
             if (!promise.setUncancellable() || !ensureOpen(promise)) {
                 return;
             }
+            int timeoutMillis = config().getConnectTimeoutMillis();
+            if (timeoutMillis > 0) {
+                Runnable giveUp = () -> {
+                    promise.tryFailure(new ConnectTimeoutException("timed out: " + remote));
+                    close(voidPromise());
+                };
+                Future<?> timeout = eventLoop().schedule(giveUp, timeoutMillis, TimeUnit.MILLISECONDS);
+                promise.addListener(done -> timeout.cancel(false));
+            }
             sockets.dial((InetSocketAddress) remote, SimSocket.this, made -> {
                 if (made == null) {
-                    safeSetFailure(promise, new ConnectException("refused: " + remote));
-                } else if (ensureOpen(promise)) {
+                    promise.tryFailure(new ConnectException("refused: " + remote));
+                } else if (!promise.isDone() && ensureOpen(promise)) {
                     connection = made;
                     safeSetSuccess(promise);
                     pipeline().fireChannelActive();
