@@ -1,5 +1,9 @@
 package dev.baton.benchmarks.restarts;
 
+import dev.baton.recipes.LockLostException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Executors;
 import dev.baton.bindings.jdbc.JdbcFence;
 import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
@@ -70,6 +74,31 @@ final class BatonApplication implements Application {
         latch.start();
         job = DistributedScheduler.on(client, "/jobs", name)
                 .schedule("batches", JOB_PERIOD, run -> ledger.runJob(run.due().toEpochMilli(), new Fence(run)));
+    }
+
+    /** Starts a client with a long lock task, leader task and job. Each starts again after an interruption. */
+    static AutoCloseable startLongTasks(String servers, String root, Ledger ledger) {
+        BatonClient client = BatonClient.connect(servers);
+        LeaderLatch.on(client, root + "/election").runWhileLeader(leadership -> ledger.runLongTask());
+        DistributedScheduler.on(client, root + "/jobs", "tasks").schedule("long", JOB_PERIOD, run -> ledger.runLongTask());
+        Runnable lockTask = () -> {
+            try {
+                Mutex.on(client, root + "/lock").withLock(LOCK_TIMEOUT, lock -> {
+                    ledger.runLongTask();
+                    return true;
+                });
+            } catch (LockLostException | InterruptedException e) {
+                // The task has counted its interruption.
+            } catch (RuntimeException e) {
+                ledger.failed(Activity.LOCK, e.getClass().getSimpleName());
+            }
+        };
+        ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
+        var unused = thread.scheduleWithFixedDelay(lockTask, 0, 1, TimeUnit.SECONDS);
+        return () -> {
+            thread.shutdownNow();
+            client.close();
+        };
     }
 
     private record Fence(DistributedLease lease) implements Guard {

@@ -1,5 +1,7 @@
 package dev.baton.benchmarks.restarts;
 
+import org.apache.curator.framework.recipes.leader.LeaderSelectorListenerAdapter;
+import org.apache.curator.framework.recipes.leader.LeaderSelector;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Executors;
@@ -44,12 +46,7 @@ final class CuratorApplication implements Application {
 
     CuratorApplication(String servers, String name, Ledger ledger, ConnectionStateErrorPolicy policy) throws Exception {
         this.ledger = ledger;
-        client = CuratorFrameworkFactory.builder()
-                .connectString(servers)
-                .retryPolicy(new ExponentialBackoffRetry(1_000, 3))
-                .connectionStateErrorPolicy(policy)
-                .build();
-        client.start();
+        client = connect(servers, policy);
         Items items = new Items(ledger);
         // Without a lock path, Curator would remove each item before it is processed. A put in the background would not
         // report its failure.
@@ -75,6 +72,33 @@ final class CuratorApplication implements Application {
         latch.start();
         long period = JOB_PERIOD.toMillis();
         var unused = timer.scheduleAtFixedRate(this::runJobIfLeader, period, period, TimeUnit.MILLISECONDS);
+    }
+
+    private static CuratorFramework connect(String servers, ConnectionStateErrorPolicy policy) {
+        CuratorFramework         client = CuratorFrameworkFactory.builder()
+                .connectString(servers)
+                .retryPolicy(new ExponentialBackoffRetry(1_000, 3))
+                .connectionStateErrorPolicy(policy)
+                .build();
+        client.start();
+        return client;
+    }
+
+    /** Starts a client with a long leader task, which is the only kind of task that Curator interrupts. */
+    static AutoCloseable startLongTasks(String servers, String root, Ledger ledger, ConnectionStateErrorPolicy policy) {
+        CuratorFramework client = connect(servers, policy);
+        var selector = new LeaderSelector(client, root + "/election", new LeaderSelectorListenerAdapter() {
+            @Override
+            public void takeLeadership(CuratorFramework leader) throws InterruptedException {
+                ledger.runLongTask();
+            }
+        });
+        selector.autoRequeue();
+        selector.start();
+        return () -> {
+            selector.close();
+            client.close();
+        };
     }
 
     private record Items(Ledger ledger) implements QueueConsumer<String>, QueueSerializer<String> {

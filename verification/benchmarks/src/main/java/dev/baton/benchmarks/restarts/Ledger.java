@@ -54,6 +54,8 @@ final class Ledger implements AutoCloseable {
     private long lockCommits;
     private long jobCommits;
     private long leadershipChanges;
+    private long tasksStarted;
+    private long tasksInterrupted;
     private boolean over;
 
     Ledger() throws SQLException {
@@ -86,6 +88,26 @@ final class Ledger implements AutoCloseable {
             }
         }
         succeeded(Activity.JOB, start);
+    }
+
+    /** Runs a task that lasts until the end of the observation, unless the library interrupts it. */
+    synchronized void runLongTask() throws InterruptedException {
+        tasksStarted += over ? 0 : 1;
+        try {
+            while (!over) {
+                wait();
+            }
+        } finally {
+            tasksInterrupted += over ? 0 : 1;
+        }
+    }
+
+    synchronized long tasksStarted() {
+        return tasksStarted;
+    }
+
+    synchronized long tasksInterrupted() {
+        return tasksInterrupted;
     }
 
     /** Reads and writes in separate statements, so that two concurrent holders lose an update. */
@@ -163,6 +185,7 @@ final class Ledger implements AutoCloseable {
     /** Ignores later failures and leadership changes, which closing the instances causes. */
     synchronized void endObservation() {
         over = true;
+        notifyAll();
     }
 
     /** Finds the lost items and transactions. Call this after the instances have been closed. */

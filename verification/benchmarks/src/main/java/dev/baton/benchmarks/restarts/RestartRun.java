@@ -1,5 +1,9 @@
 package dev.baton.benchmarks.restarts;
 
+import dev.baton.benchmarks.server.PowerCut;
+import java.util.stream.IntStream;
+import java.util.Comparator;
+import java.io.PrintWriter;
 import dev.baton.benchmarks.load.Frames;
 import dev.baton.benchmarks.server.EnsembleProcesses;
 import dev.baton.benchmarks.server.ServerProcess;
@@ -14,12 +18,17 @@ import java.util.function.BooleanSupplier;
 /** Keeps the instances of an application busy while it restarts the members of their ensemble. */
 final class RestartRun {
     private static final int EVENTS_PER_LEADER_KILL = 4;
+    private static final int EVENTS_PER_LEADER_DEATH = 3;
     private static final int CALL_PAUSE_MILLIS = 20;
     private static final int EVENT_PAUSE_MILLIS = 500;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private interface Call {
         void run() throws Exception;
+    }
+
+    private interface Fault {
+        ServerProcess stopMember(int event) throws Exception;
     }
 
     private final EnsembleProcesses ensemble;
@@ -68,22 +77,53 @@ final class RestartRun {
         }
     }
 
-    void run(int events) throws Exception {
+    /** Restarts the members in turn, and kills the leader at every fourth event. */
+    void runRestarts(int events) throws Exception {
+        run(events, event -> {
+            ServerProcess member;
+            if (event % EVENTS_PER_LEADER_KILL == 0) {
+                member = ensemble.member(ensemble.leader());
+                member.kill();
+            } else {
+                int restarts = event - 1 - event / EVENTS_PER_LEADER_KILL;
+                member = ensemble.member(restarts % ensemble.size() + 1);
+                member.stop();
+            }
+            return member;
+        });
+    }
+
+    /**
+     * Lets one member at a time die silently: the follower with the most clients or, if {@code leaders} is set, the
+     * leader at every third event.
+     */
+    void runDeaths(int events, boolean leaders, Duration downtime, PrintWriter log) throws Exception {
+        run(events, event -> {
+            int leader = ensemble.leader();
+            int victim = leaders && event % EVENTS_PER_LEADER_DEATH == 0
+                    ? leader
+                    : IntStream.rangeClosed(1, ensemble.size())
+                            .filter(id -> id != leader)
+                            .boxed()
+                            .max(Comparator.comparingLong(id -> ensemble.member(id).sessions()))
+                            .orElseThrow();
+            log.printf("death %d: %s %d with %d clients%n", event, victim == leader ? "leader" : "follower", victim, ensemble.member(victim).sessions());
+            log.flush();
+            PowerCut cut = ensemble.cutPower(victim);
+            try (cut) {
+                TimeUnit.MILLISECONDS.sleep(downtime.toMillis());
+            }
+            return ensemble.member(victim);
+        });
+    }
+
+    private void run(int events, Fault fault) throws Exception {
         instances.forEach(this::addCallers);
         callers.forEach(caller -> caller.thread.start());
         try {
             awaitRecovery();
-            int restarts = 0;
             for (int event = 1; event <= events; event++) {
-                ServerProcess member;
-                if (event % EVENTS_PER_LEADER_KILL == 0) {
-                    member = ensemble.member(ensemble.leader());
-                    member.kill();
-                } else {
-                    member = ensemble.member(restarts++ % ensemble.size() + 1);
-                    member.stop();
-                }
-                member.restart();
+                fault.stopMember(event).restart();
                 ensemble.awaitServing(Frames.getData("/"));
                 awaitRecovery();
                 instances.get(0).collectFailures();

@@ -1,5 +1,7 @@
 package dev.baton.benchmarks.restarts;
 
+import org.apache.curator.framework.state.ConnectionStateErrorPolicy;
+import java.time.Duration;
 import dev.baton.benchmarks.load.Frames;
 import dev.baton.benchmarks.server.EnsembleProcesses;
 import dev.baton.benchmarks.server.ServerKind;
@@ -20,14 +22,15 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The {@code restarts} command: counts what an application notices while its servers are restarted. */
+/** The {@code restarts} command: counts what an application notices while its servers restart or die. */
 @Command(
         name = "restarts",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = "Restarts the members of an ensemble in turn, and kills the leader at every fourth event, while"
                 + " two clients use the recipes.",
-        footer = "Exits with 1 if Baton's recipes had an error, a lost or duplicated effect, or a leadership change.")
+        footer = "Exits with 1 if Baton's recipes had an error, a lost or duplicated effect, a leadership change"
+ + " or an interrupted task.")
 public final class RestartsCommand implements Callable<Integer> {
     private static final int MEMBERS = 3;
 
@@ -47,12 +50,20 @@ public final class RestartsCommand implements Callable<Integer> {
         }
 
         Application start(String servers, String name, Ledger ledger) throws Exception {
-            return switch (this) {
-                case BATON -> new BatonApplication(servers, name, ledger);
-                case CURATOR -> new CuratorApplication(servers, name, ledger, new StandardConnectionStateErrorPolicy());
-                case CURATOR_SESSION ->
-                    new CuratorApplication(servers, name, ledger, new SessionConnectionStateErrorPolicy());
-            };
+            return this == BATON ? new BatonApplication(servers, name, ledger) : new CuratorApplication(servers, name, ledger, policy());
+        }
+
+        AutoCloseable startLongTasks(String servers, String root, Ledger ledger) {
+            return this == BATON ? BatonApplication.startLongTasks(servers, root, ledger) : CuratorApplication.startLongTasks(servers, root, ledger, policy());
+        }
+
+        private ConnectionStateErrorPolicy policy() {
+            return this == CURATOR ? new StandardConnectionStateErrorPolicy() : new SessionConnectionStateErrorPolicy();
+        }
+
+        /** Returns five seconds more than the session timeout. Curator asks for 60 s, and the servers grant 40 s. */
+        Duration downtime() {
+            return Duration.ofSeconds(this == BATON ? 25 : 45);
         }
     }
 
@@ -61,6 +72,12 @@ public final class RestartsCommand implements Callable<Integer> {
 
     @Option(names = "--events", defaultValue = "100", description = "Events per run (default: ${DEFAULT-VALUE}).")
     int events;
+
+    @Option(
+            names = "--silent",
+            description = "Let members die silently instead, for longer than a session timeout: followers and, on"
+                    + " Baton's server, the leader at every third event. Needs ss and permission to run nft.")
+    boolean silent;
 
     @Option(names = "--servers", split = ",", defaultValue = "baton,apache", description = "Default: ${DEFAULT-VALUE}.")
     List<String> servers = List.of();
@@ -96,15 +113,28 @@ public final class RestartsCommand implements Callable<Integer> {
         try (var ensemble = EnsembleProcesses.withDefaults(server, options, MEMBERS);
                 var ledger = new Ledger()) {
             ensemble.awaitServing(Frames.getData("/"));
-            String addresses = IntStream.range(0, MEMBERS)
+            // A silent Apache leader cannot be hidden, so it stays alive. Leave out its address, which is the first,
+            // or all clients would soon gather there and miss the remaining deaths.
+            boolean sparesLeader = silent && server == ServerKind.APACHE;
+            String addresses = IntStream.range(sparesLeader ? 1 : 0, MEMBERS)
                     .mapToObj(lane -> "127.0.0.1:" + ensemble.port(lane))
                     .collect(Collectors.joining(","));
             try (Application first = library.start(addresses, "first", ledger);
                     Application second = library.start(addresses, "second", ledger)) {
-                new RestartRun(ensemble, ledger, List.of(first, second)).run(events);
+                var run = new RestartRun(ensemble, ledger, List.of(first, second));
+                if (silent) {
+                    // The long tasks get their own clients, because an idle client has the shortest lease.
+                    AutoCloseable third = library.startLongTasks(addresses, "/third", ledger);
+                    AutoCloseable fourth = library.startLongTasks(addresses, "/fourth", ledger);
+                    try (third; fourth) {
+                        run.runDeaths(events, !sparesLeader, library.downtime(), spec.commandLine().getOut());
+                    }
+                } else {
+                    run.runRestarts(events);
+                }
             }
             ledger.settle();
-            return report(library.label + " on " + server.label() + "'s server, " + events + " events", ledger);
+            return report(library.label + " on " + server.label() + "'s server, " + events + (silent ? " deaths" : " events"), ledger);
         }
     }
 
@@ -137,14 +167,15 @@ public final class RestartsCommand implements Callable<Integer> {
         long changes = ledger.leadershipChanges();
         terminal.printf(
                 Locale.ROOT,
-                "%n%s: %d errors, %d lost, %d duplicated, %d leadership changes, longest pause %d ms%n%n",
+                "%n%s: %d errors, %d lost, %d duplicated, %d leadership changes, longest pause %d ms%s%n%n",
                 title,
                 errors,
                 lost,
                 duplicated,
                 changes,
-                pause);
+                pause,
+ silent ? ", " + ledger.tasksInterrupted() + " of " + ledger.tasksStarted() + " tasks interrupted" : "");
         terminal.flush();
-        return errors + lost + duplicated + changes == 0;
+        return errors + lost + duplicated + changes + ledger.tasksInterrupted() == 0;
     }
 }

@@ -171,6 +171,16 @@ public final class EnsembleProcesses implements Deployment {
         return members.get(id - 1);
     }
 
+    /** Lets a member die silently. */
+    public PowerCut cutPower(int id) throws IOException, InterruptedException {
+        String[] entry = configurations.apply(id).stream()
+                .filter(line -> line.startsWith("server." + id + "="))
+                .findFirst()
+                .orElseThrow()
+                .split(":");
+        return new PowerCut(member(id), List.of(member(id).port(), Integer.parseInt(entry[1]), Integer.parseInt(entry[2])));
+    }
+
     public int size() {
         return members.size();
     }

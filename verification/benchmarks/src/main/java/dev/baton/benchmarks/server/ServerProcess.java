@@ -232,18 +232,26 @@ public final class ServerProcess implements Deployment {
         return reported("mntr", name + "\t");
     }
 
+    /** Returns the number of sessions that are connected to this server. */
+    public long sessions() {
+        return ask("cons").lines().filter(line -> line.contains("sid=")).count();
+    }
+
     /** Sends a four-letter word, and returns the rest of the reply line that starts with the prefix. */
     private String reported(String word, String prefix) {
-        try (var socket = new Socket()) {
-            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), PROBE_MILLIS_MAX);
-            socket.setSoTimeout(PROBE_MILLIS_MAX);
-            socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
-            String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            return answer.lines()
+        return ask(word).lines()
                     .filter(line -> line.startsWith(prefix))
                     .map(line -> line.substring(prefix.length()).strip())
                     .findFirst()
                     .orElse("");
+    }
+
+    private String ask(String word) {
+        try (var socket = new Socket()) {
+            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), PROBE_MILLIS_MAX);
+            socket.setSoTimeout(PROBE_MILLIS_MAX);
+            socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException notThere) {
             return "";
         }
