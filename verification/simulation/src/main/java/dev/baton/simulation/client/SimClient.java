@@ -157,6 +157,10 @@ public final class SimClient implements Host, Receiver {
         return up && machine != null && machine.state() == ConnectionState.CONNECTED;
     }
 
+    public boolean isConnectedTo(Host server) {
+        return isConnected() && connection != null && connection.listener() == server;
+    }
+
     /** Returns the time until which the leader cannot have expired the session. */
     public long safeUntilNanos() {
         return machine == null ? 0 : machine.leaseExpiryNanos();

@@ -1,5 +1,6 @@
 package dev.baton.simulation.fault;
 
+import java.util.function.Consumer;
 import dev.baton.simulation.net.Traffic;
 import dev.baton.simulation.client.SimClient;
 import dev.baton.simulation.context.CoveragePoint;
@@ -30,6 +31,7 @@ public final class FaultInjector {
     private final long restartNanos;
     private final CompoundFaults compoundFaults;
     private Predicate<Fault> allowed = fault -> true;
+    private Consumer<SimServer> deathListener = server -> {};
 
     /**
      * @param diskLatencyMaxNanos longest latency of a healthy disk
@@ -54,6 +56,11 @@ public final class FaultInjector {
     /** Sets a condition that each scheduled fault must meet when it is due. Other faults are skipped. */
     public void allowOnly(Predicate<Fault> condition) {
         allowed = condition;
+    }
+
+    /** Sets an action that runs the given time after each silent death, unless all faults have healed by then. */
+    public void afterSilentDeath(long nanos, Consumer<SimServer> action) {
+        deathListener = server -> compoundFaults.unlessHealed(nanos, () -> action.accept(server));
     }
 
     /** Schedules all faults. */
@@ -128,6 +135,7 @@ public final class FaultInjector {
                 }
                 Predicate<Traffic> everything = traffic -> traffic.involves(server);
                 network.block(everything);
+                deathListener.accept(server);
                 context.events().after(nanos, () -> network.unblock(everything));
             }
             case PAUSE -> {

@@ -76,6 +76,8 @@ public final class Simulation implements SimCluster {
 
     private static final int CALM_TICKS = 12;
 
+    private static final long FAILOVER_NANOS_MAX = 5 * SimContext.SECOND;
+
     /** The number of ticks within which the operator completes all changes once faults have stopped. */
     private static final int OPERATOR_TICKS_MAX = 600;
 
@@ -365,6 +367,7 @@ public final class Simulation implements SimCluster {
                     fault -> fault.kind() != FaultKind.DISK_REPLACED && (!operator.isFragile() || isHarmless(fault)));
         } else if (mode.isRoutine()) {
             injector.allowOnly(this::isRoutineNow);
+            injector.afterSilentDeath(FAILOVER_NANOS_MAX, this::checkFailover);
         } else if (!options.survivesReplacedDisk()) {
             injector.allowOnly(fault -> fault.kind() != FaultKind.DISK_REPLACED);
         }
@@ -394,6 +397,16 @@ public final class Simulation implements SimCluster {
             return false;
         }
         return fault.kind().isOfClient() || clients.stream().allMatch(SimClient::isConnected);
+    }
+
+    /** Checks that nobody still waits for a dead machine. Most programs would sit out such a pause without an error. */
+    private void checkFailover(SimServer dead) {
+        boolean led = servers.stream().anyMatch(server -> server != dead && server.isLeader() && server.isServing());
+        ViolationError.unless(led, "ROUTINE", "no leader after the death of member %s: %s", dead.address(), servers);
+        // Skip the workers, because a client is more patient while a plain write is in flight.
+        for (SimClient client : clients.subList(options.workers(), clients.size())) {
+            ViolationError.unless(!client.isConnectedTo(dead), "ROUTINE", "%s has not left the dead member %s", client, dead.address());
+        }
     }
 
     /** Returns whether the fault is too short to make empty members begin a new ensemble without the old data. */
