@@ -225,7 +225,6 @@ public final class OptionMapper {
                 packetBytesMax(limitsOfNode(options), options.get(OptionTable.FRAME_BYTES_MAX)),
                 true,
                 options.get(OptionTable.TCP_KEEP_ALIVE),
-                options.get(OptionTable.MULTI_ADDRESS),
                 PeerSecurityMapper.security(options, LOG::warn));
     }
 

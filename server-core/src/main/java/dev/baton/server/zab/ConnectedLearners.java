@@ -54,8 +54,7 @@ final class ConnectedLearners {
         String cause = reason == null
                 ? "the connection was closed; see also the log of member " + learner.id
                 : switch (reason) {
-                    case LEARNER_SILENT ->
-                        "it made no progress for " + (learner.reportsProgress() ? "syncLimit" : "initLimit");
+                    case LEARNER_SILENT -> "it made no progress for " + (learner.isBaton() ? "syncLimit" : "initLimit");
                     case QUORUM_SILENT -> "this leader has not heard from a quorum for syncLimit";
                     case FELL_BEHIND -> "clients are writing faster than it can receive the transactions";
                     case SYNC_FAILED -> "this member could not complete the snapshot or read its log";
@@ -122,14 +121,14 @@ final class ConnectedLearners {
                         new PeerMessage.LeaderInfo(
                                 Zxid.start(epoch),
                                 PeerMessage.LearnerInfo.PROTOCOL_VERSION,
-                                learner.features,
+                                learner.peerVersion,
                                 confirmed));
             }
         }
     }
 
     private static boolean supportsEnsembleId(@Nullable LearnerProgress learner) {
-        return learner != null && PeerFeatures.has(learner.features, PeerFeatures.ENSEMBLE_ID);
+        return learner != null && learner.isBaton();
     }
 
     /**

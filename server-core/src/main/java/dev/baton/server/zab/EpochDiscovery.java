@@ -65,7 +65,7 @@ final class EpochDiscovery {
                 new PeerMessage.LeaderInfo(
                         Zxid.start(epoch),
                         PeerMessage.LearnerInfo.PROTOCOL_VERSION,
-                        learner.features() & context.config.features(),
+                        context.config.versionWith(learner.peerVersion()),
                         context.guard.idForLearners(epoch)));
     }
 
@@ -118,7 +118,7 @@ final class EpochDiscovery {
                 new PeerMessage.LeaderInfo(
                         Zxid.start(epoch),
                         PeerMessage.LearnerInfo.PROTOCOL_VERSION,
-                        learner.features,
+                        learner.peerVersion,
                         ensemble,
                         context.active().text()));
     }

@@ -72,7 +72,7 @@ final class FollowingState implements RoleState {
     private SyncBuffer buffer = SyncBuffer.behind(Zxid.NONE);
     private boolean snapshotAwaited;
     private boolean newLeaderReceived;
-    private int leaderFeatures;
+    private int leaderVersion;
     private EnsembleId ensemble = EnsembleId.NONE;
 
     /** The configuration from NEWLEADER, which becomes active on UPTODATE. */
@@ -143,11 +143,11 @@ final class FollowingState implements RoleState {
 
     /** Returns whether this learner is serving, and both ends of its connection support side messages. */
     boolean takesSideMessages() {
-        return stage == Stage.SERVING && PeerFeatures.has(leaderFeatures, PeerFeatures.SIDE_MESSAGES);
+        return stage == Stage.SERVING && followsBaton();
     }
 
     boolean followsBaton() {
-        return leaderFeatures != PeerFeatures.NONE;
+        return leaderVersion > PeerVersion.APACHE;
     }
 
     @Nullable
@@ -220,14 +220,9 @@ final class FollowingState implements RoleState {
                         context.self(),
                         PeerMessage.LearnerInfo.PROTOCOL_VERSION,
                         context.isReconfiguring() ? context.active().version() : 0,
-                        offeredFeatures(),
-                        context.guard.idForLeader()));
-    }
-
-    private int offeredFeatures() {
-        int features = context.config.features();
-        // Unlike the other feature bits, a learner sets SNAPSHOT_ON_DEMAND only when it actually needs a snapshot.
-        return context.snapshotNeeded ? features : features & ~PeerFeatures.SNAPSHOT_ON_DEMAND;
+                        context.config.peerVersion(),
+                        context.config.isBaton() ? context.guard.idForLeader() : EnsembleId.NONE,
+                        context.snapshotNeeded ? PeerMessage.LearnerInfo.SNAPSHOT : 0));
     }
 
     @Override
@@ -281,8 +276,7 @@ final class FollowingState implements RoleState {
         return switch (stage) {
             case CONNECTING, SYNCED -> context.config.syncLimitNanos();
             case INTRODUCED -> context.config.handshakeLimitNanos(context.election.isApache(master));
-            case PROMISED, SYNCING ->
-                context.config.handshakeLimitNanos(!PeerFeatures.has(leaderFeatures, PeerFeatures.PROGRESS));
+            case PROMISED, SYNCING -> context.config.handshakeLimitNanos(!followsBaton());
             case SERVING -> context.config.silenceLimitNanos();
         };
     }
@@ -357,7 +351,7 @@ final class FollowingState implements RoleState {
         if (info.epoch() > EpochAgreement.EPOCH_MAX + 1) {
             return false;
         }
-        leaderFeatures = info.features() & context.config.features();
+        leaderVersion = context.config.versionWith(info.peerVersion());
         ensemble = info.ensemble();
         epoch = info.epoch();
         if (master != leader && epoch != electedEpoch) {
@@ -394,8 +388,7 @@ final class FollowingState implements RoleState {
             // entries are durable too, so the reply describes a history that is on disk (ZOOKEEPER-335, 1081). A member
             // that has lost transactions may have to withhold its promise, because a leader that doesn't track data
             // loss would take it as proof that no acknowledged write is missing.
-            boolean counts =
-                    context.election.mayPromise(PeerFeatures.has(leaderFeatures, PeerFeatures.HISTORY_REPORTS));
+            boolean counts = context.election.mayPromise(followsBaton());
             int current = counts ? (int) context.currentEpoch() : PeerMessage.AckEpoch.NOT_A_PROMISE;
             long promise = context.setEpochs(epoch, context.currentEpoch());
             context.sendAfter(promise, master, new PeerMessage.AckEpoch(current, reportedZxid()));
@@ -414,8 +407,7 @@ final class FollowingState implements RoleState {
      * Apache ZooKeeper leader is to report an empty history.
      */
     private long reportedZxid() {
-        boolean canDemand = PeerFeatures.has(leaderFeatures, PeerFeatures.SNAPSHOT_ON_DEMAND);
-        return context.diverged && !canDemand ? Zxid.NONE : context.log.last();
+        return context.diverged && !followsBaton() ? Zxid.NONE : context.log.last();
     }
 
     /**
@@ -440,7 +432,7 @@ final class FollowingState implements RoleState {
         }
         stage = Stage.SYNCING;
         syncSince = context.nowNanos();
-        if (PeerFeatures.has(leaderFeatures, PeerFeatures.PROGRESS)) {
+        if (followsBaton()) {
             progressAt = syncSince + progressIntervalNanos();
         }
         if (context.diverged && !(message instanceof PeerMessage.Snap)) {
@@ -574,7 +566,7 @@ final class FollowingState implements RoleState {
         }
         newLeaderReceived = true;
         leaderConfiguration = context.lists.areStatic()
-                ? context.lists.fromLeader(message.config(), epoch, leaderFeatures, context.active())
+                ? context.lists.fromLeader(message.config(), epoch, followsBaton(), context.active())
                 : context.parse(message.config());
         // NEWLEADER can arrive while the storage is still checking the snapshot. In that case, onSnapshotReceived
         // adopts the history.
@@ -726,7 +718,7 @@ final class FollowingState implements RoleState {
      * Leaves the current leader if it has named a successor for a leadership transfer, as opposed to a reconfiguration.
      */
     private boolean followDesignatedLeader() {
-        boolean named = designated != leader && PeerFeatures.has(leaderFeatures, PeerFeatures.NAMED_LEADER);
+        boolean named = designated != leader && followsBaton();
         if (named && context.active().isVoter(designated)) {
             context.stepDownFor(designated, TransitionReason.LEADER_MOVED);
         }
@@ -736,8 +728,7 @@ final class FollowingState implements RoleState {
     private boolean onInform(LogEntry entry) {
         // An observer sends no ACKs, so without PROGRESS it would appear silent while the leader's next ping is queued
         // behind many entries.
-        if (context.nowNanos() - answeredAt > progressIntervalNanos()
-                && PeerFeatures.has(leaderFeatures, PeerFeatures.PROGRESS)) {
+        if (context.nowNanos() - answeredAt > progressIntervalNanos() && followsBaton()) {
             answeredAt = context.nowNanos();
             context.send(master, new PeerMessage.Progress());
         }
@@ -786,7 +777,7 @@ final class FollowingState implements RoleState {
         if (durable <= acknowledged) {
             return;
         }
-        if (PeerFeatures.has(leaderFeatures, PeerFeatures.CUMULATIVE)) {
+        if (followsBaton()) {
             context.send(master, new PeerMessage.Ack(durable));
         } else {
             entriesBetween(acknowledged, durable).forEach(zxid -> context.send(master, new PeerMessage.Ack(zxid)));

@@ -115,9 +115,7 @@ final class LeaderMove {
     }
 
     private static boolean supportsTransfer(@Nullable LearnerProgress learner) {
-        return learner != null
-                && learner.stage == LearnerProgress.Stage.SERVING
-                && PeerFeatures.has(learner.features, PeerFeatures.NAMED_LEADER);
+        return learner != null && learner.stage == LearnerProgress.Stage.SERVING && learner.isBaton();
     }
 
     /** Starts the transfer, unless there is a {@link #refusal}. */

@@ -239,8 +239,7 @@ final class LeadingState implements RoleState {
             epochDiscovery.sendEnsembleId(info);
             return;
         }
-        int features = info.features() & context.config.features();
-        LearnerProgress learner = new LearnerProgress(info, features, nowNanos);
+        LearnerProgress learner = new LearnerProgress(info, context.config, nowNanos);
         learners.add(learner);
         epochDiscovery.onLearner(learner, info.acceptedEpoch());
     }

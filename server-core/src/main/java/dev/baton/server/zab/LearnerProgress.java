@@ -34,7 +34,11 @@ final class LearnerProgress {
 
     final long id;
     final boolean observer;
-    final int features;
+
+    /** The {@link PeerVersion} of the connection. */
+    final int peerVersion;
+
+    final boolean requestsSnapshot;
     Stage stage = Stage.INTRODUCED;
 
     /** The last zxid in the learner's history, as reported in its ACKEPOCH. */
@@ -104,10 +108,11 @@ final class LearnerProgress {
      */
     final ArrayDeque<Long> syncsOwed = new ArrayDeque<>();
 
-    LearnerProgress(PeerMessage.LearnerInfo info, int features, long nowNanos) {
+    LearnerProgress(PeerMessage.LearnerInfo info, ZabConfig config, long nowNanos) {
         this.id = info.sid();
         this.observer = info.observer();
-        this.features = features;
+        this.peerVersion = config.versionWith(info.peerVersion());
+        this.requestsSnapshot = info.requests(PeerMessage.LearnerInfo.SNAPSHOT);
         this.ensemble = info.ensemble();
         this.heardAt = nowNanos;
         this.connectedAt = nowNanos;
@@ -181,7 +186,7 @@ final class LearnerProgress {
 
     /** Returns whether the learner is serving, and both ends of its connection support side messages. */
     boolean takesSideMessages() {
-        return stage == Stage.SERVING && PeerFeatures.has(features, PeerFeatures.SIDE_MESSAGES);
+        return stage == Stage.SERVING && isBaton();
     }
 
     /** Returns whether the transfer of the history has begun, and the learner has not acknowledged it yet. */
@@ -189,9 +194,9 @@ final class LearnerProgress {
         return sync != null && !isSynced();
     }
 
-    /** Returns whether the learner shows signs of life during a transfer. Apache ZooKeeper does not. */
-    boolean reportsProgress() {
-        return PeerFeatures.has(features, PeerFeatures.PROGRESS);
+    /** Returns whether the connection uses Baton's extensions, such as cumulative ACKs and PROGRESS. */
+    boolean isBaton() {
+        return peerVersion > PeerVersion.APACHE;
     }
 
     boolean newLeaderSent() {
@@ -209,10 +214,7 @@ final class LearnerProgress {
             return Long.MAX_VALUE;
         }
         if (stage != Stage.SERVING) {
-            return 1
-                    + heardAt
-                    + config.handshakeLimitNanos(!reportsProgress())
-                    + (reportsProgress() ? 0 : transferNanos);
+            return 1 + heardAt + config.handshakeLimitNanos(!isBaton()) + (isBaton() ? 0 : transferNanos);
         }
         // Count PROGRESS messages as a sign of life. UPTODATE is queued behind all the entries that were proposed
         // during the transfer, and the learner cannot acknowledge those entries until UPTODATE arrives.

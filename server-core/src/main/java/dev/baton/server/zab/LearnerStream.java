@@ -22,7 +22,7 @@ final class LearnerStream {
     static final int TURN_BYTES_MAX = 1 << 20;
 
     /**
-     * The maximum size of a DIFF for a learner without {@link PeerFeatures#PROGRESS}, because such a learner buffers
+     * The maximum size of a DIFF for an Apache ZooKeeper learner, because such a learner buffers
      * the whole DIFF in memory.
      */
     private static final long LOG_BYTES_MAX = 128L << 20;
@@ -57,8 +57,7 @@ final class LearnerStream {
 
     /** Starts synchronizing a learner. */
     void begin(LearnerProgress learner, long nowNanos) {
-        boolean snapshotDemanded = PeerFeatures.has(learner.features, PeerFeatures.SNAPSHOT_ON_DEMAND);
-        SyncPlan plan = snapshotDemanded
+        SyncPlan plan = learner.requestsSnapshot
                 ? SyncPlan.snapshot()
                 : SyncPlan.of(
                         learner.lastZxid,
@@ -97,7 +96,7 @@ final class LearnerStream {
     private boolean prefersSnapshot(LearnerProgress learner, SyncPlan plan) {
         long bytes = context.log.history().bytesBetween(plan.from(), committed());
         return bytes > Math.max(context.snapshotBytes, context.config.window().smallDiffBytes())
-                || bytes > LOG_BYTES_MAX && !learner.reportsProgress()
+                || bytes > LOG_BYTES_MAX && !learner.isBaton()
                 || plan.source() == Source.LOG && plan.from() < context.unreadableUpTo;
     }
 
@@ -218,7 +217,7 @@ final class LearnerStream {
      * separate COMMIT for each transaction also needs the entries whose COMMIT it has not received.
      */
     private static long firstNeeded(LearnerProgress learner) {
-        return PeerFeatures.has(learner.features, PeerFeatures.CUMULATIVE) ? learner.sent : learner.committedSent;
+        return learner.isBaton() ? learner.sent : learner.committedSent;
     }
 
     private void sendEntries(LearnerProgress learner, long nowNanos) {
@@ -242,7 +241,7 @@ final class LearnerStream {
                                 : new PeerMessage.InformAndActivate(designated, entry));
             } else {
                 context.send(learner.id, new PeerMessage.Proposal(entry));
-                if (!PeerFeatures.has(learner.features, PeerFeatures.CUMULATIVE)) {
+                if (!learner.isBaton()) {
                     sendCommits(learner);
                 }
             }
@@ -260,7 +259,7 @@ final class LearnerStream {
         if (upTo <= learner.committedSent) {
             return;
         }
-        if (PeerFeatures.has(learner.features, PeerFeatures.CUMULATIVE)) {
+        if (learner.isBaton()) {
             // A reconfiguration needs a commit of its own, which carries the designated leader.
             for (long zxid : activationsBetween(learner, upTo)) {
                 sendCommit(learner, zxid);

@@ -143,7 +143,7 @@ final class MemberLists {
 
     /** Returns the member list to send to a learner. A learner that does not store lists gets the one from the file. */
     String listFor(LearnerProgress learner, EnsembleConfig list) {
-        boolean storesLists = PeerFeatures.has(learner.features, PeerFeatures.MEMBER_LISTS);
+        boolean storesLists = learner.isBaton();
         return reconfiguration == null || storesLists ? list.text() : file.text();
     }
 
@@ -154,9 +154,9 @@ final class MemberLists {
      *     its file
      */
     @Nullable
-    EnsembleConfig fromLeader(String text, long epoch, int leaderFeatures, EnsembleConfig active) {
+    EnsembleConfig fromLeader(String text, long epoch, boolean storesLists, EnsembleConfig active) {
         EnsembleConfig list = parse(text);
-        if (list == null || PeerFeatures.has(leaderFeatures, PeerFeatures.MEMBER_LISTS)) {
+        if (list == null || storesLists) {
             return list;
         }
         boolean known = active.version() != 0 && haveSameVoters(list, active);

@@ -74,14 +74,17 @@ final class ObserverMaster {
                 || info.protocolVersion() < PeerMessage.LearnerInfo.PROTOCOL_VERSION) {
             drop(info.sid(), TransitionReason.CONFIG_TOO_NEW);
         } else {
-            LearnerProgress observer = new LearnerProgress(info, info.features() & context.config.features(), nowNanos);
+            LearnerProgress observer = new LearnerProgress(info, context.config, nowNanos);
             observer.stage = LearnerProgress.Stage.EPOCH_PROPOSED;
             observer.ensembleConfirmed = ensemble.isConfirmed();
             observers.add(observer);
             context.send(
                     observer.id,
                     new PeerMessage.LeaderInfo(
-                            Zxid.start(epoch), PeerMessage.LearnerInfo.PROTOCOL_VERSION, observer.features, ensemble));
+                            Zxid.start(epoch),
+                            PeerMessage.LearnerInfo.PROTOCOL_VERSION,
+                            observer.peerVersion,
+                            ensemble));
         }
     }
 

@@ -60,8 +60,9 @@ public sealed interface PeerMessage {
      * @param zxid the start of the highest accepted epoch
      * @param protocolVersion {@link #PROTOCOL_VERSION} for every supported peer
      * @param configVersion the version of the last committed configuration
-     * @param features the protocol extensions that the learner supports; see {@link PeerFeatures}
+     * @param peerVersion the learner's {@link PeerVersion}
      * @param ensemble the ensemble that the learner's history belongs to
+     * @param flags what the learner requests: {@link #SNAPSHOT}, {@link #SAFETY_COPY}, or 0
      */
     record LearnerInfo(
             boolean observer,
@@ -69,16 +70,27 @@ public sealed interface PeerMessage {
             long sid,
             int protocolVersion,
             long configVersion,
-            int features,
-            EnsembleId ensemble)
+            int peerVersion,
+            EnsembleId ensemble,
+            int flags)
             implements PeerMessage {
         /** The only supported version of the handshake. */
         public static final int PROTOCOL_VERSION = 0x10000;
 
+        /** Requests a snapshot, whatever the leader would choose, for example because a truncation was impossible. */
+        public static final int SNAPSHOT = 1;
+
+        /** Requests a {@link SafetyCopy}. The sender does not want to follow. */
+        public static final int SAFETY_COPY = 2;
+
         /** Creates a message without an ensemble identity, for a learner that has none. */
         public LearnerInfo(
-                boolean observer, long zxid, long sid, int protocolVersion, long configVersion, int features) {
-            this(observer, zxid, sid, protocolVersion, configVersion, features, EnsembleId.NONE);
+                boolean observer, long zxid, long sid, int protocolVersion, long configVersion, int peerVersion) {
+            this(observer, zxid, sid, protocolVersion, configVersion, peerVersion, EnsembleId.NONE, 0);
+        }
+
+        boolean requests(int flag) {
+            return (flags & flag) != 0;
         }
 
         public long acceptedEpoch() {
@@ -100,16 +112,16 @@ public sealed interface PeerMessage {
      * @param activeConfig the last configuration that the leader knows to be committed, or empty. Apache ZooKeeper does
      *     not send it
      */
-    record LeaderInfo(long zxid, int protocolVersion, int features, EnsembleId ensemble, String activeConfig)
+    record LeaderInfo(long zxid, int protocolVersion, int peerVersion, EnsembleId ensemble, String activeConfig)
             implements PeerMessage {
         /** Creates a message without a configuration. */
-        public LeaderInfo(long zxid, int protocolVersion, int features, EnsembleId ensemble) {
-            this(zxid, protocolVersion, features, ensemble, "");
+        public LeaderInfo(long zxid, int protocolVersion, int peerVersion, EnsembleId ensemble) {
+            this(zxid, protocolVersion, peerVersion, ensemble, "");
         }
 
         /** Creates a message without an ensemble identity, for a leader that has none. */
-        public LeaderInfo(long zxid, int protocolVersion, int features) {
-            this(zxid, protocolVersion, features, EnsembleId.NONE);
+        public LeaderInfo(long zxid, int protocolVersion, int peerVersion) {
+            this(zxid, protocolVersion, peerVersion, EnsembleId.NONE);
         }
 
         public long epoch() {
@@ -221,7 +233,7 @@ public sealed interface PeerMessage {
 
     /**
      * A {@link Commit} of a new configuration, which also designates the leader. If that is a different member, the
-     * learner leaves the current leader. With {@link PeerFeatures#NAMED_LEADER}, the message can designate a leader
+     * learner leaves the current leader. Between Baton members, the message can designate a leader
      * without a new configuration.
      */
     record CommitAndActivate(long zxid, long designatedLeader) implements PeerMessage {
@@ -336,7 +348,7 @@ public sealed interface PeerMessage {
         }
     }
 
-    /** Learner to leader, with {@link PeerFeatures#PROGRESS}: the learner is still receiving or loading entries. */
+    /** Learner to leader, only in Baton: the learner is still receiving or loading entries. */
     record Progress() implements PeerMessage {
         @Override
         public Kind kind() {
@@ -345,7 +357,7 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * Both directions, with {@link PeerFeatures#SIDE_MESSAGES}: bytes from one server to another, which the ZAB core
+     * Both directions, only in Baton: bytes from one server to another, which the ZAB core
      * carries but does not interpret.
      */
     record Side(byte[] payload) implements PeerMessage {

@@ -24,8 +24,6 @@ import org.jspecify.annotations.Nullable;
  * @protocol quorum-wire.md#packets-that-only-baton-has
  */
 final class SafetyCopy {
-    private static final int FEATURES = PeerFeatures.SAFETY_COPY | PeerFeatures.ENSEMBLE_ID;
-
     private final ZabContext context;
 
     /** The members that are connected in order to copy this member's tree. */
@@ -50,8 +48,7 @@ final class SafetyCopy {
      * not be handled as if it were.
      */
     static boolean isRequest(PeerMessage message) {
-        return message instanceof PeerMessage.LearnerInfo info
-                && PeerFeatures.has(info.features(), PeerFeatures.SAFETY_COPY);
+        return message instanceof PeerMessage.LearnerInfo info && info.requests(PeerMessage.LearnerInfo.SAFETY_COPY);
     }
 
     // ---- the source ----
@@ -68,7 +65,10 @@ final class SafetyCopy {
             context.send(
                     from,
                     new PeerMessage.LeaderInfo(
-                            Zxid.NONE, PeerMessage.LearnerInfo.PROTOCOL_VERSION, FEATURES, context.guard.id()));
+                            Zxid.NONE,
+                            PeerMessage.LearnerInfo.PROTOCOL_VERSION,
+                            PeerVersion.CURRENT,
+                            context.guard.id()));
             context.ready.requestSnapshot(from);
         } else {
             receivers.remove(from);
@@ -99,7 +99,7 @@ final class SafetyCopy {
         boolean mayCopy = context.log.last() == Zxid.NONE
                 && context.currentEpoch() == 0
                 && context.election.histories().mark(context.self()).epoch() > 0
-                && PeerFeatures.has(context.config.features(), PeerFeatures.HISTORY_REPORTS)
+                && context.config.isBaton()
                 && context.isStorageIdle();
         return mayCopy ? context.election.bestLookingVoter().orElse(ZabContext.NOBODY) : ZabContext.NOBODY;
     }
@@ -136,8 +136,9 @@ final class SafetyCopy {
                             context.self(),
                             PeerMessage.LearnerInfo.PROTOCOL_VERSION,
                             0,
-                            FEATURES,
-                            EnsembleId.NONE));
+                            PeerVersion.CURRENT,
+                            EnsembleId.NONE,
+                            PeerMessage.LearnerInfo.SAFETY_COPY));
         }
     }
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param ensembleConfig the active configuration, as far as this member knows
  * @param timing the protocol timeouts
  * @param window how many entries a member keeps for learners
- * @param features the {@link PeerFeatures} bits that this member offers
+ * @param peerVersion {@link PeerVersion#CURRENT}, except in the simulator
  * @param counterMax the last zxid counter to use in an epoch
  * @param reconfiguration how the configuration may change, or null if it may not
  * @param newEnsembleId the identity that this member, as leader, assigns to an ensemble that has none; 0 for none
@@ -29,7 +29,7 @@ public record ZabConfig(
         Timing timing,
         ElectionSettings election,
         WindowLimits window,
-        int features,
+        int peerVersion,
         long counterMax,
         @Nullable Reconfiguration reconfiguration,
         long newEnsembleId,
@@ -128,7 +128,7 @@ public record ZabConfig(
                 new Timing(tickNanos, initLimitTicks, syncLimitTicks, syncLimitTicks),
                 ElectionSettings.DEFAULTS,
                 WindowLimits.DEFAULTS,
-                PeerFeatures.ALL,
+                PeerVersion.CURRENT,
                 Zxid.COUNTER_MAX - 1,
                 null,
                 0,
@@ -160,8 +160,8 @@ public record ZabConfig(
         return with(copy -> copy.window = limits);
     }
 
-    public ZabConfig withFeatures(int bits) {
-        return with(copy -> copy.features = bits);
+    public ZabConfig withPeerVersion(int version) {
+        return with(copy -> copy.peerVersion = version);
     }
 
     public ZabConfig withCounterMax(long max) {
@@ -229,7 +229,7 @@ public record ZabConfig(
                 copy.timing,
                 copy.election,
                 copy.window,
-                copy.features,
+                copy.peerVersion,
                 copy.counterMax,
                 copy.reconfiguration,
                 copy.newEnsembleId,
@@ -244,7 +244,7 @@ public record ZabConfig(
         Timing timing = timing();
         ElectionSettings election = election();
         WindowLimits window = window();
-        int features = features();
+        int peerVersion = peerVersion();
         long counterMax = counterMax();
 
         @Nullable
@@ -254,6 +254,16 @@ public record ZabConfig(
         boolean isStandalone = isStandalone();
         int observerMasterPort = observerMasterPort();
         LeaderPolicy leaderPolicy = leaderPolicy();
+    }
+
+    /** Returns whether this member uses Baton's extensions to the protocol. */
+    public boolean isBaton() {
+        return peerVersion > PeerVersion.APACHE;
+    }
+
+    /** Returns the {@link PeerVersion} of a connection to a peer that has announced this one. */
+    int versionWith(int announced) {
+        return Math.min(peerVersion, announced);
     }
 
     public long tickNanos() {

@@ -143,7 +143,7 @@ final class ZabContext {
     private void sendVote(long to, Notification notification) {
         EnsembleId own = guard.boundId();
         Notification vote = lists.withLists(notification, active, pending);
-        if (PeerFeatures.has(config.features(), PeerFeatures.HISTORY_REPORTS)) {
+        if (config.isBaton()) {
             vote = vote.with(election.histories().report(history()));
         }
         send(to, new PeerMessage.Election(own.isConfirmed() ? vote.of(own) : vote));

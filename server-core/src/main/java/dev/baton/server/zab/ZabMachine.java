@@ -256,7 +256,7 @@ public final class ZabMachine {
         }
     }
 
-    /** Records that part of a message has arrived during synchronization. */
+    /** Records that part of a message from the leader has arrived. */
     public void transferProgress(long peer) {
         if (role instanceof FollowingState following && peer == following.master()) {
             following.onHeard(now());

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param isDiverged whether this member has diverged from a quorum and has not installed a snapshot since
  * @param storageStalledNanos how long the storage has had pending work without completing any, or 0 if it is idle
  * @param waiting what this member is deliberately waiting for, or null
- * @param followsBaton whether this member follows a server that has announced any {@link PeerFeatures}
+ * @param followsBaton whether this member follows a Baton server
  * @param sidePeers the peers with which this member can exchange {@link PeerMessage.Side} messages now
  * @param learners the learners that are connected to this leader or observer master, ordered by server ID
  * @param snapshotSyncCount how many learners this member has synchronized with a snapshot

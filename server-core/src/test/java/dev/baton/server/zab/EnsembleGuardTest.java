@@ -122,7 +122,7 @@ class EnsembleGuardTest {
     void aMemberOfAnotherEnsembleDoesNotFollow() {
         ZabProbe probe = new ZabProbe(1, 3, of(EnsembleRecord.NONE.withId(OWN), 5)).elected3();
         probe.linkUp(3).forget();
-        probe.from(3, new PeerMessage.LeaderInfo(E1, 0x10000, PeerFeatures.ALL, OTHER));
+        probe.from(3, new PeerMessage.LeaderInfo(E1, 0x10000, PeerVersion.CURRENT, OTHER));
         assertThat(probe.take()).contains("LOOKING ELECTION DATA_KEPT");
     }
 
@@ -130,7 +130,7 @@ class EnsembleGuardTest {
     void aMemberWithoutDataJoinsAnyEnsemble() {
         ZabProbe probe = new ZabProbe(1, 3, of(EnsembleRecord.NONE.withId(OWN), 0)).elected3();
         probe.linkUp(3).forget();
-        probe.from(3, new PeerMessage.LeaderInfo(E1, 0x10000, PeerFeatures.ALL, OTHER));
+        probe.from(3, new PeerMessage.LeaderInfo(E1, 0x10000, PeerVersion.CURRENT, OTHER));
         assertThat(probe.take()).contains("FOLLOWING SYNCHRONIZATION PROGRESS");
     }
 
@@ -149,7 +149,7 @@ class EnsembleGuardTest {
 
     private static ZabProbe afterSnapshot(long zxid) {
         ZabProbe probe = new ZabProbe(1, 3, of(EnsembleRecord.NONE.withId(OWN), 5)).elected3();
-        probe.linkUp(3).from(3, new PeerMessage.LeaderInfo(E1, 0x10000, PeerFeatures.ALL, OWN));
+        probe.linkUp(3).from(3, new PeerMessage.LeaderInfo(E1, 0x10000, PeerVersion.CURRENT, OWN));
         probe.persistAll().from(3, new PeerMessage.Snap(zxid)).forget();
         probe.step(zab -> zab.snapshotReceived(3, zxid));
         assertThat(probe.take()).anyMatch(order -> order.contains("install"));
@@ -163,7 +163,7 @@ class EnsembleGuardTest {
         for (PeerMessage replacing : new PeerMessage[] {new PeerMessage.Snap(E1 + 9), new PeerMessage.Trunc(0)}) {
             ZabProbe probe = new ZabProbe(1, 3, of(alone, 5)).elected3();
             probe.linkUp(3);
-            probe.from(3, new PeerMessage.LeaderInfo(E1, 0x10000, PeerFeatures.NONE));
+            probe.from(3, new PeerMessage.LeaderInfo(E1, 0x10000, PeerVersion.APACHE));
             probe.forget().from(3, replacing);
             assertThat(probe.take()).contains("LOOKING ELECTION DATA_KEPT");
             assertThat(probe.zab.lastZxid()).isEqualTo(5);
@@ -184,7 +184,7 @@ class EnsembleGuardTest {
         assertThat(stored.id()).isEqualTo(new EnsembleId(alone.id().value(), 1));
         probe = new ZabProbe(1, 3, new PersistentZabState(1, 1, of(stored, 5).history(), stored)).elected3();
         probe.linkUp(3).forget();
-        probe.from(3, new PeerMessage.LeaderInfo(Zxid.start(2), 0x10000, PeerFeatures.ALL, OTHER));
+        probe.from(3, new PeerMessage.LeaderInfo(Zxid.start(2), 0x10000, PeerVersion.CURRENT, OTHER));
         assertThat(probe.take()).contains("FOLLOWING SYNCHRONIZATION PROGRESS");
     }
 
@@ -193,7 +193,7 @@ class EnsembleGuardTest {
     void aMemberOfAnotherEnsembleReceivesTheEpochOnceItIsDurable() {
         ZabProbe probe = new ZabProbe(3, 3, of(EnsembleRecord.NONE.withId(OWN), 5)).elected();
         probe.linkUp(1).from(1, probe.info(1, 0)).forget();
-        PeerMessage foreign = new PeerMessage.LearnerInfo(false, 0, 2, 0x10000, 0, PeerFeatures.ALL, OTHER);
+        PeerMessage foreign = new PeerMessage.LearnerInfo(false, 0, 2, 0x10000, 0, PeerVersion.CURRENT, OTHER, 0);
         probe.linkUp(2).from(2, foreign);
         assertThat(probe.take()).containsExactly("to 2: LEADERINFO 0x100000000 after #1");
     }
@@ -207,7 +207,7 @@ class EnsembleGuardTest {
     void aFollowerOfALeaderWithoutIdentityGivesUpTheIdentityOfItsStandaloneData() {
         EnsembleRecord alone = EnsembleRecord.NONE.asStandalone(0).joining(5, 0, 99);
         ZabProbe probe = new ZabProbe(1, 3, of(alone.named("ours", alone.id(), 0), 5)).elected3();
-        probe.linkUp(3).from(3, new PeerMessage.LeaderInfo(E1, 0x10000, PeerFeatures.NONE));
+        probe.linkUp(3).from(3, new PeerMessage.LeaderInfo(E1, 0x10000, PeerVersion.APACHE));
         probe.persistAll().from(3, new PeerMessage.Diff(5)).from(3, new PeerMessage.NewLeader(E1, ""));
         assertThat(probe.storedEnsemble()).isEqualTo(EnsembleRecord.NONE.named("ours", EnsembleId.NONE, 0));
     }

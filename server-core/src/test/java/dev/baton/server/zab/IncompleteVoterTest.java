@@ -126,7 +126,7 @@ class IncompleteVoterTest {
             probe.settle(1, 1);
         }
         return probe.linkUp(1)
-                .from(1, new PeerMessage.LeaderInfo(Zxid.start(2), 0x10000, PeerFeatures.NONE))
+                .from(1, new PeerMessage.LeaderInfo(Zxid.start(2), 0x10000, PeerVersion.APACHE))
                 .take();
     }
 

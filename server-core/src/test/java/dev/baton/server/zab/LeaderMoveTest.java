@@ -11,7 +11,7 @@ class LeaderMoveTest {
 
     private static ZabProbe leader() {
         return new ZabProbe(3, 3, PersistentZabState.empty())
-                .withLearnerFeatures(PeerFeatures.CUMULATIVE | PeerFeatures.NAMED_LEADER)
+                .withLearnerVersion(PeerVersion.CURRENT)
                 .serving(1, 2, 4);
     }
 
@@ -109,7 +109,7 @@ class LeaderMoveTest {
 
     private static ZabProbe follower(long self) {
         ZabProbe probe = new ZabProbe(self, 3, PersistentZabState.empty()).elected3();
-        probe.linkUp(3).from(3, new PeerMessage.LeaderInfo(Zxid.start(7), 0x10000, PeerFeatures.ALL));
+        probe.linkUp(3).from(3, new PeerMessage.LeaderInfo(Zxid.start(7), 0x10000, PeerVersion.CURRENT));
         probe.persistAll().from(3, new PeerMessage.Diff(0)).from(3, new PeerMessage.NewLeader(Zxid.start(7), ""));
         return probe.persistAll().from(3, new PeerMessage.UpToDate()).forget();
     }

@@ -357,7 +357,7 @@ class LeaderTest {
     /** Member 1 is the only other voter, and is slow to load the history. A tick is 500 ms. */
     @Test
     void aLeaderWaitsForATransferThatMakesProgressAndSaysSo() {
-        ZabProbe probe = new ZabProbe(3, 3, state(1, 1, E1 + 1)).withLearnerFeatures(PeerFeatures.ALL);
+        ZabProbe probe = new ZabProbe(3, 3, state(1, 1, E1 + 1)).withLearnerVersion(PeerVersion.CURRENT);
         probe.elected().promises(1, 1, 1, 0).persistAll().forget();
 
         for (int tick = 0; tick < 30; tick++) {

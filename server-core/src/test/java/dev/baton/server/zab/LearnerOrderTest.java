@@ -23,7 +23,7 @@ class LearnerOrderTest {
         probe.forget();
         probe.linkUp(3);
         probe.forget();
-        probe.from(3, new PeerMessage.LeaderInfo(E2, 0x10000, PeerFeatures.NONE));
+        probe.from(3, new PeerMessage.LeaderInfo(E2, 0x10000, PeerVersion.APACHE));
         assertThat(probe.take())
                 .containsExactly(
                         "#1 accepted=2 current=1",
@@ -35,7 +35,7 @@ class LearnerOrderTest {
     void anEpochAcceptedBeforeIsAnsweredButNotPromisedAgain() {
         ZabProbe probe = new ZabProbe(1, 3, state(2, 1, E1 + 1));
         probe.elected3().linkUp(3).forget();
-        probe.from(3, new PeerMessage.LeaderInfo(E2, 0x10000, PeerFeatures.NONE));
+        probe.from(3, new PeerMessage.LeaderInfo(E2, 0x10000, PeerVersion.APACHE));
         assertThat(probe.take()).containsExactly("to 3: ACKEPOCH -1 0x100000001", "FOLLOWING SYNCHRONIZATION PROGRESS");
     }
 
@@ -43,7 +43,7 @@ class LearnerOrderTest {
     void anOlderEpochIsNotFollowed() {
         ZabProbe probe = new ZabProbe(1, 3, state(3, 1, E1 + 1));
         probe.elected3().linkUp(3).forget();
-        probe.from(3, new PeerMessage.LeaderInfo(E2, 0x10000, PeerFeatures.NONE));
+        probe.from(3, new PeerMessage.LeaderInfo(E2, 0x10000, PeerVersion.APACHE));
         assertThat(probe.take()).startsWith("disconnect 3 EPOCH_OVERTAKEN", "LOOKING ELECTION EPOCH_OVERTAKEN");
     }
 
@@ -254,7 +254,7 @@ class LearnerOrderTest {
         assertThat(probe.take()).startsWith("disconnect 3 SYNC_FAILED");
         probe.elected3().forget();
         probe.linkUp(3);
-        assertThat(probe.take()).singleElement().asString().contains("features=" + PeerFeatures.ALL);
+        assertThat(probe.take()).singleElement().asString().contains("flags=" + PeerMessage.LearnerInfo.SNAPSHOT);
     }
 
     @Test
@@ -366,7 +366,7 @@ class LearnerOrderTest {
                 .linkUp(3)
                 .forget();
 
-        probe.from(3, new PeerMessage.LeaderInfo(Zxid.start(3), 0x10000, PeerFeatures.NONE));
+        probe.from(3, new PeerMessage.LeaderInfo(Zxid.start(3), 0x10000, PeerVersion.APACHE));
         assertThat(probe.take()).anyMatch(output -> output.startsWith("to 3: ACKEPOCH -1 0x0"));
 
         probe.from(3, new PeerMessage.Diff(Zxid.of(1, 1)));

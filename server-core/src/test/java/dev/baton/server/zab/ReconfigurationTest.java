@@ -59,7 +59,7 @@ class ReconfigurationTest {
     }
 
     private static PeerMessage.LearnerInfo info(long learner, boolean observer) {
-        return new PeerMessage.LearnerInfo(observer, 0, learner, 0x10000, 0, PeerFeatures.NONE);
+        return new PeerMessage.LearnerInfo(observer, 0, learner, 0x10000, 0, PeerVersion.APACHE);
     }
 
     /**
@@ -92,7 +92,7 @@ class ReconfigurationTest {
             }
         }
         probe.linkUp(3)
-                .from(3, new PeerMessage.LeaderInfo(E1, 0x10000, PeerFeatures.NONE))
+                .from(3, new PeerMessage.LeaderInfo(E1, 0x10000, PeerVersion.APACHE))
                 .persistAll();
         probe.from(3, new PeerMessage.Diff(0)).from(3, new PeerMessage.NewLeader(E1, text(members, 1)));
         probe.persistAll().from(3, new PeerMessage.UpToDate());
@@ -373,7 +373,8 @@ class ReconfigurationTest {
         ZabProbe probe = probe(1, TestConfigs.of("1,2,3/", OLD), null, PersistentZabState.empty());
         probe.settle(3, 2).linkUp(3);
         probe.from(
-                3, new PeerMessage.LeaderInfo(E2, 0x10000, PeerFeatures.ALL, EnsembleId.NONE, text("3,4,5/", E1 + 1)));
+                3,
+                new PeerMessage.LeaderInfo(E2, 0x10000, PeerVersion.CURRENT, EnsembleId.NONE, text("3,4,5/", E1 + 1)));
 
         probe.from(3, new PeerMessage.Snap(E1 + 2))
                 .step(zab -> zab.snapshotReceived(3, E1 + 2))
@@ -459,7 +460,7 @@ class ReconfigurationTest {
         }
         for (long learner : new long[] {1, 4}) {
             probe.linkUp(learner);
-            probe.from(learner, new PeerMessage.LearnerInfo(false, E1, learner, 0x10000, 1, PeerFeatures.NONE));
+            probe.from(learner, new PeerMessage.LearnerInfo(false, E1, learner, 0x10000, 1, PeerVersion.APACHE));
         }
         probe.persistAll();
         for (long learner : new long[] {1, 4}) {
@@ -488,7 +489,7 @@ class ReconfigurationTest {
             probe.from(voter, new PeerMessage.Election(new Notification(state, new Vote(3, E1 + 1, 1, 2), "")));
         }
         probe.linkUp(3)
-                .from(3, new PeerMessage.LeaderInfo(E2, 0x10000, PeerFeatures.NONE))
+                .from(3, new PeerMessage.LeaderInfo(E2, 0x10000, PeerVersion.APACHE))
                 .persistAll();
         probe.forget().from(3, new PeerMessage.Trunc(E1 + 1));
         assertThat(probe.take()).contains("configure 1,2,3/@1");
@@ -550,7 +551,7 @@ class ReconfigurationTest {
     @Test
     void aLearnerWithALaterConfigurationIsSentAway() {
         ZabProbe probe = leader().linkDown(1).linkUp(1).forget();
-        probe.from(1, new PeerMessage.LearnerInfo(false, E1, 1, 0x10000, 9, PeerFeatures.NONE));
+        probe.from(1, new PeerMessage.LearnerInfo(false, E1, 1, 0x10000, 9, PeerVersion.APACHE));
         assertThat(probe.take()).containsExactly("disconnect 1 CONFIG_TOO_NEW");
     }
 

@@ -32,7 +32,7 @@ final class ZabProbe {
     private final List<String> warnings = new ArrayList<>();
     private final List<String> notices = new ArrayList<>();
     private long now;
-    private int learnerFeatures = PeerFeatures.NONE;
+    private int learnerVersion = PeerVersion.APACHE;
 
     /** Creates voter {@code self} of the voters 1 to {@code voters}. If {@code self} is larger, it is an observer. */
     ZabProbe(long self, int voters, PersistentZabState state) {
@@ -127,7 +127,7 @@ final class ZabProbe {
     ZabProbe follow(long leader, long epoch) {
         settle(leader, epoch);
         linkUp(leader);
-        from(leader, new PeerMessage.LeaderInfo(Zxid.start(epoch), 0x10000, PeerFeatures.NONE));
+        from(leader, new PeerMessage.LeaderInfo(Zxid.start(epoch), 0x10000, PeerVersion.APACHE));
         return forget();
     }
 
@@ -186,13 +186,12 @@ final class ZabProbe {
     }
 
     PeerMessage.LearnerInfo info(long learner, long accepted) {
-        return new PeerMessage.LearnerInfo(
-                learner > voters, Zxid.start(accepted), learner, 0x10000, 0, learnerFeatures);
+        return new PeerMessage.LearnerInfo(learner > voters, Zxid.start(accepted), learner, 0x10000, 0, learnerVersion);
     }
 
-    /** Makes all learners that connect from now on announce these features. */
-    ZabProbe withLearnerFeatures(int features) {
-        learnerFeatures = features;
+    /** Makes all learners that connect from now on announce this version. */
+    ZabProbe withLearnerVersion(int version) {
+        learnerVersion = version;
         return this;
     }
 

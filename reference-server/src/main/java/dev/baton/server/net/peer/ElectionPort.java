@@ -137,15 +137,6 @@ final class ElectionPort extends PeerPort {
         return !before.addresses().equals(after.addresses()) || before.voter() != after.voter();
     }
 
-    /** Closes the connections that use the given local address, so that they are reopened on any working network. */
-    void closeConnectionsAt(InetAddress own) {
-        for (Peer peer : List.copyOf(peers.values())) {
-            if (peer.connection != null && own.equals(peer.connection.localAddress())) {
-                peer.connection.close();
-            }
-        }
-    }
-
     /** Returns the remote address of the election connection to a member, or null if there is none. */
     @Nullable
     InetAddress connectedAddress(long serverId) {
@@ -206,7 +197,7 @@ final class ElectionPort extends PeerPort {
     }
 
     @Override
-    void onConnected(PeerConnection connection, Address address) {
+    void onConnected(PeerConnection connection) {
         Peer peer = peers.get(connection.peer());
         if (peer == null) {
             connection.close();

@@ -2,13 +2,11 @@ package dev.baton.server.net.peer;
 
 import dev.baton.server.net.FrameBuffer;
 import dev.baton.server.net.ServerEventLoop;
-import dev.baton.server.zab.wire.StreamPacket;
 import dev.baton.wire.io.MalformedRecordException;
 import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireWriter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundBuffer;
@@ -27,11 +25,7 @@ import org.slf4j.LoggerFactory;
  * One connection to another member, on either port. It buffers data in both directions and verifies the peer's
  * identity, while its {@link PeerPort} interprets the bytes. An accepted connection is anonymous until its first
  * message contains a member's server ID.
- *
- * <p>A connection with a {@link ResumableStream} can move to another socket. It remains the previous socket's handler
- * until that socket is closed, but ignores its events.
  */
-@ChannelHandler.Sharable
 final class PeerConnection extends ChannelInboundHandlerAdapter {
     /** The peer ID of a connection whose peer has not identified itself yet. */
     static final long ANONYMOUS = -1;
@@ -41,12 +35,6 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
      * is affordable because there are few peers.
      */
     static final int BURST_BYTES = 1 << 17;
-
-    /**
-     * The limit for sent but unacknowledged bytes. It exceeds the socket buffers of both members, so a peer that
-     * reaches it is reading without acknowledging, and is faulty.
-     */
-    private static final long UNACKNOWLEDGED_BYTES_MAX = 128L << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
 
@@ -62,7 +50,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     private final FrameBuffer frames = new FrameBuffer();
     private final WireReader reader = new WireReader(new byte[0]);
     private final WireWriter out = new WireWriter();
-    private SocketChannel channel;
+    private final SocketChannel channel;
     private long peer;
     private @Nullable Future<?> handshakeTimer;
     private long writtenBytes;
@@ -80,23 +68,6 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     /** The number of times that the peer has reported that it is busy synchronizing. Each report counts as progress. */
     private long progressReports;
 
-    /** The resumable stream, or null until this member has started sending frames. */
-    private @Nullable ResumableStream stream;
-
-    private boolean receivesFrames;
-
-    /**
-     * The connection that is to process the rest of the received bytes, after a {@link StreamPacket} has switched the
-     * input to resumable frames.
-     */
-    private @Nullable PeerConnection restReceiver;
-
-    /**
-     * The previous socket, while this connection is switching to a new one. It stays open until the peer's first bytes
-     * arrive on the new socket.
-     */
-    private @Nullable SocketChannel previousChannel;
-
     /** @param peer the member that this member has connected to, or {@link #ANONYMOUS} for an accepted connection */
     PeerConnection(PeerPort port, SocketChannel channel, long peer, String socketName) {
         this.socketName = socketName;
@@ -112,20 +83,11 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         return channel;
     }
 
-    /** Returns the socket's local address, or null if the socket is closed. */
-    @Nullable
-    InetAddress localAddress() {
-        return addressOf(channel.localAddress());
-    }
-
     /** Returns the socket's remote address, or null if the socket is closed. */
     @Nullable
     InetAddress peerAddress() {
-        return addressOf(channel.remoteAddress());
-    }
-
-    private static @Nullable InetAddress addressOf(@Nullable InetSocketAddress end) {
-        return end == null ? null : end.getAddress();
+        InetSocketAddress remote = channel.remoteAddress();
+        return remote == null ? null : remote.getAddress();
     }
 
     long peer() {
@@ -203,46 +165,21 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ByteBuf read = (ByteBuf) message;
         try {
-            if (ctx.channel() == channel) {
-                process(read);
-            }
+            process(read);
         } finally {
             read.release();
         }
     }
 
-    /** Unwraps the received bytes from their frames, if they are framed, and passes them on. */
-    private void process(ByteBuf read) {
-        ResumableStream framed = receivesFrames ? stream : null;
-        if (framed == null) {
-            deliver(read);
-            return;
-        }
-        try {
-            while (read.isReadable() && !closed) {
-                finishMove();
-                ByteBuf bytes = framed.receive(read);
-                if (bytes.isReadable()) {
-                    deliver(bytes);
-                }
-            }
-        } catch (MalformedRecordException e) {
-            refuse(PeerRefusalReason.BAD_PACKET, String.valueOf(e.getMessage()));
-        }
-        if (framed.mustAcknowledge() && !closed) {
-            write(framed.acknowledge());
-        }
-    }
-
     /** Passes the received bytes to the port, along with any that were buffered earlier. */
-    private void deliver(ByteBuf read) {
+    private void process(ByteBuf read) {
         if (closed) {
             return;
         }
         frames.accept(read, network.sharedArray);
         try {
             boolean more = true;
-            while (more && !closed && restReceiver == null && channel.isOpen()) {
+            while (more && !closed && channel.isOpen()) {
                 more = port.read(this, frames);
             }
         } catch (MalformedRecordException e) {
@@ -250,15 +187,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
                     isAnonymous() ? PeerRefusalReason.BAD_HELLO : PeerRefusalReason.BAD_PACKET,
                     String.valueOf(e.getMessage()));
         }
-        PeerConnection receiver = restReceiver;
-        if (receiver == null) {
-            frames.keepRest();
-            return;
-        }
-        restReceiver = null;
-        ByteBuf rest = Unpooled.copiedBuffer(frames.array(), frames.position(), frames.readable());
-        frames.clear();
-        receiver.process(rest);
+        frames.keepRest();
     }
 
     void setPaused(boolean pause) {
@@ -298,9 +227,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         if (out.isEmpty()) {
             return;
         }
-        ByteBuf bytes = stream == null
-                ? channel.alloc().directBuffer(out.size()).writeBytes(out.array(), 0, out.size())
-                : stream.send(out.toByteArray());
+        ByteBuf bytes = channel.alloc().directBuffer(out.size()).writeBytes(out.array(), 0, out.size());
         out.clear(2 * BURST_BYTES);
         write(bytes);
     }
@@ -308,7 +235,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     /** Sends the buffered messages, followed by these bytes. The caller must not modify the array afterwards. */
     void sendRaw(byte[] bytes) {
         flush();
-        write(stream == null ? Unpooled.wrappedBuffer(bytes) : stream.send(bytes));
+        write(Unpooled.wrappedBuffer(bytes));
     }
 
     private void write(ByteBuf bytes) {
@@ -323,9 +250,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-        if (ctx.channel() == channel) {
-            port.onWritabilityChanged(this);
-        }
+        port.onWritabilityChanged(this);
     }
 
     /**
@@ -360,121 +285,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         return waiting == null ? 0 : waiting.totalPendingWriteBytes();
     }
 
-    // Moving to another socket
-
-    /**
-     * Switches the output to a resumable stream: sends a {@link StreamPacket}, and wraps all later bytes in frames.
-     *
-     * @param onSilence runs whenever nothing has been received for several heartbeats
-     */
-    void sendFrames(long streamId, Runnable onSilence) {
-        new StreamPacket(streamId, network.settings().self()).writeTo(out);
-        flush();
-        ResumableStream started = new ResumableStream(streamId);
-        stream = started;
-        heartbeat(started, onSilence);
-    }
-
-    private void heartbeat(ResumableStream framed, Runnable onSilence) {
-        network.schedule(network.settings().heartbeatMillis(), () -> {
-            if (!isOpen()) {
-                return;
-            }
-            if (framed.unacknowledgedBytes() - waitingBytes() > UNACKNOWLEDGED_BYTES_MAX) {
-                refuse(PeerRefusalReason.STALLED, "the peer has stopped acknowledging data");
-                return;
-            }
-            if (isWritable()) {
-                write(framed.acknowledge());
-            }
-            // Don't treat the peer as silent while switching sockets, or while this member has paused reading to wait
-            // for its disk.
-            if (channel.config().isAutoRead() && previousChannel == null && framed.countSilence()) {
-                onSilence.run();
-            }
-            heartbeat(framed, onSilence);
-        });
-    }
-
-    boolean sendsFrames() {
-        return stream != null;
-    }
-
-    /**
-     * Switches the input to a resumable stream: all bytes after the peer's packet are read as frames.
-     *
-     * @throws MalformedRecordException if the packet names another stream, or if the input has already been switched
-     */
-    void receiveFrames(StreamPacket packet) {
-        if (stream == null || stream.id != packet.streamId() || receivesFrames) {
-            throw new MalformedRecordException("unexpected " + packet);
-        }
-        receivesFrames = true;
-        restReceiver = this;
-    }
-
-    /**
-     * Switches to a socket that this member has newly opened. The old socket stays open until the peer answers, because
-     * the peer would otherwise conclude that this connection is closed.
-     */
-    void moveToDialed(PeerConnection replacement) {
-        if (stream == null || !isOpen()) {
-            replacement.close();
-            return;
-        }
-        new StreamPacket(stream.id, network.settings().self()).writeTo(replacement.out);
-        replacement.flush();
-        moveTo(replacement, stream);
-    }
-
-    /**
-     * Switches to the socket of an accepted connection if its first packet names this stream; returns whether it did.
-     */
-    boolean moveToAccepted(PeerConnection replacement, StreamPacket packet) {
-        if (stream == null || stream.id != packet.streamId() || !receivesFrames || !isOpen()) {
-            return false;
-        }
-        replacement.restReceiver = this;
-        moveTo(replacement, stream);
-        return true;
-    }
-
-    private void moveTo(PeerConnection replacement, ResumableStream framed) {
-        port.removeSilently(replacement);
-        closePreviousChannel();
-        previousChannel = channel;
-        channel = replacement.channel;
-        channel.pipeline().replace(replacement, null, this);
-        framed.resume().forEach(this::write);
-        updateReading();
-        port.onWritabilityChanged(this);
-    }
-
-    private void finishMove() {
-        SocketChannel previous = previousChannel;
-        if (previous == null) {
-            return;
-        }
-        InetAddress before = addressOf(previous.localAddress());
-        LOG.warn("connection moved peer={} from={} to={}", peer, previous.remoteAddress(), channel.remoteAddress());
-        closePreviousChannel();
-        if (before != null && !before.equals(localAddress())) {
-            network.networkFailed(before);
-        }
-    }
-
-    private void closePreviousChannel() {
-        if (previousChannel != null) {
-            previousChannel.close();
-            previousChannel = null;
-        }
-    }
-
     // Closing
-
-    private boolean isOpen() {
-        return !closed && channel.isActive();
-    }
 
     /** Closes the connection, and counts and logs the reason. */
     void refuse(PeerRefusalReason reason, String detail) {
@@ -491,19 +302,12 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        if (ctx.channel() == channel) {
-            stopHandshakeTimer();
-            closePreviousChannel();
-            port.remove(this);
-        }
+        stopHandshakeTimer();
+        port.remove(this);
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        if (ctx.channel() != channel) {
-            ctx.close();
-            return;
-        }
         SSLException tlsFailure = PeerTls.failureIn(cause);
         if (tlsFailure != null) {
             port.onTlsFailure(this, PeerTls.textOf(tlsFailure));

@@ -316,14 +316,6 @@ public final class PeerNetwork implements PeerConnections {
     }
 
     /**
-     * Closes the election connections that use the given local address, so that they are reopened on a working network.
-     * Called after a quorum connection has had to move from that address to another one.
-     */
-    void networkFailed(InetAddress ownAddress) {
-        election.closeConnectionsAt(ownAddress);
-    }
-
-    /**
      * Counts a connection that this member has refused, and logs it.
      *
      * @param who the peer's server ID, or its address

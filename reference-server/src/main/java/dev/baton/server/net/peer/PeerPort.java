@@ -90,7 +90,7 @@ abstract class PeerPort {
     abstract void onAccepted(PeerConnection connection);
 
     /** Called with the connection from a successful {@link #dial}. It may read nothing until auto-read is enabled. */
-    abstract void onConnected(PeerConnection connection, Address address);
+    abstract void onConnected(PeerConnection connection);
 
     /** Called with a short reason when a {@link #dial} fails. */
     abstract void onConnectFailed(long peer, String reason);
@@ -154,13 +154,6 @@ abstract class PeerPort {
         open.add(connection);
         channel.pipeline().addLast(connection);
         return connection;
-    }
-
-    /**
-     * Removes a connection without notifying the state machine, because another connection has taken over its socket.
-     */
-    final void removeSilently(PeerConnection connection) {
-        open.remove(connection);
     }
 
     /** Removes a closed connection. */
@@ -311,7 +304,7 @@ abstract class PeerPort {
         }
 
         private void callNextSoon() {
-            network.schedule(network.settings().heartbeatMillis(), this::callNext);
+            network.schedule(network.settings().nextAddressMillis(), this::callNext);
         }
 
         /** Tries the remaining addresses after one has failed, but waits only briefly for unresponsive ones. */
@@ -327,7 +320,7 @@ abstract class PeerPort {
             // Limit the wait for the remaining addresses, because the address that failed may recover long before an
             // unresponsive one times out.
             PeerSettings settings = network.settings();
-            network.schedule(settings.replyMillis() + (long) waiting.size() * settings.heartbeatMillis(), () -> {
+            network.schedule(settings.replyMillis() + (long) waiting.size() * settings.nextAddressMillis(), () -> {
                 if (connected == null) {
                     fail(reason);
                 }
@@ -419,7 +412,7 @@ abstract class PeerPort {
             private void finish(SocketChannel channel, String loginFailure) {
                 if (!endsAfter(channel, loginFailure)) {
                     attempts.remove(peer);
-                    onConnected(add(channel, peer, name), address);
+                    onConnected(add(channel, peer, name));
                 }
             }
 

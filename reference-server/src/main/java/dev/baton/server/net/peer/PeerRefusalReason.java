@@ -14,8 +14,6 @@ public enum PeerRefusalReason {
     TOO_MANY,
     /** A learner connected while this member was following another leader. */
     NOT_LEADING,
-    /** A learner tried to resume a stream that has been closed. */
-    UNKNOWN_STREAM,
     /** A received snapshot is incomplete or cannot be used. */
     BAD_SNAPSHOT,
     /** The peer has stopped reading. */

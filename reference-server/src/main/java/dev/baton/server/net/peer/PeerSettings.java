@@ -13,13 +13,11 @@ import java.util.TreeMap;
  * @param connectMillis the timeout for opening an election connection
  * @param leaderConnectMillis the timeout for opening a quorum connection
  * @param handshakeMillis the timeout for the first message on an accepted connection
- * @param replyMillis the timeout for the reply to a vote, and for silence on a resumable stream, after which this
- *     member opens another socket
+ * @param replyMillis the timeout for the reply to a vote, after which this member opens another connection
  * @param packetBytesMax the maximum packet length on a quorum connection
  * @param unlistedAllowed whether members that are not in the list can connect; such a member is about to join or has
  *     been removed, and has no vote
  * @param tcpKeepAlive whether TCP keepalive is enabled on election connections
- * @param multiAddress whether this member offers its learners a {@link ResumableStream}
  * @param security the encryption and authentication between members
  */
 public record PeerSettings(
@@ -32,7 +30,6 @@ public record PeerSettings(
         int packetBytesMax,
         boolean unlistedAllowed,
         boolean tcpKeepAlive,
-        boolean multiAddress,
         PeerSecurity security) {
     public PeerSettings {
         members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
@@ -59,7 +56,6 @@ public record PeerSettings(
                 packetBytesMax,
                 false,
                 false,
-                false,
                 PeerSecurity.NONE);
     }
 
@@ -81,7 +77,6 @@ public record PeerSettings(
                 packetBytesMax,
                 unlistedAllowed,
                 tcpKeepAlive,
-                multiAddress,
                 security);
     }
 
@@ -140,12 +135,9 @@ public record PeerSettings(
         return member;
     }
 
-    /**
-     * Returns a quarter of {@link #replyMillis}, which is both the heartbeat interval and the delay before dialing a
-     * member's next address.
-     */
-    int heartbeatMillis() {
-        return Math.max(1, replyMillis / ResumableStream.SILENT_HEARTBEATS_MAX);
+    /** Returns how long an unanswered connection attempt delays the attempt at a member's next address. */
+    int nextAddressMillis() {
+        return Math.max(1, replyMillis / 4);
     }
 
     /** Returns whether this member and the other one exchange votes. */

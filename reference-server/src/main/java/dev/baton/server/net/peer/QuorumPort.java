@@ -9,17 +9,13 @@ import dev.baton.server.storage.Storage;
 import dev.baton.server.tree.SnapshotParser;
 import dev.baton.server.zab.PeerCommand;
 import dev.baton.server.zab.PeerConnectionType;
-import dev.baton.server.zab.PeerFeatures;
 import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.election.Notification;
 import dev.baton.server.zab.wire.QuorumCodec;
 import dev.baton.server.zab.wire.QuorumFrames;
-import dev.baton.server.zab.wire.StreamPacket;
 import dev.baton.wire.io.MalformedRecordException;
 import java.net.InetAddress;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -29,7 +25,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,10 +37,6 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A connection begins with the learner's login. It then carries packets, with a snapshot sent as a raw byte stream
  * between them. Outgoing packets are buffered until {@link #flush()}, so each turn of the event loop causes one write.
- *
- * <p>With {@code multiAddress.enabled}, the accepting member wraps a Baton learner's connection in a
- * {@link ResumableStream}. If the socket goes silent, the learner opens another one. This is transparent to the state
- * machine.
  *
  * @protocol quorum-wire.md#4-quorum-stream-quorumpacket
  */
@@ -77,9 +68,6 @@ final class QuorumPort extends PeerPort {
      */
     private @Nullable PeerConnection sentSnapshot;
 
-    /** The connection on which this member is being synchronized by its leader. It is cleared on UPTODATE. */
-    private @Nullable PeerConnection synchronizing;
-
     /** The member list in each peer's most recent vote. */
     private final Map<Long, String> votedLists = new HashMap<>();
 
@@ -87,12 +75,6 @@ final class QuorumPort extends PeerPort {
     private final Map<Long, List<Address>> otherAddresses = new HashMap<>();
 
     private boolean triesOther;
-
-    /** The {@code observerMasterPort} if this observer connects to a follower instead of the leader, or 0. */
-    private int observerPort;
-
-    /** The address that {@link #toLeader} uses. */
-    private @Nullable Address leaderAddress;
 
     QuorumPort(PeerNetwork network, Storage storage, LongSupplier snapshotBytesPending, Executor workers) {
         super(network, PeerConnectionType.QUORUM);
@@ -118,7 +100,6 @@ final class QuorumPort extends PeerPort {
         cancelDials();
         disconnect(leader);
         PeerSettings settings = network.settings();
-        this.observerPort = observerPort;
         List<Address> addresses;
         if (settings.isPeer(leader)) {
             List<Address> other = otherAddresses.getOrDefault(leader, List.of());
@@ -130,32 +111,18 @@ final class QuorumPort extends PeerPort {
         }
         dial(
                 leader,
-                withObserverPort(addresses),
+                withObserverPort(addresses, observerPort),
                 network.connectedAddress(leader),
                 settings.leaderConnectMillis(),
                 null);
     }
 
-    private List<Address> withObserverPort(List<Address> addresses) {
+    private static List<Address> withObserverPort(List<Address> addresses, int observerPort) {
         return observerPort == 0
                 ? addresses
                 : addresses.stream()
                         .map(address -> new Address(address.host(), observerPort, address.electionPort()))
                         .toList();
-    }
-
-    /** Opens another socket to the leader because the current one is silent. The current address is tried last. */
-    private void replaceSilentSocket(long leader) {
-        PeerSettings settings = network.settings();
-        if (isDialing(leader) || !settings.isPeer(leader)) {
-            return;
-        }
-        List<Address> addresses =
-                new ArrayList<>(withObserverPort(settings.member(leader).addresses()));
-        if (addresses.size() > 1) {
-            Collections.rotate(addresses, -1 - addresses.indexOf(leaderAddress));
-            dial(leader, addresses, null, settings.connectMillis(), null);
-        }
     }
 
     /**
@@ -205,31 +172,15 @@ final class QuorumPort extends PeerPort {
     }
 
     @Override
-    void onConnected(PeerConnection connection, Address address) {
-        leaderAddress = address;
-        PeerConnection silent = connectionToLeader(connection.peer());
-        if (silent != null) {
-            silent.moveToDialed(connection);
-            return;
-        }
+    void onConnected(PeerConnection connection) {
         connections.put(connection.peer(), connection);
         toLeader = connection;
         reportUp(connection.peer());
         connection.channel().config().setAutoRead(true);
     }
 
-    private @Nullable PeerConnection connectionToLeader(long leader) {
-        return toLeader != null && toLeader.peer() == leader ? toLeader : null;
-    }
-
     @Override
     void onConnectFailed(long leader, String reason) {
-        if (connectionToLeader(leader) != null) {
-            // Only the attempt to open a replacement socket has failed. Keep the existing connection, and leave it to
-            // the state machine to time out a silent leader.
-            LOG.warn("cannot move the connection to another socket peer={} cause={}", leader, reason);
-            return;
-        }
         reportUnreachable(leader, reason);
         reportDown(leader);
     }
@@ -249,7 +200,8 @@ final class QuorumPort extends PeerPort {
             throw new MalformedRecordException("expected a learner's first packet, but received " + first);
         }
         long learner = info.sid();
-        if (!checkLearner(connection, learner)) {
+        PeerSettings settings = network.settings();
+        if (!connection.checkPeer(learner, settings.isPeer(learner) || settings.admitsUnlisted(learner))) {
             return;
         }
         boolean accepted = connection.socketName.equals(OBSERVER_SOCKET)
@@ -266,36 +218,8 @@ final class QuorumPort extends PeerPort {
         }
         connection.assignTo(learner);
         connections.put(learner, connection);
-        if (network.settings().multiAddress() && PeerFeatures.has(info.features(), PeerFeatures.RESUMABLE)) {
-            // The stream ID is not a secret; it only distinguishes this stream from earlier ones. A peer that resumes
-            // the stream is authenticated by its certificate and login.
-            connection.sendFrames(ThreadLocalRandom.current().nextLong(), () -> {});
-        }
         reportUp(learner);
         network.report(server -> server.received(learner, info));
-    }
-
-    private boolean checkLearner(PeerConnection connection, long learner) {
-        PeerSettings settings = network.settings();
-        return connection.checkPeer(learner, settings.isPeer(learner) || settings.admitsUnlisted(learner));
-    }
-
-    /**
-     * Handles a packet that starts or resumes a stream: the leader's offer, a learner's acceptance, or the first packet
-     * on a learner's replacement socket.
-     */
-    private void onStreamPacket(PeerConnection connection, StreamPacket packet) {
-        if (!connection.isAnonymous()) {
-            if (connection == toLeader && !connection.sendsFrames()) {
-                connection.sendFrames(packet.streamId(), () -> replaceSilentSocket(connection.peer()));
-            }
-            connection.receiveFrames(packet);
-        } else if (checkLearner(connection, packet.sid())) {
-            PeerConnection known = connections.get(packet.sid());
-            if (known == null || known == toLeader || !known.moveToAccepted(connection, packet)) {
-                connection.refuse(PeerRefusalReason.UNKNOWN_STREAM, "member " + packet.sid());
-            }
-        }
     }
 
     /**
@@ -396,15 +320,11 @@ final class QuorumPort extends PeerPort {
         int length =
                 QuorumFrames.packetBytes(frames.array(), frames.position(), frames.position() + frames.readable(), max);
         if (length == QuorumFrames.INCOMPLETE) {
-            if (connection == synchronizing && frames.readable() > 0) {
+            if (connection == toLeader && frames.readable() > 0) {
                 // Report progress, since on a slow link a single large entry can take longer than the timeout.
                 network.report(server -> server.transferProgress(connection.peer()));
             }
             return false;
-        }
-        if (StreamPacket.begins(frames.array(), frames.position())) {
-            onStreamPacket(connection, StreamPacket.read(connection.take(length)));
-            return true;
         }
         PeerMessage message = QuorumCodec.decode(connection.take(length));
         if (isFirst) {
@@ -419,10 +339,9 @@ final class QuorumPort extends PeerPort {
 
     private void receive(PeerConnection connection, PeerMessage message) {
         switch (message.kind()) {
-            case DIFF -> beginSynchronizing(connection, "DIFF", ((PeerMessage.Diff) message).zxid());
-            case TRUNC -> beginSynchronizing(connection, "TRUNC", ((PeerMessage.Trunc) message).zxid());
-            case SNAP -> beginSynchronizing(connection, "SNAP", ((PeerMessage.Snap) message).zxid());
-            case UP_TO_DATE -> synchronizing = connection == synchronizing ? null : synchronizing;
+            case DIFF -> logSynchronization(connection, "DIFF", ((PeerMessage.Diff) message).zxid());
+            case TRUNC -> logSynchronization(connection, "TRUNC", ((PeerMessage.Trunc) message).zxid());
+            case SNAP -> logSynchronization(connection, "SNAP", ((PeerMessage.Snap) message).zxid());
             case PROGRESS -> connection.onProgressReport();
             default -> {
                 // Other packets are not logged.
@@ -439,10 +358,7 @@ final class QuorumPort extends PeerPort {
         }
     }
 
-    private void beginSynchronizing(PeerConnection connection, String by, long zxid) {
-        if (connection == toLeader) {
-            synchronizing = connection;
-        }
+    private static void logSynchronization(PeerConnection connection, String by, long zxid) {
         LOG.info("synchronising leader={} by={} zxid=0x{}", connection.peer(), by, Long.toHexString(zxid));
     }
 
@@ -542,9 +458,7 @@ final class QuorumPort extends PeerPort {
         congested.remove(connection);
         if (toLeader == connection) {
             toLeader = null;
-            synchronizing = null;
             sentSnapshot = null;
-            cancelDial(connection.peer());
         }
         endTransfers(connection);
         connection.close();

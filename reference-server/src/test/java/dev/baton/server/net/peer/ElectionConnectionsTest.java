@@ -133,17 +133,7 @@ class ElectionConnectionsTest extends PeerSuite {
     @Test
     void whoSaysThatItIsElsewhereIsCalledThereToo() throws IOException {
         PeerSettings settings = new PeerSettings(
-                2,
-                members,
-                5_000,
-                5_000,
-                HANDSHAKE_MILLIS,
-                5_000,
-                PACKET_BYTES_MAX,
-                true,
-                false,
-                false,
-                PeerSecurity.NONE);
+                2, members, 5_000, 5_000, HANDSHAKE_MILLIS, 5_000, PACKET_BYTES_MAX, true, false, PeerSecurity.NONE);
         kept(new TestPeer(settings)).accepting();
         ServerSocket listed = played(members.get(1L).electionPort());
         PortReservation reserved = kept(PortReservation.open());
@@ -164,17 +154,7 @@ class ElectionConnectionsTest extends PeerSuite {
     @Test
     void anImpossiblePortInAHelloIsIgnored() throws IOException {
         PeerSettings settings = new PeerSettings(
-                2,
-                members,
-                5_000,
-                5_000,
-                HANDSHAKE_MILLIS,
-                5_000,
-                PACKET_BYTES_MAX,
-                true,
-                false,
-                false,
-                PeerSecurity.NONE);
+                2, members, 5_000, 5_000, HANDSHAKE_MILLIS, 5_000, PACKET_BYTES_MAX, true, false, PeerSecurity.NONE);
         kept(new TestPeer(settings)).accepting();
         ServerSocket listed = played(members.get(1L).electionPort());
         sayHello(2, hello(1, 99_999));
@@ -322,7 +302,6 @@ class ElectionConnectionsTest extends PeerSuite {
                 PACKET_BYTES_MAX,
                 true,
                 true,
-                false,
                 PeerSecurity.NONE);
         TestPeer one = kept(new TestPeer(settings)).accepting();
         Socket three = callElection(1);

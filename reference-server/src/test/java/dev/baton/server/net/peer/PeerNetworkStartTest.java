@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.baton.server.PortReservation;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.zab.PeerConnectionType;
-import dev.baton.server.zab.PeerFeatures;
 import dev.baton.server.zab.PeerMessage;
+import dev.baton.server.zab.PeerVersion;
 import dev.baton.server.zab.wire.QuorumCodec;
 import dev.baton.wire.io.WireWriter;
 import java.io.IOException;
@@ -79,7 +79,7 @@ class PeerNetworkStartTest {
         WireWriter out = new WireWriter();
         QuorumCodec.encode(
                 new PeerMessage.LearnerInfo(
-                        false, 0, 2, PeerMessage.LearnerInfo.PROTOCOL_VERSION, 0, PeerFeatures.NONE),
+                        false, 0, 2, PeerMessage.LearnerInfo.PROTOCOL_VERSION, 0, PeerVersion.APACHE),
                 out);
         return out.toByteArray();
     }

@@ -25,7 +25,7 @@ class PeerSettingsTest {
         SortedMap<Long, EnsembleMember> members = new TreeMap<>();
         members.put(1L, EnsembleMember.of(1L, "a", 1, 2));
         members.put(1001L, EnsembleMember.of(1001L, "b", 1, 2));
-        PeerSettings settings = new PeerSettings(1, members, 1, 1, 1, 1, 1, true, false, false, PeerSecurity.NONE);
+        PeerSettings settings = new PeerSettings(1, members, 1, 1, 1, 1, 1, true, false, PeerSecurity.NONE);
         assertThat(settings.admitsUnlisted(sid)).isEqualTo(admitted);
     }
 }

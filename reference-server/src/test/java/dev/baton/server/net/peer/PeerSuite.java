@@ -7,8 +7,8 @@ import static org.awaitility.Awaitility.await;
 import dev.baton.server.PortReservation;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.zab.PeerConnectionType;
-import dev.baton.server.zab.PeerFeatures;
 import dev.baton.server.zab.PeerMessage;
+import dev.baton.server.zab.PeerVersion;
 import dev.baton.server.zab.election.Notification;
 import dev.baton.server.zab.election.PeerState;
 import dev.baton.server.zab.election.Vote;
@@ -147,7 +147,7 @@ abstract class PeerSuite {
 
     static PeerMessage.LearnerInfo learner(long sid) {
         return new PeerMessage.LearnerInfo(
-                false, 0, sid, PeerMessage.LearnerInfo.PROTOCOL_VERSION, 0, PeerFeatures.NONE);
+                false, 0, sid, PeerMessage.LearnerInfo.PROTOCOL_VERSION, 0, PeerVersion.APACHE);
     }
 
     static PeerEvent up(long peer, PeerConnectionType connectionType) {

@@ -79,7 +79,6 @@ class SecureConnectionsTest extends PeerSuite {
                 PACKET_BYTES_MAX,
                 false,
                 false,
-                false,
                 security)));
     }
 
@@ -127,7 +126,6 @@ class SecureConnectionsTest extends PeerSuite {
                     HANDSHAKE_MILLIS,
                     5_000,
                     PACKET_BYTES_MAX,
-                    false,
                     false,
                     false,
                     security))) {
@@ -258,7 +256,6 @@ class SecureConnectionsTest extends PeerSuite {
                         5_000,
                         PACKET_BYTES_MAX,
                         true,
-                        false,
                         false,
                         shared)))
                 .accepting();

@@ -11,90 +11,19 @@ import dev.baton.server.ensemble.EnsembleMember.Address;
 import dev.baton.server.net.Endpoint;
 import dev.baton.server.zab.PeerCommand;
 import dev.baton.server.zab.PeerConnectionType;
-import dev.baton.server.zab.PeerFeatures;
 import dev.baton.server.zab.PeerMessage;
-import dev.baton.server.zab.log.LogEntry;
-import dev.baton.server.zab.wire.StreamPacket;
-import dev.baton.wire.io.WireReader;
-import dev.baton.wire.io.WireWriter;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
-/** Checks a leader, member 3, with two addresses. For the learner, member 1, each of them is a {@link Network}. */
+/** Checks a leader, member 3, with two addresses. The learner is member 1. */
 class SeveralAddressesTest extends PeerSuite {
     private static final int REPLY_MILLIS = 200;
-    private static final int STREAM_PACKET_BYTES = 28;
-    private static final PeerMessage.LearnerInfo RESUMABLE = new PeerMessage.LearnerInfo(
-            false, 0, 1, PeerMessage.LearnerInfo.PROTOCOL_VERSION, 0, PeerFeatures.RESUMABLE);
-
-    /** A network route to the leader. Its connections can silently drop all further data, including the close. */
-    private final class Network {
-        final ServerSocket entrance = kept(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()));
-        final List<Socket> working = new CopyOnWriteArrayList<>();
-        final List<Socket> all = new CopyOnWriteArrayList<>();
-
-        Network(int target) throws IOException {
-            kept(() -> {
-                for (Socket socket : all) {
-                    socket.close();
-                }
-            });
-            start(() -> {
-                while (true) {
-                    Socket in = entrance.accept();
-                    Socket out = new Socket(HOST, target);
-                    all.addAll(List.of(in, out));
-                    working.addAll(List.of(in, out));
-                    start(() -> copy(in, out));
-                    start(() -> copy(out, in));
-                }
-            });
-        }
-
-        private void copy(Socket from, Socket to) throws IOException {
-            byte[] bytes = new byte[7_001];
-            try {
-                for (int count = 0;
-                        count >= 0 && working.contains(from);
-                        count = from.getInputStream().read(bytes)) {
-                    to.getOutputStream().write(bytes, 0, count);
-                }
-            } finally {
-                // A member that closes with unread bytes resets the connection, which the other end must see too.
-                if (working.contains(from)) {
-                    to.close();
-                }
-            }
-        }
-
-        void fail() {
-            working.clear();
-        }
-    }
-
-    private interface Work {
-        void run() throws IOException;
-    }
-
-    private static void start(Work work) {
-        Thread thread = new Thread(() -> {
-            try {
-                work.run();
-            } catch (IOException e) {
-                // The test has closed the socket.
-            }
-        });
-        thread.setDaemon(true);
-        thread.start();
-    }
 
     private TestPeer start(long self, Address... ofLeader) throws IOException {
         SortedMap<Long, EnsembleMember> list = new TreeMap<>(members);
@@ -111,7 +40,6 @@ class SeveralAddressesTest extends PeerSuite {
                         PACKET_BYTES_MAX,
                         false,
                         false,
-                        true,
                         PeerSecurity.NONE)))
                 .accepting();
     }
@@ -130,103 +58,12 @@ class SeveralAddressesTest extends PeerSuite {
     private static void join(TestPeer learner, TestPeer leader) {
         learner.order(new PeerCommand.Connect(3));
         learner.awaitTold(up(3, PeerConnectionType.QUORUM));
-        learner.send(3, RESUMABLE);
-        leader.awaitTold(event(listener -> listener.received(1, RESUMABLE)));
+        learner.send(3, learner(1));
+        leader.awaitTold(event(listener -> listener.received(1, learner(1))));
         leader.send(1, new PeerMessage.Ping(0));
         learner.awaitTold(event(listener -> listener.received(3, new PeerMessage.Ping(0))));
         learner.send(3, new PeerMessage.Ack(0));
         leader.awaitTold(event(listener -> listener.received(1, new PeerMessage.Ack(0))));
-        leader.told.clear();
-        learner.told.clear();
-    }
-
-    @Test
-    void eachMessageArrivesOnceAndInOrderWhileNetworksFail() throws IOException {
-        TestPeer leader = start(3);
-        Network one = new Network(addressOfLeader().quorumPort());
-        Network other = new Network(addressOfLeader().quorumPort());
-        TestPeer learner = start(
-                1,
-                new Address(HOST, one.entrance.getLocalPort(), 1),
-                new Address(HOST, other.entrance.getLocalPort(), 2));
-        join(learner, leader);
-
-        List<PeerEvent> proposals = new ArrayList<>();
-        List<PeerEvent> acks = new ArrayList<>();
-        for (long zxid = 1; zxid <= 300; zxid++) {
-            PeerMessage proposal = new PeerMessage.Proposal(new LogEntry(zxid, new byte[100_000]));
-            PeerMessage ack = new PeerMessage.Ack(zxid);
-            proposals.add(event(listener -> listener.received(3, proposal)));
-            acks.add(event(listener -> listener.received(1, ack)));
-            leader.send(1, proposal);
-            learner.send(3, ack);
-            if (zxid % 100 == 20) {
-                one.fail();
-                other.fail();
-            } else if (zxid % 100 == 0) {
-                learner.awaitTold(told -> told.size() >= proposals.size());
-                leader.awaitTold(told -> told.contains(acks.get(acks.size() - 1)));
-            }
-        }
-        assertThat(learner.told.equals(proposals)).isTrue();
-        assertThat(leader.told.stream().filter(told -> !told.is("congested"))).isEqualTo(acks);
-        assertThat(List.of(one.all, other.all)).allMatch(sockets -> sockets.size() >= 4);
-        await("the end of the congestion")
-                .atMost(LIMIT)
-                .until(() -> leader.told.stream()
-                        .filter(told -> told.is("congested"))
-                        .reduce((earlier, later) -> later)
-                        .map(last -> last.detail().equals(false))
-                        .orElse(true));
-
-        leader.run(leader.network::close);
-        learner.awaitTold(down(3, PeerConnectionType.QUORUM));
-    }
-
-    @Test
-    void anotherStreamEndsNoConnectionAndCannotContinue() throws IOException {
-        TestPeer leader = start(3);
-        Socket learner = call(addressOfLeader().quorumPort());
-        learner.getOutputStream().write(packet(RESUMABLE));
-        long id = StreamPacket.read(new WireReader(learner.getInputStream().readNBytes(STREAM_PACKET_BYTES)))
-                .streamId();
-        // The leader refuses to resume the stream until the learner has accepted the stream offer. Before that, the
-        // leader cannot know where in the learner's bytes the frames begin.
-        assertRefused(new StreamPacket(id, 1));
-        learner.getOutputStream().write(bytesOf(new StreamPacket(id, 1)));
-        assertRefused(new StreamPacket(id + 1, 1));
-        assertRefused(new StreamPacket(id, 2));
-        assertThat(leader.network.refusedCount(PeerRefusalReason.UNKNOWN_STREAM))
-                .isEqualTo(3);
-        assertThat(leader.told).doesNotContain(down(1, PeerConnectionType.QUORUM));
-
-        learner.getOutputStream().write(packet(new PeerMessage.Ack(1)));
-        leader.awaitRefused(PeerRefusalReason.BAD_PACKET);
-        leader.awaitTold(down(1, PeerConnectionType.QUORUM));
-    }
-
-    private void assertRefused(StreamPacket first) throws IOException {
-        Socket socket = call(addressOfLeader().quorumPort());
-        socket.getOutputStream().write(bytesOf(first));
-        assertEnds(socket);
-    }
-
-    private static byte[] bytesOf(StreamPacket packet) {
-        WireWriter out = new WireWriter();
-        packet.writeTo(out);
-        return out.toByteArray();
-    }
-
-    @Test
-    void aLearnerWithoutTheFeatureReceivesOnlyPackets() throws IOException {
-        TestPeer leader = start(3);
-        Socket learner = call(addressOfLeader().quorumPort());
-        learner.getOutputStream().write(packet(learner(1)));
-        leader.awaitTold(up(1, PeerConnectionType.QUORUM));
-        leader.passMillis(REPLY_MILLIS);
-        leader.send(1, new PeerMessage.Ping(7));
-        byte[] ping = packet(new PeerMessage.Ping(7));
-        assertThat(learner.getInputStream().readNBytes(ping.length)).isEqualTo(ping);
     }
 
     /** No machine has the first address, and packets to it get no answer. */

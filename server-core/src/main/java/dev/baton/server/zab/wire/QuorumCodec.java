@@ -1,8 +1,8 @@
 package dev.baton.server.zab.wire;
 
 import dev.baton.data.AclId;
-import dev.baton.server.zab.PeerFeatures;
 import dev.baton.server.zab.PeerMessage;
+import dev.baton.server.zab.PeerVersion;
 import dev.baton.server.zab.SessionTouch;
 import dev.baton.server.zab.identity.EnsembleId;
 import dev.baton.server.zab.log.LogEntry;
@@ -29,10 +29,10 @@ public final class QuorumCodec {
     private static final int REVALIDATED_BYTES = Long.BYTES + 1;
 
     /**
-     * Marks the beginning of Baton's feature bits. Other bytes after a handshake record belong to other
+     * Marks the beginning of Baton's extensions. Other bytes after a handshake record belong to other
      * implementations.
      */
-    private static final int FEATURES_MARK = 0x42544E31;
+    private static final int BATON_MARK = 0x42544E31;
 
     private QuorumCodec() {}
 
@@ -156,7 +156,10 @@ public final class QuorumCodec {
         out.writeLong(info.sid());
         out.writeInt(info.protocolVersion());
         out.writeLong(info.configVersion());
-        features(info.features(), info.ensemble(), out);
+        if (info.peerVersion() != PeerVersion.APACHE || info.flags() != 0) {
+            extensions(info.peerVersion(), info.ensemble(), out);
+            out.writeInt(info.flags());
+        }
         out.endFrame(mark);
         noIdentities(out);
     }
@@ -169,17 +172,18 @@ public final class QuorumCodec {
         long sid = in.readLong();
         int version = in.remaining() >= Integer.BYTES ? in.readInt() : 0;
         long configVersion = in.remaining() >= Long.BYTES ? in.readLong() : 0;
-        int features = readFeatures(in);
-        return new PeerMessage.LearnerInfo(
-                observer, zxid, sid, version, configVersion, features, readEnsemble(features, in));
+        return readMark(in)
+                ? new PeerMessage.LearnerInfo(
+                        observer, zxid, sid, version, configVersion, in.readInt(), readEnsemble(in), in.readInt())
+                : new PeerMessage.LearnerInfo(observer, zxid, sid, version, configVersion, PeerVersion.APACHE);
     }
 
     private static void leaderInfo(PeerMessage.LeaderInfo info, WireWriter out) {
         begin(PacketType.LEADER_INFO, info.zxid(), out);
         int mark = out.beginFrame();
         out.writeInt(info.protocolVersion());
-        features(info.features(), info.ensemble(), out);
-        if (info.features() != PeerFeatures.NONE && !info.activeConfig().isEmpty()) {
+        if (info.peerVersion() != PeerVersion.APACHE) {
+            extensions(info.peerVersion(), info.ensemble(), out);
             out.writeString(info.activeConfig());
         }
         out.endFrame(mark);
@@ -188,32 +192,24 @@ public final class QuorumCodec {
 
     private static PeerMessage readLeaderInfo(long zxid, WireReader in) {
         int version = in.readInt();
-        int features = readFeatures(in);
-        EnsembleId ensemble = readEnsemble(features, in);
-        String activeConfig = features != PeerFeatures.NONE && in.remaining() > 0 ? in.readString() : "";
-        return new PeerMessage.LeaderInfo(zxid, version, features, ensemble, activeConfig);
+        return readMark(in)
+                ? new PeerMessage.LeaderInfo(zxid, version, in.readInt(), readEnsemble(in), in.readString())
+                : new PeerMessage.LeaderInfo(zxid, version, PeerVersion.APACHE);
     }
 
-    private static void features(int features, EnsembleId ensemble, WireWriter out) {
-        if (features != PeerFeatures.NONE) {
-            out.writeInt(FEATURES_MARK);
-            out.writeInt(features);
-        }
-        if (PeerFeatures.has(features, PeerFeatures.ENSEMBLE_ID)) {
-            out.writeLong(ensemble.value());
-            out.writeLong(ensemble.epoch());
-        }
+    private static void extensions(int peerVersion, EnsembleId ensemble, WireWriter out) {
+        out.writeInt(BATON_MARK);
+        out.writeInt(peerVersion);
+        out.writeLong(ensemble.value());
+        out.writeLong(ensemble.epoch());
     }
 
-    private static EnsembleId readEnsemble(int features, WireReader in) {
-        return PeerFeatures.has(features, PeerFeatures.ENSEMBLE_ID) && in.remaining() >= 2 * Long.BYTES
-                ? new EnsembleId(in.readLong(), in.readLong())
-                : EnsembleId.NONE;
+    private static boolean readMark(WireReader in) {
+        return in.remaining() >= Integer.BYTES && in.readInt() == BATON_MARK;
     }
 
-    private static int readFeatures(WireReader in) {
-        boolean announced = in.remaining() >= 2 * Integer.BYTES && in.readInt() == FEATURES_MARK;
-        return announced ? in.readInt() & (PeerFeatures.ALL | PeerFeatures.SAFETY_COPY) : PeerFeatures.NONE;
+    private static EnsembleId readEnsemble(WireReader in) {
+        return new EnsembleId(in.readLong(), in.readLong());
     }
 
     private static void ackEpoch(PeerMessage.AckEpoch ack, WireWriter out) {

@@ -3,8 +3,8 @@ package dev.baton.server.zab.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.baton.server.zab.PeerFeatures;
 import dev.baton.server.zab.PeerMessage;
+import dev.baton.server.zab.PeerVersion;
 import dev.baton.server.zab.election.HistoryReport;
 import dev.baton.server.zab.election.Notification;
 import dev.baton.server.zab.election.PeerState;
@@ -20,7 +20,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Tests messages that the captures do not contain: older formats, feature bits, and unknown bytes. */
+/** Tests messages that the captures do not contain: older formats, Baton's version, and unknown bytes. */
 class QuorumCodecTest {
     private static final int PACKET_BYTES_MAX = 1 << 20;
     private static final long EPOCH_2 = 0x2_0000_0000L;
@@ -33,16 +33,16 @@ class QuorumCodecTest {
 
     @Test
     void featuresTravelBehindTheHandshakeRecords() {
-        assertRoundTrip(new PeerMessage.LearnerInfo(false, EPOCH_2, 3, 0x10000, 7, PeerFeatures.CUMULATIVE));
-        assertRoundTrip(new PeerMessage.LeaderInfo(EPOCH_2, 0x10000, PeerFeatures.CUMULATIVE));
+        assertRoundTrip(new PeerMessage.LearnerInfo(false, EPOCH_2, 3, 0x10000, 7, PeerVersion.CURRENT));
+        assertRoundTrip(new PeerMessage.LeaderInfo(EPOCH_2, 0x10000, PeerVersion.CURRENT));
     }
 
     @Test
     void theEnsembleTravelsBehindTheFeaturesAndBehindAVote() {
         EnsembleId ensemble = new EnsembleId(42, EnsembleId.CONFIRMED);
-        assertRoundTrip(new PeerMessage.LearnerInfo(false, EPOCH_2, 3, 0x10000, 7, PeerFeatures.ALL, ensemble));
-        assertRoundTrip(new PeerMessage.LeaderInfo(EPOCH_2, 0x10000, PeerFeatures.ALL, ensemble));
-        assertRoundTrip(new PeerMessage.LeaderInfo(EPOCH_2, 0x10000, PeerFeatures.ALL, ensemble, "version=1"));
+        assertRoundTrip(new PeerMessage.LearnerInfo(false, EPOCH_2, 3, 0x10000, 7, PeerVersion.CURRENT, ensemble, 0));
+        assertRoundTrip(new PeerMessage.LeaderInfo(EPOCH_2, 0x10000, PeerVersion.CURRENT, ensemble));
+        assertRoundTrip(new PeerMessage.LeaderInfo(EPOCH_2, 0x10000, PeerVersion.CURRENT, ensemble, "version=1"));
         assertRoundTrip(new Notification(PeerState.LOOKING, new Vote(2, 1, 7, 3), "file")
                 .withLists("file", "in force")
                 .of(ensemble));
@@ -66,22 +66,22 @@ class QuorumCodecTest {
     }
 
     @Test
-    void trailingBytesOfAnotherMakeAreNoFeatures() {
+    void trailingBytesOfAnotherMakeAreNoVersion() {
         WireWriter data = new WireWriter();
         data.writeInt(0x10000);
         data.writeLong(-1);
         assertThat(decode(17, EPOCH_2, data))
-                .isEqualTo(new PeerMessage.LeaderInfo(EPOCH_2, 0x10000, PeerFeatures.NONE));
+                .isEqualTo(new PeerMessage.LeaderInfo(EPOCH_2, 0x10000, PeerVersion.APACHE));
     }
 
     @Test
     void shortLearnerInfosAreAccepted() {
         WireWriter data = new WireWriter();
         data.writeLong(5);
-        assertThat(decode(11, 0, data)).isEqualTo(new PeerMessage.LearnerInfo(false, 0, 5, 0, 0, PeerFeatures.NONE));
+        assertThat(decode(11, 0, data)).isEqualTo(new PeerMessage.LearnerInfo(false, 0, 5, 0, 0, PeerVersion.APACHE));
         data.writeInt(0x10000);
         assertThat(decode(11, 0, data))
-                .isEqualTo(new PeerMessage.LearnerInfo(false, 0, 5, 0x10000, 0, PeerFeatures.NONE));
+                .isEqualTo(new PeerMessage.LearnerInfo(false, 0, 5, 0x10000, 0, PeerVersion.APACHE));
     }
 
     @Test

@@ -109,7 +109,6 @@ final class ServerProcess {
                 PACKET_BYTES_MAX,
                 unlistedAllowed,
                 false,
-                false,
                 PeerSecurity.NONE);
     }
 

@@ -10,7 +10,6 @@ import dev.baton.server.statemachine.ServerLimits;
 import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.storage.StorageException;
-import dev.baton.server.zab.PeerFeatures;
 import dev.baton.server.zab.Severity;
 import dev.baton.server.zab.StorageOp;
 import dev.baton.simulation.check.HistoryChecker;
@@ -113,7 +112,7 @@ final class CatchUpPhase {
             if (reportsProgress(victim) && !victim.isLeader() && othersAreQuorum(victim)) {
                 catchUpSlowly(victim);
             }
-        } else if (members.stream().allMatch(member -> has(member, PeerFeatures.SIDE_MESSAGES))
+        } else if (members.stream().allMatch(this::isBaton)
                 && !history.quorum().isQuorum(sid -> sid == victim.address())) {
             diverge(victim);
         }
@@ -126,14 +125,12 @@ final class CatchUpPhase {
     private boolean reportsProgress(SimServer victim) {
         return members.stream()
                 .filter(member -> member == victim || member.isLeader() || victim.isBehindObserverMaster())
-                .allMatch(member -> has(member, PeerFeatures.PROGRESS));
+                .allMatch(this::isBaton);
     }
 
-    private boolean has(SimServer member, int feature) {
-        return PeerFeatures.has(
-                Objects.requireNonNull(options.nodes().get(member.address() - 1).ensemble())
-                        .features(),
-                feature);
+    private boolean isBaton(SimServer member) {
+        return Objects.requireNonNull(options.nodes().get(member.address() - 1).ensemble())
+                .isBaton();
     }
 
     private boolean othersAreQuorum(SimServer victim) {

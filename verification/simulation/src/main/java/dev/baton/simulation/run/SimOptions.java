@@ -11,7 +11,7 @@ import dev.baton.server.statemachine.ServerConfig;
 import dev.baton.server.statemachine.ServerLimits;
 import dev.baton.server.statemachine.SessionPolicy;
 import dev.baton.server.statemachine.SnapshotPolicy;
-import dev.baton.server.zab.PeerFeatures;
+import dev.baton.server.zab.PeerVersion;
 import dev.baton.server.zab.ZabConfig;
 import dev.baton.server.zab.election.ElectionSettings;
 import dev.baton.server.zab.log.Zxid;
@@ -71,13 +71,6 @@ public record SimOptions(
     /** The network address of the first client. */
     public static final int CLIENT_BASE = 100;
 
-    /**
-     * The minimum set of peer features. An ensemble survives a replaced disk only if all members exchange the ensemble
-     * id and history reports.
-     */
-    private static final int FEWEST_FEATURES =
-            PeerFeatures.SNAPSHOT_ON_DEMAND | PeerFeatures.ENSEMBLE_ID | PeerFeatures.HISTORY_REPORTS;
-
     private static final int INIT_LIMIT = 10;
     static final int SYNC_LIMIT = 5;
 
@@ -104,7 +97,7 @@ public record SimOptions(
     /** In liveness mode, only one in this many of the other runs keeps its members. */
     private static final int LIVENESS_UNCHANGED_ONE_IN = 3;
 
-    /** In one out of this many of the remaining runs, some members lack all of Baton's protocol extensions. */
+    /** In one out of this many of the remaining runs, most members use Apache ZooKeeper's protocol. */
     private static final int PLAIN_MEMBERS_ONE_IN = 8;
 
     /** Sessions start as local sessions in one out of this many runs. */
@@ -191,7 +184,7 @@ public record SimOptions(
         return random.oneIn(LOCAL_SESSIONS_ONE_IN) ? options.withNodes(SimOptions::withLocalSessions) : options;
     }
 
-    /** Rule I20 covers only Baton's members, which have all features and never wait for initLimit. */
+    /** Rule I20 covers only Baton's members, which never wait for initLimit. */
     private static ServerConfig forLiveness(ServerConfig node) {
         ZabConfig zab = Objects.requireNonNull(node.ensemble());
         return node.withEnsemble(
@@ -208,7 +201,7 @@ public record SimOptions(
 
     private static ServerConfig withPlainProtocol(ServerConfig node) {
         ZabConfig zab = Objects.requireNonNull(node.ensemble());
-        return node.withEnsemble(zab.withFeatures(PeerFeatures.SNAPSHOT_ON_DEMAND));
+        return node.withEnsemble(zab.withPeerVersion(PeerVersion.APACHE));
     }
 
     /** Local sessions must be upgradable to global ones, because the workloads create ephemeral znodes. */
@@ -255,8 +248,7 @@ public record SimOptions(
         boolean byRequests = plan.way() != MemberPlan.Way.FILES;
         List<ServerConfig> machines = nodes(random, first, MemberPlan.MACHINES, tickMillis).stream()
                 .map(node -> node.withFeatures(new ServerConfig.Features(true, false, byRequests).withReadOnlyMode())
-                        .withAuth(node.auth().withSkipAcl(byRequests))
-                        .withEnsemble(withIdentity(Objects.requireNonNull(node.ensemble()))))
+                        .withAuth(node.auth().withSkipAcl(byRequests)))
                 .toList();
         return with(first, machines, plan);
     }
@@ -277,14 +269,6 @@ public record SimOptions(
                 paceNanos,
                 fastClocks,
                 plan);
-    }
-
-    /**
-     * Returns settings with which a member exchanges the ensemble identity. A leader without this feature could not
-     * pass the identity on to new members, which might then choose a different one.
-     */
-    private static ZabConfig withIdentity(ZabConfig zab) {
-        return zab.withFeatures(zab.features() | PeerFeatures.ENSEMBLE_ID);
     }
 
     private static List<Recipe> recipes(SeededRandom random) {
@@ -326,11 +310,11 @@ public record SimOptions(
                 limits(random).withMemory(ServerLimits.DEFAULTS.memory().with(Share.SNAPSHOTS, 20L * snapshotEvery));
         List<ServerConfig> nodes = new ArrayList<>();
         for (long sid = 1; sid <= count; sid++) {
-            int features = random.oneIn(4) ? FEWEST_FEATURES : PeerFeatures.ALL;
+            int version = random.oneIn(4) ? PeerVersion.APACHE : PeerVersion.CURRENT;
             ZabConfig zab = ZabConfig.of(sid, ensembleConfig, tickNanos, INIT_LIMIT, SYNC_LIMIT)
                     .withElection(election)
                     .withWindow(window)
-                    .withFeatures(features)
+                    .withPeerVersion(version)
                     .withCounterMax(counterMax);
             nodes.add(ServerConfig.standalone(SessionPasswords.apacheCompatible())
                     .withSessions(SessionPolicy.ofTick((int) tick))
@@ -409,11 +393,10 @@ public record SimOptions(
         return nodes.get(0).sessions().local() != SessionPolicy.Local.NONE;
     }
 
-    /** Returns whether all members have the features with which an ensemble survives a replaced disk. */
+    /** Returns whether all members use Baton's protocol, with which an ensemble survives a replaced disk. */
     boolean survivesReplacedDisk() {
         return nodes.stream()
-                .allMatch(node ->
-                        (Objects.requireNonNull(node.ensemble()).features() & FEWEST_FEATURES) == FEWEST_FEATURES);
+                .allMatch(node -> Objects.requireNonNull(node.ensemble()).isBaton());
     }
 
     /** Returns whether no epoch of this run can run out of zxids. */

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.data.Acl;
 import dev.baton.server.statemachine.Server;
-import dev.baton.server.zab.PeerFeatures;
+import dev.baton.server.zab.PeerVersion;
 import dev.baton.server.zab.ZabConfig;
 import dev.baton.simulation.context.CoveragePoint;
 import dev.baton.simulation.net.Network;
@@ -152,7 +152,7 @@ class CatchUpTest {
 
     @Test
     void aLearnerBoundsItsMemoryUnderALeaderWithOnlyThePlainProtocol() {
-        start(3, 0, zab -> zab.withFeatures(PeerFeatures.NONE));
+        start(3, 0, zab -> zab.withPeerVersion(PeerVersion.APACHE));
         create("/large", 300_000);
         stopLearner();
         write(50, 4_000);

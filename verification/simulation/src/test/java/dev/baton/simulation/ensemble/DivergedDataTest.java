@@ -3,7 +3,7 @@ package dev.baton.simulation.ensemble;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.server.statemachine.Server;
-import dev.baton.server.zab.PeerFeatures;
+import dev.baton.server.zab.PeerVersion;
 import dev.baton.server.zab.StorageOp;
 import dev.baton.server.zab.ZabConfig;
 import dev.baton.simulation.disk.DiskCopy;
@@ -259,7 +259,7 @@ class DivergedDataTest {
 
     @Test
     void aMemberWithoutDigestsIsNoMismatchAndNoWitness() {
-        start(3, 0, zab -> zab.self() == 1 ? zab.withFeatures(PeerFeatures.ALL & ~PeerFeatures.SIDE_MESSAGES) : zab);
+        start(3, 0, zab -> zab.self() == 1 ? zab.withPeerVersion(PeerVersion.APACHE) : zab);
         ensemble.run(5 * Ensemble.TICK);
         assertThat(ensemble.servers()).allMatch(member -> member.view().dataProblem() == null);
 
@@ -271,7 +271,7 @@ class DivergedDataTest {
 
     @Test
     void underALeaderWithoutComparisonsAFollowerReportsTheDifferenceAtTheNextWrite() {
-        start(3, 0, zab -> zab.self() == 3 ? zab.withFeatures(PeerFeatures.ALL & ~PeerFeatures.SIDE_MESSAGES) : zab);
+        start(3, 0, zab -> zab.self() == 3 ? zab.withPeerVersion(PeerVersion.APACHE) : zab);
         SimServer damaged = restartDamaged(1);
         ensemble.awaitAllServing();
         ensemble.ok(ensemble.open(ensemble.leader()), WRITE);

@@ -3,8 +3,8 @@ package dev.baton.simulation.ensemble;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.server.statemachine.HostileRecords;
-import dev.baton.server.zab.PeerFeatures;
 import dev.baton.server.zab.PeerMessage;
+import dev.baton.server.zab.PeerVersion;
 import dev.baton.server.zab.identity.EnsembleId;
 import dev.baton.server.zab.log.Zxid;
 import dev.baton.simulation.net.Network;
@@ -146,7 +146,8 @@ class HostileMemberTest {
                 hostile.address(),
                 PeerMessage.LearnerInfo.PROTOCOL_VERSION,
                 0,
-                PeerFeatures.ALL,
-                EnsembleId.NONE);
+                PeerVersion.CURRENT,
+                EnsembleId.NONE,
+                0);
     }
 }

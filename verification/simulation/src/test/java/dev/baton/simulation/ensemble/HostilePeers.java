@@ -1,8 +1,8 @@
 package dev.baton.simulation.ensemble;
 
 import dev.baton.server.statemachine.HostileRecords;
-import dev.baton.server.zab.PeerFeatures;
 import dev.baton.server.zab.PeerMessage;
+import dev.baton.server.zab.PeerVersion;
 import dev.baton.server.zab.election.Notification;
 import dev.baton.server.zab.election.PeerState;
 import dev.baton.server.zab.election.Vote;
@@ -107,11 +107,18 @@ final class HostilePeers {
         due.clear();
         member.connect(target, Network.QUORUM_PORT);
         due.add(new PeerMessage.LearnerInfo(
-                random.nextInt(8) == 0, Zxid.start(epoch), member.address(), PROTOCOL, 0, features(), EnsembleId.NONE));
+                random.nextInt(8) == 0,
+                Zxid.start(epoch),
+                member.address(),
+                PROTOCOL,
+                0,
+                peerVersion(),
+                EnsembleId.NONE,
+                random.nextInt(2)));
     }
 
-    private int features() {
-        return random.nextInt(3) > 0 ? PeerFeatures.ALL : random.nextInt() & PeerFeatures.ALL;
+    private int peerVersion() {
+        return random.nextInt(3) > 0 ? PeerVersion.CURRENT : random.nextInt(4) - 1;
     }
 
     /** Sends a message, sometimes with corrupted bytes. */
@@ -126,7 +133,7 @@ final class HostilePeers {
             case ELECTION -> vote(due, ((PeerMessage.Election) heard).notification());
             case LEARNER_INFO -> {
                 epoch = ((PeerMessage.LearnerInfo) heard).acceptedEpoch() + 1;
-                due.add(new PeerMessage.LeaderInfo(Zxid.start(epoch), PROTOCOL, features(), EnsembleId.NONE));
+                due.add(new PeerMessage.LeaderInfo(Zxid.start(epoch), PROTOCOL, peerVersion(), EnsembleId.NONE));
             }
             case ACK_EPOCH -> synchronise(due, ((PeerMessage.AckEpoch) heard).lastZxid());
             case ACK -> acknowledged(due, ((PeerMessage.Ack) heard).zxid());

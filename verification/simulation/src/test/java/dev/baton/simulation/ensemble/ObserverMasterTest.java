@@ -11,8 +11,8 @@ import dev.baton.server.statemachine.HostileRecords;
 import dev.baton.server.statemachine.ServerConfig;
 import dev.baton.server.statemachine.ServerLimits;
 import dev.baton.server.statemachine.ServerView;
-import dev.baton.server.zab.PeerFeatures;
 import dev.baton.server.zab.PeerMessage;
+import dev.baton.server.zab.PeerVersion;
 import dev.baton.server.zab.ZabConfig;
 import dev.baton.server.zab.log.Zxid;
 import dev.baton.simulation.context.CoveragePoint;
@@ -239,7 +239,7 @@ class ObserverMasterTest {
 
     @Test
     void underAnApacheLeaderAClientOfAnObserverCanWriteAgainAfterADelayedAttemptAtTheMaster() {
-        SimServer observer = start(3, 1, config -> with(config, zab -> zab.withFeatures(PeerFeatures.NONE)));
+        SimServer observer = start(3, 1, config -> with(config, zab -> zab.withPeerVersion(PeerVersion.APACHE)));
         ScriptedClient client = ensemble.open(observer);
         ensemble.awaitEqual();
         abandonAttempt(client, masterOf(observer));
@@ -368,7 +368,7 @@ class ObserverMasterTest {
                 hostile.connect(follower, port);
                 List<PeerMessage> handshake = List.of(
                         new PeerMessage.LearnerInfo(
-                                true, 0, claimed, PeerMessage.LearnerInfo.PROTOCOL_VERSION, 0, PeerFeatures.NONE),
+                                true, 0, claimed, PeerMessage.LearnerInfo.PROTOCOL_VERSION, 0, PeerVersion.APACHE),
                         new PeerMessage.AckEpoch(0, follower.stats().committedZxid()),
                         new PeerMessage.Ack(start));
                 handshake

@@ -9,8 +9,8 @@ import dev.baton.server.statemachine.SideMessage.Sample;
 import dev.baton.server.statemachine.SideMessage.StateChange;
 import dev.baton.server.statemachine.SideMessage.StateChange.State;
 import dev.baton.server.statemachine.Trends;
-import dev.baton.server.zab.PeerFeatures;
 import dev.baton.server.zab.PeerMessage;
+import dev.baton.server.zab.PeerVersion;
 import dev.baton.server.zab.ZabConfig;
 import dev.baton.simulation.net.Network;
 import dev.baton.simulation.process.SimServer;
@@ -101,11 +101,7 @@ class TrendsTest {
                 1,
                 3,
                 0,
-                config -> with(
-                        config,
-                        zab -> zab.self() == plain
-                                ? zab.withFeatures(PeerFeatures.ALL & ~PeerFeatures.SIDE_MESSAGES)
-                                : zab));
+                config -> with(config, zab -> zab.self() == plain ? zab.withPeerVersion(PeerVersion.APACHE) : zab));
         awaitSamples(ensemble, 2);
         assertThat(ensemble.member(plain).view().trends().view())
                 .singleElement()
@@ -160,7 +156,7 @@ class TrendsTest {
         hostile.connect(leader, Network.QUORUM_PORT);
         int version = PeerMessage.LearnerInfo.PROTOCOL_VERSION;
         PeerMessage introduction =
-                new PeerMessage.LearnerInfo(false, 0, hostile.address(), version, 0, PeerFeatures.ALL);
+                new PeerMessage.LearnerInfo(false, 0, hostile.address(), version, 0, PeerVersion.CURRENT);
         PeerMessage truncatedSample = new PeerMessage.Side(new byte[] {0, 0, 0, 7});
         hostile.send(leader, Network.QUORUM_PORT, HostileMember.encode(introduction));
         hostile.send(leader, Network.QUORUM_PORT, HostileMember.encode(truncatedSample));

@@ -10,7 +10,7 @@ import dev.baton.server.statemachine.Server;
 import dev.baton.server.statemachine.ServerConfig;
 import dev.baton.server.statemachine.ServerView.MemberStatus;
 import dev.baton.server.zab.PeerConnectionType;
-import dev.baton.server.zab.PeerFeatures;
+import dev.baton.server.zab.PeerVersion;
 import dev.baton.server.zab.ZabConfig;
 import dev.baton.simulation.net.Network;
 import dev.baton.simulation.process.SimServer;
@@ -98,7 +98,7 @@ class VerdictTest {
 
     @Test
     void withoutReportsFromTheLeaderAFollowerKnowsNothingAboutTheOthers() {
-        Ensemble ensemble = started(3, 0, zab -> zab.withFeatures(PeerFeatures.ALL & ~PeerFeatures.SIDE_MESSAGES));
+        Ensemble ensemble = started(3, 0, zab -> zab.withPeerVersion(PeerVersion.APACHE));
         SimServer follower = ensemble.follower(0);
         SimServer other = ensemble.follower(1);
 
