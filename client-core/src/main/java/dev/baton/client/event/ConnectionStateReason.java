@@ -8,7 +8,10 @@ public enum ConnectionStateReason {
     SESSION_RESUMED,
     /** The connection was lost. */
     CONNECTION_BROKEN,
-    /** The server sent nothing for two thirds of the session timeout. */
+    /**
+     * The server sent nothing for a few seconds, or for two thirds of the session timeout if the client knows no other
+     * server.
+     */
     SERVER_SILENT,
     /** The client deliberately moved its session to another server while no request was in flight. */
     MOVED_BY_CHOICE,

@@ -1,7 +1,6 @@
 package dev.baton.client.session;
 
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Makes one connection attempt after another and tracks the resulting connection: its phase, its server, the deadline
@@ -35,6 +34,9 @@ final class ConnectionLifecycle {
      */
     private static final int CLOSING_ROUNDS = 2;
 
+    /** How long a silent host comes last: long enough for an election, but not for good, as it may just be slow. */
+    private static final long PASS_OVER_NANOS_MAX = 2_500_000_000L;
+
     private static final HostPort NO_HOST = new HostPort("nowhere", 0);
 
     private final HostCursor hosts;
@@ -43,6 +45,7 @@ final class ConnectionLifecycle {
     private Phase phase = Phase.IDLE;
     private long attempt;
     private HostPort host = NO_HOST;
+    private boolean hostHasOtherAddresses;
     private List<HostPort> candidates = List.of();
     private long retryAtNanos = NEVER;
     private long attemptDeadlineNanos = NEVER;
@@ -112,6 +115,11 @@ final class ConnectionLifecycle {
         return phase == Phase.ENDED;
     }
 
+    /** Returns whether the client knows of a server besides the one that it has reached. */
+    boolean hasOtherServer() {
+        return hosts.size() > 1 || hostHasOtherAddresses || !hosts.contains(host);
+    }
+
     private boolean isActive() {
         return phase == Phase.DIALLING || isConnected();
     }
@@ -136,7 +144,7 @@ final class ConnectionLifecycle {
         phase = Phase.DIALLING;
         attempt++;
         dialledNanos = nowNanos;
-        candidates = hosts.candidates();
+        candidates = hosts.candidates(nowNanos);
         host = candidates.get(0);
         // Give each host at most an equal share of the session timeout, so that one unresponsive server cannot use up
         // the time needed to resume the session on another.
@@ -147,13 +155,14 @@ final class ConnectionLifecycle {
     }
 
     /** Records that a server accepted the connection. The client now sends the handshake. */
-    void reached(HostPort winner, long nowNanos) {
+    void reached(HostPort winner, boolean otherAddresses, long nowNanos) {
         phase = Phase.HANDSHAKE;
         host = winner;
+        hostHasOtherAddresses = otherAddresses;
         unreachableCount = 0;
         hosts.reached(winner);
         handshakeSentNanos = nowNanos;
-        if (hosts.size() > 1) {
+        if (hasOtherServer()) {
             // Give up early on a slow handshake only if there is another server to try.
             long handshakeTimeoutNanos = handshakeTimeout.nanos(nowNanos - dialledNanos);
             attemptDeadlineNanos = Math.min(attemptDeadlineNanos, nowNanos + handshakeTimeoutNanos);
@@ -198,8 +207,11 @@ final class ConnectionLifecycle {
     }
 
     /** Counts this attempt as a failure that was caused by a timeout. */
-    void recordTimeout() {
+    void recordTimeout(long nowNanos, long sessionTimeoutNanos) {
         recordFailure();
+        if (isConnected()) {
+            hosts.passOver(host, nowNanos + Math.min(sessionTimeoutNanos / 8, PASS_OVER_NANOS_MAX));
+        }
         // Lengthen the next handshake timeout only if this attempt timed out during the handshake.
         if (phase == Phase.HANDSHAKE) {
             handshakeTimeout.timedOut();
@@ -264,21 +276,11 @@ final class ConnectionLifecycle {
 
     // ---- time ----
 
-    /** Returns the time of the next attempt, or the deadline of the current one. */
-    long nextNanos() {
-        return Math.min(retryAtNanos, attemptDeadlineNanos);
+    long retryAtNanos() {
+        return retryAtNanos;
     }
 
-    boolean isRetryDue(long nowNanos) {
-        return nowNanos >= retryAtNanos;
-    }
-
-    /** Returns a description of the timeout if the current attempt has timed out, and null otherwise. */
-    @Nullable
-    String timeoutMessage(long nowNanos) {
-        if (nowNanos < attemptDeadlineNanos) {
-            return null;
-        }
-        return phase == Phase.DIALLING ? "connect timed out" : "handshake timed out";
+    long attemptDeadlineNanos() {
+        return attemptDeadlineNanos;
     }
 }

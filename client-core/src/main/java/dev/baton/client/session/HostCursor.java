@@ -3,20 +3,22 @@ package dev.baton.client.session;
 import dev.baton.client.internal.ExponentialBackoff;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
- * Chooses the hosts for the next connection attempt and the backoff before it. An attempt races several hosts. The
+ * Chooses the hosts for the next connection attempt and the backoff before it. An attempt races all hosts. The
  * first round over all hosts starts immediately; each further round starts after a backoff that doubles up to a limit.
  * Up to half of the backoff is subtracted at random, so that clients do not all reconnect at once.
  */
 final class HostCursor {
-    /** The maximum number of hosts in one attempt: the next host, plus fallbacks in case it does not respond. */
-    static final int CANDIDATES_MAX = 3;
-
     private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 
     private final ExponentialBackoff backoff;
+    private final Map<HostPort, Long> passedOverUntilNanos = new HashMap<>();
     private List<HostPort> hosts;
     private long randomState;
     private int next;
@@ -31,14 +33,17 @@ final class HostCursor {
     }
 
     /** Returns the hosts of the next attempt, best first. */
-    List<HostPort> candidates() {
-        List<HostPort> candidates = new ArrayList<>();
-        // Stop at the end of a round over all hosts, because the next round must back off first.
-        int count = Math.min(CANDIDATES_MAX, hosts.size() - consecutiveFailures % hosts.size());
-        for (int i = 0; i < count; i++) {
-            candidates.add(hosts.get((next + i) % hosts.size()));
-        }
+    List<HostPort> candidates(long nowNanos) {
+        passedOverUntilNanos.values().removeIf(until -> until <= nowNanos);
+        List<HostPort> candidates = new ArrayList<>(hosts);
+        Collections.rotate(candidates, -next);
+        candidates.sort(Comparator.comparing(passedOverUntilNanos::containsKey));
         return List.copyOf(candidates);
+    }
+
+    /** Puts a silent host last for a while. A frozen process still accepts connections, so it would win the race. */
+    void passOver(HostPort host, long untilNanos) {
+        passedOverUntilNanos.put(host, untilNanos);
     }
 
     /**
@@ -74,6 +79,7 @@ final class HostCursor {
         int index = hosts.indexOf(host);
         if (index >= 0) {
             next = index;
+            passedOverUntilNanos.remove(host);
         }
     }
 
@@ -95,7 +101,7 @@ final class HostCursor {
 
     /** Records that all hosts of an attempt have failed. */
     void failed(int count) {
-        next = (next + count) % hosts.size();
+        next = (next + 1) % hosts.size();
         consecutiveFailures += count;
     }
 

@@ -20,6 +20,7 @@ final class Keepalive {
     private long sessionDeadlineNanos = NEVER;
     private final LeaderLease lease = new LeaderLease();
     private final LeaseRenewal renewal = new LeaseRenewal(lease);
+    private final SilenceTimeout silence = new SilenceTimeout();
     private long lastSentNanos;
     private long lastHeardNanos;
     private long pingSentNanos = NEVER;
@@ -29,6 +30,7 @@ final class Keepalive {
         timeoutNanos = negotiatedNanos;
         lease.connected(negotiatedNanos);
         renewal.connected();
+        silence.opened(negotiatedNanos);
         sessionDeadlineNanos = sentNanos + negotiatedNanos;
         lastSentNanos = nowNanos;
         lastHeardNanos = nowNanos;
@@ -51,6 +53,7 @@ final class Keepalive {
     }
 
     void heard(long nowNanos) {
+        silence.heard(isPingOutstanding() ? nowNanos - unansweredSinceNanos() : 0, nowNanos);
         lastHeardNanos = nowNanos;
     }
 
@@ -126,17 +129,38 @@ final class Keepalive {
     /**
      * Returns when the next ping is due: once the client has sent nothing, or has received nothing, for a quarter of
      * the timeout or 10 s, whichever is shorter. At most one ping is outstanding at a time.
+     *
+     * @param canMove whether the client could go to another server, in which case it pings a quiet server sooner
      */
-    long pingDueNanos() {
+    long pingDueNanos(boolean canMove) {
         if (isPingOutstanding()) {
             return NEVER;
         }
-        return Math.min(lastSentNanos, lastHeardNanos) + Math.min(timeoutNanos / 4, PING_INTERVAL_NANOS_MAX);
+        long due = Math.min(lastSentNanos, lastHeardNanos) + Math.min(timeoutNanos / 4, PING_INTERVAL_NANOS_MAX);
+        return canMove ? Math.min(due, lastHeardNanos + silence.pingIntervalNanos()) : due;
     }
 
-    /** Returns when to give up on a silent server. That leaves up to a third of the timeout to reach another one. */
-    long silenceDeadlineNanos() {
-        return lastHeardNanos + timeoutNanos / 3 * 2;
+    /**
+     * Returns when to give up on a silent server. That leaves at least a third of the timeout to reconnect.
+     *
+     * @param canMove whether the client could go to another server, in which case the {@link SilenceTimeout} applies
+     */
+    long silenceDeadlineNanos(boolean canMove, OperationQueue operations, long nowNanos) {
+        long latest = lastHeardNanos + timeoutNanos / 3 * 2;
+        if (!canMove || !isPingOutstanding()) {
+            return latest;
+        }
+        long since = unansweredSinceNanos();
+        long leaseAtStake = renewal.isWanted(since) && lease.expiryNanos() > since ? lease.expiryNanos() : NEVER;
+        return Math.min(latest, silence.deadlineNanos(since, leaseAtStake, operations, nowNanos));
+    }
+
+    private long unansweredSinceNanos() {
+        return Math.max(pingSentNanos, lastHeardNanos);
+    }
+
+    void leftSilentServer(long nowNanos) {
+        silence.timedOut(nowNanos);
     }
 
     /** Returns when the client must consider the session expired. */

@@ -61,6 +61,10 @@ final class LeaseRenewal {
         wantedUntilNanos = nanos;
     }
 
+    boolean isWanted(long atNanos) {
+        return atNanos <= wantedUntilNanos;
+    }
+
     /** Resets the state for a new connection. Any unfinished renewal was lost with the previous connection. */
     void connected() {
         phase = Phase.IDLE;
@@ -89,7 +93,7 @@ final class LeaseRenewal {
         // may run out before the next regular renewal. Schedule an extra renewal to prevent that.
         long extraDueNanos = Math.max(notBeforeNanos, lease.expiryNanos() - fractionOfTimeout(LOW_FRACTION));
         long due = failing ? notBeforeNanos : Math.min(regularDueNanos(), extraDueNanos);
-        return due <= wantedUntilNanos ? due : NEVER;
+        return isWanted(due) ? due : NEVER;
     }
 
     private long regularDueNanos() {

@@ -245,6 +245,18 @@ public final class Operation {
         return !mayChangeData();
     }
 
+    /**
+     * Returns whether losing the reply would leave the application with an unknown outcome. A recipe that asks for no
+     * receipt recovers by itself.
+     */
+    boolean isPlainWrite() {
+        return completion != null
+                && mayChangeData()
+                && receipt == null
+                && !isResolvable()
+                && (receiptAcl != null || !completion.isLibraryRequest());
+    }
+
     // compare by identity: QuorumCheck.REQUEST is the only write known to change nothing
     @SuppressWarnings("ReferenceEquality")
     private boolean mayChangeData() {

@@ -142,6 +142,11 @@ final class OperationQueue {
         return inFlight.isEmpty() && authSent.isEmpty();
     }
 
+    /** Returns whether closing the connection now would fail a write with an unknown outcome. */
+    boolean hasPlainWriteInFlight() {
+        return inFlight.stream().anyMatch(operation -> !operation.isDone() && operation.isPlainWrite());
+    }
+
     boolean hasUnsent() {
         return !priority.isEmpty() || (!waiting.isEmpty() && maySendWaiting());
     }

@@ -18,6 +18,7 @@ public sealed interface SessionInput {
         SASL_TOKEN,
         WRITABLE,
         FRAME,
+        PARTIAL_FRAME,
         OVERSIZED_FRAME,
         GARBAGE,
         SUBMIT,
@@ -34,8 +35,16 @@ public sealed interface SessionInput {
         }
     }
 
-    /** The driver has carried out {@link SessionOutput.Connect} and connected to this host. */
-    record TransportUp(long attempt, HostPort host) implements SessionInput {
+    /**
+     * The driver has carried out {@link SessionOutput.Connect} and connected to this host.
+     *
+     * @param otherAddresses whether the host's name also stands for other servers
+     */
+    record TransportUp(long attempt, HostPort host, boolean otherAddresses) implements SessionInput {
+        public TransportUp(long attempt, HostPort host) {
+            this(attempt, host, false);
+        }
+
         @Override
         public Kind kind() {
             return Kind.TRANSPORT_UP;
@@ -99,6 +108,14 @@ public sealed interface SessionInput {
         @Override
         public Kind kind() {
             return Kind.FRAME;
+        }
+    }
+
+    /** Part of a frame has arrived, so the server is not silent, however long a slow link takes for the rest. */
+    record PartialFrame(long attempt) implements SessionInput {
+        @Override
+        public Kind kind() {
+            return Kind.PARTIAL_FRAME;
         }
     }
 

@@ -54,6 +54,12 @@ public final class SessionMachine {
 
     private static final long NEVER = Keepalive.NEVER;
 
+    /** A step that comes this long after its deadline shows that the client itself was paused. */
+    private static final long PAUSE_NANOS_MIN = 20_000_000L;
+
+    /** How long a client that was paused reads its socket before it blames the server. */
+    private static final long GRACE_NANOS_MAX = 250_000_000L;
+
     private final SessionConfig config;
     private final HostCursor hosts;
     private final ConnectionLifecycle connection;
@@ -73,6 +79,7 @@ public final class SessionMachine {
     private String rejectedScheme = "";
     private long closeDeadlineNanos = NEVER;
     private long deadlineNanos = NEVER;
+    private long graceUntilNanos;
 
     public SessionMachine(SessionConfig config) {
         this.config = config;
@@ -92,6 +99,10 @@ public final class SessionMachine {
     /** Handles one input. {@code nowNanos} must not be earlier than in the previous step. */
     public void step(SessionInput input, long nowNanos, SessionOutbox out) {
         diagnostics.nowNanos = nowNanos;
+        // Being late for the end of a grace period earns no further one, or a starved client would never give up.
+        if (nowNanos - PAUSE_NANOS_MIN > deadlineNanos && deadlineNanos > graceUntilNanos) {
+            graceUntilNanos = nowNanos + Math.min(timeoutNanos() / 20, GRACE_NANOS_MAX);
+        }
         switch (input.kind()) {
             case START -> {
                 // The client may have been closed while it was still looking up its hosts.
@@ -106,6 +117,11 @@ public final class SessionMachine {
             case SASL_TOKEN -> onSaslToken((SessionInput.SaslToken) input, nowNanos, out);
             case WRITABLE -> operations.writable(((SessionInput.Writable) input).writable());
             case FRAME -> onFrame((SessionInput.Frame) input, nowNanos, out);
+            case PARTIAL_FRAME -> {
+                if (connection.isUp(((SessionInput.PartialFrame) input).attempt())) {
+                    keepalive.heard(nowNanos);
+                }
+            }
             case OVERSIZED_FRAME -> onOversizedFrame((SessionInput.OversizedFrame) input, nowNanos, out);
             case GARBAGE -> onGarbage((SessionInput.Garbage) input, nowNanos, out);
             case SUBMIT -> {
@@ -121,14 +137,14 @@ public final class SessionMachine {
         }
         // Check the deadlines on every input, not only on DEADLINE: the timer may fire late, and an expired session or
         // operation must be noticed before anything more is sent.
-        if (nowNanos >= earliestDeadline()) {
+        if (nowNanos >= earliestDeadline(nowNanos)) {
             fireDeadlines(nowNanos, out);
         }
         moveIfIdle(nowNanos, out);
         if (connection.isUp() && operations.encodePending(nowNanos, frames.zxidSeen(), out)) {
             keepalive.sent(nowNanos);
         }
-        deadlineNanos = earliestDeadline();
+        deadlineNanos = earliestDeadline(nowNanos);
     }
 
     /**
@@ -210,7 +226,7 @@ public final class SessionMachine {
         if (!connection.isDialling(up.attempt())) {
             return;
         }
-        connection.reached(up.host(), now);
+        connection.reached(up.host(), up.otherAddresses(), now);
         operations.writable(true);
         int mark = out.frames().beginFrame();
         connectRequest().writeTo(out.frames());
@@ -516,7 +532,7 @@ public final class SessionMachine {
             connection.disconnect(out);
         }
         if (reason == ConnectionStateReason.SERVER_SILENT) {
-            connection.recordTimeout();
+            connection.recordTimeout(now, timeoutNanos());
         } else if (reason != ConnectionStateReason.MOVED_BY_CHOICE) {
             // A deliberate move is not the server's fault and must not count toward the backoff.
             connection.recordFailure();
@@ -625,13 +641,35 @@ public final class SessionMachine {
 
     // ---- time ----
 
-    private long earliestDeadline() {
-        long earliest = Math.min(connection.nextNanos(), closeDeadlineNanos);
+    private long earliestDeadline(long now) {
+        long earliest = Math.min(Math.min(connection.retryAtNanos(), silenceDeadlineNanos(now)), closeDeadlineNanos);
         if (connection.isUp()) {
-            earliest = Math.min(earliest, Math.min(keepalive.pingDueNanos(), keepalive.silenceDeadlineNanos()));
+            earliest = Math.min(earliest, keepalive.pingDueNanos(canMove()));
             earliest = Math.min(earliest, Math.min(rebalancer.nextNanos(), renewalDueNanos()));
         }
         return Math.min(earliest, Math.min(keepalive.sessionDeadlineNanos(), operations.nextScanNanos()));
+    }
+
+    /** Returns when to give up on the current attempt or connection if the server stays silent. */
+    private long silenceDeadlineNanos(long now) {
+        long deadline = connection.isUp()
+                ? keepalive.silenceDeadlineNanos(canMove(), operations, now)
+                : connection.attemptDeadlineNanos();
+        return Math.max(deadline, graceUntilNanos);
+    }
+
+    private boolean canMove() {
+        // A SASL exchange may be waiting for the KDC, and a server that requires a login rejects an early ping.
+        return connection.hasOtherServer() && !sasl.isInProgress();
+    }
+
+    private void leaveSilentServer(long now, SessionOutbox out) {
+        String detail = connection.isInHandshake() ? "handshake timed out" : "connect timed out";
+        if (connection.isUp()) {
+            detail = "no response for " + TimeUnit.NANOSECONDS.toMillis(now - keepalive.lastHeardNanos()) + " ms";
+            keepalive.leftSilentServer(now);
+        }
+        closeAndReconnect(ConnectionStateReason.SERVER_SILENT, detail, now, out);
     }
 
     private long renewalDueNanos() {
@@ -658,26 +696,21 @@ public final class SessionMachine {
             completeClose(
                     connection.isUp() ? "the server did not confirm the close in time" : connection.lastFailure(), out);
         }
-        String timeout = connection.timeoutMessage(now);
-        if (timeout != null) {
-            closeAndReconnect(ConnectionStateReason.SERVER_SILENT, timeout, now, out);
-        }
-        if (connection.isUp() && now >= keepalive.silenceDeadlineNanos()) {
-            closeAndReconnect(
-                    ConnectionStateReason.SERVER_SILENT, "no response for two thirds of the session timeout", now, out);
+        if (now >= silenceDeadlineNanos(now)) {
+            leaveSilentServer(now, out);
         }
         if (now >= renewalDueNanos()) {
             // Send the lease renewal ahead of the application's requests, so that a backlog cannot cost the application
             // its locks.
             operations.submitFirst(keepalive.renewal().nextRequest(now));
         }
-        if (connection.isUp() && now >= keepalive.pingDueNanos()) {
+        if (connection.isUp() && now >= keepalive.pingDueNanos(canMove())) {
             keepalive.ping(now, out);
         }
         if (connection.isUp() && now >= rebalancer.nextNanos()) {
             rebalancer.fire(connection.host(), now, out);
         }
-        if (connection.isRetryDue(now)) {
+        if (now >= connection.retryAtNanos()) {
             connection.dial(now, timeoutNanos(), out);
         }
     }

@@ -8,6 +8,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -138,6 +139,9 @@ final class Connection {
         closed = true;
         dialer.stop();
         if (channel != null) {
+            if (channel.remoteAddress() instanceof InetSocketAddress server) {
+                setup.order().abandoned(server.getAddress());
+            }
             channel.close();
         }
     }
@@ -152,7 +156,7 @@ final class Connection {
 
     private final class DialResult implements Dialer.Result {
         @Override
-        public void connected(Channel winner, HostPort host) {
+        public void connected(Channel winner, HostPort host, boolean otherAddresses) {
             if (closed) {
                 winner.close();
                 return;
@@ -160,7 +164,7 @@ final class Connection {
             channel = winner;
             answeredBefore = owner.callsAnswered();
             frameReader = new FrameReader(attempt, maxFrameBytes + REPLY_OVERHEAD_BYTES, owner::input);
-            owner.input(new SessionInput.TransportUp(attempt, host));
+            owner.input(new SessionInput.TransportUp(attempt, host, otherAddresses));
             owner.turnEnded();
         }
 

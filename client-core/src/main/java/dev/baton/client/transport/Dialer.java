@@ -7,7 +7,6 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
@@ -19,10 +18,12 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Opens one connection by racing several hosts. It starts with the first host and adds the next one whenever an attempt
- * fails or is slow to respond, up to three at a time. Each name is resolved afresh, and all of its addresses are tried.
+ * fails or is slow to respond. Each name is resolved afresh, and all of its addresses are tried.
  * The first channel to connect (with TLS, to complete the handshake with a valid certificate) wins, and the others are
  * closed. Everything runs on the event loop except DNS lookups, loading keys, and TLS computations.
  */
@@ -42,7 +43,10 @@ final class Dialer {
     /** The delay before starting the connection attempt to the next candidate. */
     static final long STAGGER_MILLIS = 75;
 
-    private static final int ACTIVE_MAX = 3;
+    /** The delay before trying a refused address again, or another one once {@link #QUICK_STARTS} are pending. */
+    private static final long RETRY_MILLIS = 400;
+
+    private static final int QUICK_STARTS = 3;
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 * 1024, 1024 * 1024);
 
     private final Setup setup;
@@ -60,17 +64,19 @@ final class Dialer {
      * @param loop the event loop on which the dialer runs
      * @param blocking runs tasks that may block
      * @param lookup resolves host names
+     * @param order decides which address of a name comes first
      * @param tls creates the TLS engines, or null for plain connections
      */
     record Setup(
             EventLoop loop,
             Executor blocking,
             NameLookup lookup,
+            AddressOrder order,
             @Nullable TlsEngines tls) {}
 
     /** Receives the result once, on the event loop, unless the dialer is stopped first. */
     interface Result {
-        void connected(Channel channel, HostPort host);
+        void connected(Channel channel, HostPort host, boolean otherAddresses);
 
         void failed(String why);
     }
@@ -79,7 +85,8 @@ final class Dialer {
     private record Candidate(
             HostPort host,
             @Nullable InetAddress address,
-            @Nullable SSLEngine engine) {}
+            @Nullable SSLEngine engine,
+            boolean otherAddresses) {}
 
     Dialer(Setup setup, Result result) {
         this.setup = setup;
@@ -92,7 +99,7 @@ final class Dialer {
      * @param handlers supplies the last handler of each channel's pipeline
      */
     void start(List<HostPort> hosts, Supplier<ChannelHandler> handlers) {
-        hosts.forEach(host -> waiting.add(new Candidate(host, null, null)));
+        hosts.forEach(host -> waiting.add(new Candidate(host, null, null, false)));
         next(handlers);
     }
 
@@ -128,11 +135,12 @@ final class Dialer {
         if (stagger != null) {
             stagger.cancel(false);
         }
-        stagger = setup.loop().schedule(() -> startNextAttempt(handlers), STAGGER_MILLIS, TimeUnit.MILLISECONDS);
+        long delay = active < QUICK_STARTS ? STAGGER_MILLIS : RETRY_MILLIS;
+        stagger = setup.loop().schedule(() -> startNextAttempt(handlers), delay, TimeUnit.MILLISECONDS);
     }
 
     private void startNextAttempt(Supplier<ChannelHandler> handlers) {
-        if (!over && active < ACTIVE_MAX && !waiting.isEmpty()) {
+        if (!waiting.isEmpty()) {
             next(handlers);
         }
     }
@@ -140,7 +148,7 @@ final class Dialer {
     private void find(HostPort host, Supplier<ChannelHandler> handlers) {
         byte[] literal = NetUtil.createByteArrayFromIpAddressString(host.host());
         if (literal != null && setup.tls() == null) {
-            found(host, List.of(new Candidate(host, address(host, literal), null)), handlers);
+            found(host, List.of(new Candidate(host, address(host, literal), null, false)), handlers);
             return;
         }
         setup.blocking().execute(() -> {
@@ -150,7 +158,10 @@ final class Dialer {
                 List<InetAddress> addresses =
                         literal == null ? setup.lookup().addressesOf(host.host()) : List.of(address(host, literal));
                 for (InetAddress address : addresses) {
-                    candidates.add(new Candidate(host, address, engine(host)));
+                    // An IPv4 and an IPv6 address, as for localhost, usually belong to the same server.
+                    boolean others = addresses.stream()
+                            .anyMatch(other -> other.getClass() == address.getClass() && !other.equals(address));
+                    candidates.add(new Candidate(host, address, engine(host), others));
                 }
             } catch (UnknownHostException | SecurityException e) {
                 failure = "cannot resolve host " + host.host();
@@ -161,6 +172,7 @@ final class Dialer {
             try {
                 setup.loop().execute(() -> {
                     if (why.isEmpty()) {
+                        candidates.sort(Comparator.comparing(each -> Objects.requireNonNull(each.address()), setup.order()));
                         found(host, candidates, handlers);
                     } else {
                         lost(host, why, handlers);
@@ -203,50 +215,53 @@ final class Dialer {
     }
 
     private void connect(Candidate candidate, InetAddress address, Supplier<ChannelHandler> handlers) {
-        SSLEngine engine = candidate.engine();
-        SslHandler tls = engine == null ? null : new SslHandler(engine, setup.blocking());
-        if (tls != null) {
-            // Disable Netty's TLS handshake timeout. The connection attempt already has a timeout, and with two it
-            // would be unclear which one fired.
-            tls.setHandshakeTimeoutMillis(0);
-        }
         ChannelFuture future = new Bootstrap()
                 .group(setup.loop())
                 .channel(SharedEventLoops.channelType())
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, 0)
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
-                .handler(new ChannelInitializer<Channel>() {
-                    @Override
-                    protected void initChannel(Channel channel) {
-                        if (tls != null) {
-                            channel.pipeline().addLast(tls);
-                        }
-                        channel.pipeline().addLast(handlers.get());
-                    }
-                })
+                .handler(handlers.get())
                 .connect(new InetSocketAddress(address, candidate.host().port()));
         Channel channel = future.channel();
         running.add(channel);
         future.addListener(done -> {
+            SSLEngine engine = candidate.engine();
             if (!done.isSuccess()) {
                 failed(channel, candidate.host(), String.valueOf(done.cause().getMessage()), handlers);
-            } else if (tls == null) {
-                won(channel, candidate.host());
+                retryLater(candidate, handlers);
+            } else if (engine == null) {
+                won(channel, candidate);
             } else {
-                tls.handshakeFuture()
-                        .addListener(shaken -> tlsHandshakeDone(channel, candidate.host(), shaken, handlers));
+                startTls(channel, candidate, engine, handlers);
             }
         });
     }
 
-    private void tlsHandshakeDone(
-            Channel channel, HostPort host, Future<?> handshake, Supplier<ChannelHandler> handlers) {
-        if (handshake.isSuccess()) {
-            won(channel, host);
-        } else {
-            failed(channel, host, "TLS: " + rootMessage(handshake.cause()), handlers);
+    /** A dead address keeps the race open until it times out, and a server that has refused may be back by then. */
+    private void retryLater(Candidate candidate, Supplier<ChannelHandler> handlers) {
+        if (!over) {
+            Runnable retry = () -> {
+                waiting.add(candidate);
+                next(handlers);
+            };
+            setup.loop().schedule(retry, RETRY_MILLIS, TimeUnit.MILLISECONDS);
         }
+    }
+
+    private void startTls(Channel channel, Candidate candidate, SSLEngine engine, Supplier<ChannelHandler> handlers) {
+        SslHandler tls = new SslHandler(engine, setup.blocking());
+        // Disable Netty's TLS handshake timeout. The connection attempt already has a timeout, and with two it would be
+        // unclear which one fired.
+        tls.setHandshakeTimeoutMillis(0);
+        tls.handshakeFuture().addListener(handshake -> {
+            if (handshake.isSuccess()) {
+                won(channel, candidate);
+            } else {
+                failed(channel, candidate.host(), "TLS: " + rootMessage(handshake.cause()), handlers);
+            }
+        });
+        channel.pipeline().addFirst(tls);
     }
 
     private static String rootMessage(@Nullable Throwable cause) {
@@ -264,13 +279,14 @@ final class Dialer {
         }
     }
 
-    private void won(Channel channel, HostPort host) {
+    private void won(Channel channel, Candidate winner) {
         if (!running.remove(channel)) {
             channel.close();
             return;
         }
         stop();
-        result.connected(channel, host);
+        setup.order().reached(Objects.requireNonNull(winner.address()));
+        result.connected(channel, winner.host(), winner.otherAddresses());
     }
 
     private String failureText() {

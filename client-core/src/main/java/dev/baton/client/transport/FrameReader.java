@@ -35,6 +35,9 @@ final class FrameReader {
 
     /** Reads all available bytes and passes the complete frames on. */
     void read(ByteBuf in) {
+        if (skip > 0 || start < end) {
+            sink.accept(new SessionInput.PartialFrame(attempt));
+        }
         int dropped = (int) Math.min(skip, in.readableBytes());
         in.skipBytes(dropped);
         skip -= dropped;

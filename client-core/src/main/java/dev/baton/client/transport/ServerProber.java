@@ -30,7 +30,7 @@ final class ServerProber {
         ServerProber prober = new ServerProber(told);
         Dialer dialer = new Dialer(setup, new Dialer.Result() {
             @Override
-            public void connected(Channel channel, HostPort connected) {
+            public void connected(Channel channel, HostPort connected, boolean otherAddresses) {
                 channel.writeAndFlush(channel.alloc().buffer().writeBytes("isro".getBytes(StandardCharsets.US_ASCII)));
                 setup.loop().schedule(() -> channel.close(), LIMIT_MILLIS, TimeUnit.MILLISECONDS);
             }

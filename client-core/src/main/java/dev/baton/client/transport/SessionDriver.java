@@ -128,7 +128,7 @@ public final class SessionDriver {
                 new CallbackListener());
         loop = SharedEventLoops.acquire(application);
         stateLog = new StateLog(loop, timeline);
-        dialing = new Dialer.Setup(loop, application.workers(), config.lookup(), config.tls());
+        dialing = new Dialer.Setup(loop, application.workers(), config.lookup(), new AddressOrder(), config.tls());
         blockingTasks = new BlockingTasks(config, dialing, input -> {
             if (!released) {
                 turn(input);
