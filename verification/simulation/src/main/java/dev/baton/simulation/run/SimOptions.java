@@ -129,6 +129,10 @@ public record SimOptions(
         if (mode == Mode.LIVENESS) {
             return options.withNodes(SimOptions::forLiveness);
         }
+        if (mode == Mode.ROUTINE) {
+            // Only Baton's protocol replaces a silent leader in time.
+            return options.withNodes(node -> node.withEnsemble(Objects.requireNonNull(node.ensemble()).withPeerVersion(PeerVersion.CURRENT)));
+        }
         if (!mode.emulatesApache()) {
             return options;
         }

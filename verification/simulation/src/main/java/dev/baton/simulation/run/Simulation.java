@@ -392,7 +392,7 @@ public final class Simulation implements SimCluster {
         }
         boolean leaderDies = fault.kind() == FaultKind.SILENT_DEATH
                 && (fault.target() == Fault.LEADER || member(fault.target()).isLeader());
-        if (leaderDies && servers.stream().anyMatch(SimServer::emulatesApache)) {
+        if (leaderDies && mode.emulatesApache()) {
             // Apache ZooKeeper replaces a silent leader only after syncLimit, which is longer than a lease.
             return false;
         }
