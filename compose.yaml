@@ -21,7 +21,7 @@ services:
         ZOO_SYNC_LIMIT: "5"
         # A request through a published port is not local to the container, so the console needs a super user.
         ZOO_CFG_EXTRA: >-
-          silenceLimit=2 admin.serverAddress=0.0.0.0
+          admin.serverAddress=0.0.0.0
           DigestAuthenticationProvider.superDigest=admin:x1nq8J5GOJVPY6zgzhtTtA9izLc=
         ZOO_SERVERS: server.1=zoo1:2888:3888;2181 server.2=zoo2:2888:3888;2181 server.3=zoo3:2888:3888;2181
   zoo2:

@@ -95,7 +95,7 @@ annotations: {{- mergeOverwrite $main $root.Values.commonAnnotations $root.Value
 {{/* zoo.cfg without the server entries, which scripts/configure-server.sh adds. */}}
 {{- define "baton.config" -}}
 {{- $config := dict
-  "tickTime" 2000 "initLimit" 10 "syncLimit" 5 "silenceLimit" 2
+  "tickTime" 2000 "initLimit" 10 "syncLimit" 5
   "autopurge.purgeInterval" 1 "autopurge.snapRetainCount" 3
   "4lw.commands.whitelist" "srvr,mntr,conf,ruok"
   "admin.displayName" (printf "%s/%s" .Release.Namespace .Release.Name)

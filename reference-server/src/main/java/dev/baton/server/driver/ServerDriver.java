@@ -49,6 +49,12 @@ public final class ServerDriver {
     private static final long SNAPSHOT_BYTES_PENDING_MAX = 16L << 20;
 
     private static final long SNAPSHOT_RETRY_NANOS = 2_000_000L;
+
+    /** A deadline that is this late shows that the event loop was paused. */
+    private static final long PAUSE_NANOS = 200_000_000L;
+
+    private static final long READ_NANOS = 20_000_000L;
+
     private static final long NOT_ARMED = Long.MAX_VALUE;
 
     private final ScheduledExecutorService executor;
@@ -75,6 +81,9 @@ public final class ServerDriver {
     private @Nullable ScheduledFuture<?> timer;
     private @Nullable ScheduledFuture<?> sampleTimer;
     private boolean backgroundArmed;
+
+    /** When to handle a deadline that has passed during a pause, or {@link #NOT_ARMED}. */
+    private long postponedNanos = NOT_ARMED;
 
     /**
      * @param executor the event loop, which runs its tasks in order on one thread
@@ -250,6 +259,7 @@ public final class ServerDriver {
         turnOpen = true;
         turnEvents = 0;
         turnNanos = clock.nanoTime();
+        postponeDeadlineIfPaused(turnNanos);
         server.beginTurn(turnNanos, clock.currentTimeMillis());
         takeCompletions();
         executor.execute(endTurn);
@@ -283,9 +293,7 @@ public final class ServerDriver {
 
     private void finishTurn() {
         takeCompletions();
-        if (server.nextDeadlineNanos() - turnNanos <= 0) {
-            server.deadline();
-        }
+        handleDeadline();
         boolean diskAccepts = snapshotBytesPending.getAsLong() <= SNAPSHOT_BYTES_PENDING_MAX;
         boolean more = !backgroundArmed && server.backgroundSlice(diskAccepts);
         publish();
@@ -301,6 +309,27 @@ public final class ServerDriver {
         }
     }
 
+    private void handleDeadline() {
+        if (deadlineNanos() - turnNanos <= 0) {
+            postponedNanos = NOT_ARMED;
+            server.deadline();
+        }
+    }
+
+    private long deadlineNanos() {
+        return postponedNanos == NOT_ARMED ? server.nextDeadlineNanos() : postponedNanos;
+    }
+
+    /**
+     * Lets the event loop read its sockets after a pause, before the server judges who has been silent. A deadline is
+     * postponed only once, so an overloaded server still handles it.
+     */
+    private void postponeDeadlineIfPaused(long nowNanos) {
+        if (armedNanos != NOT_ARMED && postponedNanos == NOT_ARMED && nowNanos - armedNanos > PAUSE_NANOS) {
+            postponedNanos = nowNanos + READ_NANOS;
+        }
+    }
+
     private void backgroundTurn() {
         backgroundArmed = false;
         wake();
@@ -311,7 +340,7 @@ public final class ServerDriver {
      * simply checks again when the timer fires.
      */
     private void armTimer() {
-        long deadline = server.nextDeadlineNanos();
+        long deadline = deadlineNanos();
         if (deadline == Long.MAX_VALUE || armedNanos != NOT_ARMED && armedNanos - deadline <= 0) {
             return;
         }
@@ -323,6 +352,7 @@ public final class ServerDriver {
     }
 
     private void timerFired() {
+        postponeDeadlineIfPaused(clock.nanoTime());
         armedNanos = NOT_ARMED;
         timer = null;
         wake();

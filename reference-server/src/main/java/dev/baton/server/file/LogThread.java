@@ -142,7 +142,8 @@ final class LogThread implements AutoCloseable {
             long bytes = 0;
             for (StorageOp[] ops = first; ops != null; ops = bytes < BATCH_BYTES_MAX ? queue.poll() : null) {
                 for (StorageOp op : ops) {
-                    if (bytes >= BATCH_BYTES_MAX) {
+                    // Acknowledgments need not wait for the two fsyncs that replace a file.
+                    if (bytes >= BATCH_BYTES_MAX || op.kind() == StorageOp.Kind.SAVE_ENSEMBLE) {
                         complete(token);
                         bytes = 0;
                     }

@@ -67,21 +67,22 @@ public final class OptionTable {
             OptionType.ints(1, 100_000, "ticks"),
             10,
             "Ensembles: how long joining a leader may go without progress if either member runs Apache ZooKeeper."
-                    + " A new ensemble also waits this long for missing members, but at most 30 seconds.");
+                    + " Up to 30 seconds, it also limits repeated attempts between Baton members, and how long a new"
+                    + " ensemble waits for missing members.");
     public static final ServerOption<Integer> SYNC_LIMIT = row(
             "syncLimit",
             OptionType.ints(1, 100_000, "ticks"),
             5,
             "Ensembles: how long the leader and another member may go without hearing from each"
-                    + " other, how long an acknowledgment may take, and how long joining a leader may go without progress.");
+                    + " other, how long an acknowledgment may take, and how long the first attempt to join a leader may go"
+                    + " without progress.");
 
-    public static final ServerOption<Integer> SILENCE_LIMIT = row(
-            "silenceLimit",
-            OptionType.exactInts(0, 100_000, "ticks"),
-            0,
-            "Ensembles: how long the leader and another member may go without hearing from each"
-                    + " other, if that must be shorter than syncLimit. syncLimit then limits only the delay of"
-                    + " acknowledgments. A value of 1 does not tolerate a lost ping. 0 means syncLimit.");
+    public static final ServerOption<Integer> LEADER_TIMEOUT = row(
+            "leaderTimeout",
+            OptionType.exactInts(100, Integer.MAX_VALUE, "ms"),
+            1_500,
+            "Ensembles: how long a voter waits for a silent Baton leader before it elects another one; at most syncLimit."
+                    + " A longer pause of the leader causes an election. Use the same value on all members.");
 
     // Ensembles
 

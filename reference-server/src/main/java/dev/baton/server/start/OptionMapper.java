@@ -73,13 +73,6 @@ public final class OptionMapper {
                             + " ms). Their defaults are 2 and 20 times tickTime (" + options.get(OptionTable.TICK_TIME)
                             + " ms).");
         }
-        int silence = options.get(OptionTable.SILENCE_LIMIT);
-        int sync = options.get(OptionTable.SYNC_LIMIT);
-        if (silence > sync) {
-            throw new InvalidOptionException("Options silenceLimit and syncLimit: silenceLimit (" + silence
-                    + " ticks) is greater than syncLimit (" + sync
-                    + " ticks). Set a smaller silenceLimit, or 0 to use syncLimit.");
-        }
         if (!options.get(OptionTable.MULTI_ADDRESS)
                 && options.ensembleConfig()
                         .filter(EnsembleConfig::hasSeveralAddresses)
@@ -191,15 +184,12 @@ public final class OptionMapper {
                         TimeUnit.MILLISECONDS.toNanos(options.get(OptionTable.TICK_TIME)),
                         options.get(OptionTable.INIT_LIMIT),
                         options.get(OptionTable.SYNC_LIMIT))
+                .withLeaderTimeoutNanos(TimeUnit.MILLISECONDS.toNanos(options.get(OptionTable.LEADER_TIMEOUT)))
                 .withObserverMasterPort(options.get(OptionTable.OBSERVER_MASTER_PORT));
         ZabConfig.WindowLimits window = config.window();
         long windowBytes = memory(options).max(Share.RECENT_ENTRIES);
         config =
                 config.withWindow(new ZabConfig.WindowLimits(window.entriesMax(), windowBytes, window.logEntriesMax()));
-        int silence = options.get(OptionTable.SILENCE_LIMIT);
-        if (silence != 0) {
-            config = config.withSilenceLimit(silence);
-        }
         if (ChartMembership.applies(options)) {
             config = config.withElection(config.election().withEmptyStart(ElectionSettings.EmptyStart.ALL_VOTERS));
         }

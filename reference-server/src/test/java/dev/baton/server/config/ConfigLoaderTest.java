@@ -116,10 +116,6 @@ class ConfigLoaderTest {
                         + " that is the same on all members, or empty. Default: empty.",
                 "sessionSecret=short");
         assertRefused(
-                "Options silenceLimit and syncLimit: silenceLimit (6 ticks) is greater than syncLimit (5"
-                        + " ticks). Set a smaller silenceLimit, or 0 to use syncLimit.",
-                "silenceLimit=6");
-        assertRefused(
                 "Option clientPort: value '70000' is invalid. Expected an integer from 0 to 65535." + " Default: 2181.",
                 "clientPort=70000");
     }

@@ -54,7 +54,9 @@ final class ConnectedLearners {
         String cause = reason == null
                 ? "the connection was closed; see also the log of member " + learner.id
                 : switch (reason) {
-                    case LEARNER_SILENT -> "it made no progress for " + (learner.isBaton() ? "syncLimit" : "initLimit");
+                    case LEARNER_SILENT ->
+                        "it made no progress for " + TimeUnit.NANOSECONDS.toMillis(context.nowNanos() - learner.heardAt)
+                                + " ms";
                     case QUORUM_SILENT -> "this leader has not heard from a quorum for syncLimit";
                     case FELL_BEHIND -> "clients are writing faster than it can receive the transactions";
                     case SYNC_FAILED -> "this member could not complete the snapshot or read its log";
@@ -163,7 +165,7 @@ final class ConnectedLearners {
      */
     List<LearnerProgress> lateForQuorum(long nowNanos) {
         List<LearnerProgress> late = byId.values().stream()
-                .filter(learner -> !learner.observer && nowNanos >= learner.inQuorumUntil(context.config))
+                .filter(learner -> !learner.observer && nowNanos >= learner.inQuorumUntil(context))
                 .toList();
         boolean quorumWithoutThem = late.isEmpty()
                 || context.quorum()
@@ -185,7 +187,7 @@ final class ConnectedLearners {
     long deadlineNanos() {
         long first = Long.MAX_VALUE;
         for (LearnerProgress learner : byId.values()) {
-            long inQuorumUntil = learner.inQuorumUntil(context.config);
+            long inQuorumUntil = learner.inQuorumUntil(context);
             // A learner that no longer counts toward the quorum may stay connected. Don't keep returning its past
             // deadline, or the event loop would spin.
             first = Math.min(first, inQuorumUntil > checkedAt ? inQuorumUntil : learner.disconnectAt(context.config));

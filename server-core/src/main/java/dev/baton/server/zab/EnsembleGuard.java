@@ -25,8 +25,6 @@ final class EnsembleGuard {
     static final long LOG_INTERVAL_NANOS = 60_000_000_000L;
 
     private static final long STORE_MARKS_NANOS = 5_000_000_000L;
-    private static final long RETRY_NANOS_MIN = 100_000_000;
-    private static final int RETRY_DOUBLINGS_MAX = 10;
 
     private final ZabContext context;
     private final Map<String, Long> quietUntil = new HashMap<>();
@@ -36,9 +34,6 @@ final class EnsembleGuard {
     private long marksSeen;
     private long marksStoredAt = Long.MIN_VALUE;
     private long storeMarksAt = Election.NEVER;
-    private long backoffLeader = ZabContext.NOBODY;
-    private long backoffUntil;
-    private int failedAttempts;
 
     EnsembleGuard(ZabContext context, EnsembleRecord found) {
         this.context = context;
@@ -171,7 +166,7 @@ final class EnsembleGuard {
     void save() {
         EnsembleConfig active = context.active();
         EnsembleConfig pending = context.pending();
-        if (context.lists.areStatic() || context.isReconfiguring()) {
+        if (context.config.reconfiguration() != null) {
             ensemble = ensemble.withConfigs(
                     active.version() == 0 ? null : active,
                     pending == null || pending.isFromTransaction() ? null : pending);
@@ -186,18 +181,25 @@ final class EnsembleGuard {
      * Persists the voters' high-water marks, which are used to detect data loss, if they have changed. To avoid an
      * fsync for every write, they are stored at most every five seconds. They are stored immediately if an epoch has
      * changed or if this member has lost data, which it must still know after a crash.
+     *
+     * <p>Rewriting the file takes two fsyncs, and all writes wait behind it. On a slow disk, the marks therefore wait
+     * until the handshake and the first commits are over.
      */
     void storeMarks() {
         ReportedHistories histories = context.election.histories();
         long now = context.nowNanos();
-        if (histories.changeCount() != marksSeen) {
-            marksSeen = histories.changeCount();
-            boolean urgent = hasNewEpoch(histories.marks())
-                    || histories.hasLostData(context.self())
-                            && !histories
-                                    .mark(context.self())
-                                    .equals(ensemble.reported().get(context.self()));
-            storeMarksAt = urgent ? now : marksStoredAt + STORE_MARKS_NANOS;
+        if (histories.changeCount() == marksSeen && storeMarksAt == Election.NEVER) {
+            return;
+        }
+        boolean changed = histories.changeCount() != marksSeen;
+        marksSeen = histories.changeCount();
+        if (changed && hasNewLoss(histories)) {
+            storeMarksAt = now;
+        } else if (context.isStorageSlow()) {
+            storeMarksAt =
+                    context.isJoining() ? now + STORE_MARKS_NANOS : Math.min(storeMarksAt, now + STORE_MARKS_NANOS);
+        } else if (changed) {
+            storeMarksAt = hasNewEpoch(histories.marks()) ? now : marksStoredAt + STORE_MARKS_NANOS;
         }
         if (now >= storeMarksAt) {
             storeMarksAt = Election.NEVER;
@@ -205,6 +207,12 @@ final class EnsembleGuard {
             ensemble = ensemble.withReported(histories.marks());
             save();
         }
+    }
+
+    private boolean hasNewLoss(ReportedHistories histories) {
+        long self = context.self();
+        return histories.hasLostData(self)
+                && !histories.mark(self).equals(ensemble.reported().get(self));
     }
 
     private boolean hasNewEpoch(SortedMap<Long, HistoryEnd> marks) {
@@ -227,30 +235,5 @@ final class EnsembleGuard {
             quietUntil.put(key, now + LOG_INTERVAL_NANOS);
             context.ready.reportProblem(severity, text);
         }
-    }
-
-    /**
-     * Records that this member has left a leader that it cannot follow. The first retry is immediate, and later ones
-     * back off exponentially.
-     */
-    void backOffFrom(long leader) {
-        failedAttempts = leader == backoffLeader ? Math.min(failedAttempts + 1, RETRY_DOUBLINGS_MAX) : 0;
-        backoffLeader = leader;
-        long backoffNanos =
-                failedAttempts == 0 ? 0 : Math.min(RETRY_NANOS_MIN << failedAttempts, context.config.syncLimitNanos());
-        backoffUntil = context.nowNanos() + backoffNanos;
-    }
-
-    /** Resets the backoff, because this member is now serving as a leader or learner. */
-    void onServing() {
-        backoffLeader = ZabContext.NOBODY;
-    }
-
-    /**
-     * Returns the earliest time at which this member may follow {@code leader} again, which is in the past if it may do
-     * so now.
-     */
-    long backoffUntil(long leader) {
-        return leader == backoffLeader ? backoffUntil : Long.MIN_VALUE;
     }
 }

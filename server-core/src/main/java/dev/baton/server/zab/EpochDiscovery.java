@@ -1,6 +1,5 @@
 package dev.baton.server.zab;
 
-import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.zab.discovery.EpochAgreement;
 import dev.baton.server.zab.election.ReportedHistories;
 import dev.baton.server.zab.election.WaitReason;
@@ -82,26 +81,8 @@ final class EpochDiscovery {
         context.guard.lead(
                 epoch, learners.all().stream().map(learner -> learner.ensemble).toList());
         acceptedToken = context.setEpochs(epoch, context.currentEpoch());
-        adoptFirstConfiguration();
+        context.lists.onOwnEpoch(epoch);
         learners.all().forEach(this::proposeEpoch);
-    }
-
-    /**
-     * Proposes a configuration along with the new epoch, if one is needed. With static membership, that is a pending
-     * member list, or else the list in this member's file unless it is already active. With reconfiguration, it is the
-     * initial, unversioned configuration from the members' files, which gets a version so that members can distinguish
-     * it from the configuration of a joining member, which may list only part of the ensemble (ZOOKEEPER-1783). The
-     * learners receive the proposed configuration when they synchronize with this leader.
-     */
-    private void adoptFirstConfiguration() {
-        if (context.lists.areStatic()) {
-            EnsembleConfig list = context.lists.toPropose(context.active(), context.pending(), epoch);
-            if (list != null) {
-                context.recordProposed(list);
-            }
-        } else if (context.isReconfiguring() && context.active().version() == 0 && context.pending() == null) {
-            context.recordProposed(context.active().withVersion(Zxid.start(epoch)));
-        }
     }
 
     /**

@@ -97,6 +97,12 @@ final class FollowingState implements RoleState {
     private long retryAt = Election.NEVER;
     private long timeoutAt;
 
+    /**
+     * The last part of the leader timeout, which begins only when this member notices that the rest has passed. If this
+     * member or its whole machine was paused, the leader thus still has time for two pings.
+     */
+    private long graceNanos;
+
     /** When synchronization started, and when the next {@link PeerMessage.Progress} is due. */
     private long syncSince;
 
@@ -219,7 +225,7 @@ final class FollowingState implements RoleState {
                         Zxid.start(context.acceptedEpoch()),
                         context.self(),
                         PeerMessage.LearnerInfo.PROTOCOL_VERSION,
-                        context.isReconfiguring() ? context.active().version() : 0,
+                        context.lists.areDynamic() ? context.active().version() : 0,
                         context.config.peerVersion(),
                         context.config.isBaton() ? context.guard.idForLeader() : EnsembleId.NONE,
                         context.snapshotNeeded ? PeerMessage.LearnerInfo.SNAPSHOT : 0));
@@ -236,9 +242,12 @@ final class FollowingState implements RoleState {
             retryAt = nowNanos + ZabConfig.CONNECT_RETRY_NANOS;
             timeoutAt = connectUntil;
         } else {
-            // Back off before trying this leader again. The next election is likely to have the same result.
+            if (stage == Stage.CONNECTING) {
+                context.backoff.passOver(leader);
+            }
+            // Back off before trying this leader again. The others may well continue to follow it.
             if (stage != Stage.SERVING) {
-                context.guard.backOffFrom(leader);
+                context.backoff.backOffFrom(leader);
             }
             context.leave(TransitionReason.LEADER_LOST);
         }
@@ -274,11 +283,17 @@ final class FollowingState implements RoleState {
 
     private long silenceTimeoutNanos() {
         return switch (stage) {
-            case CONNECTING, SYNCED -> context.config.syncLimitNanos();
-            case INTRODUCED -> context.config.handshakeLimitNanos(context.election.isApache(master));
-            case PROMISED, SYNCING -> context.config.handshakeLimitNanos(!followsBaton());
-            case SERVING -> context.config.silenceLimitNanos();
+            case CONNECTING, SYNCED -> context.backoff.stepLimitNanos();
+            case INTRODUCED -> context.backoff.handshakeLimitNanos(context.election.isApache(master));
+            case PROMISED, SYNCING -> context.backoff.handshakeLimitNanos(!followsBaton());
+            case SERVING ->
+                usesLeaderTimeout() ? context.backoff.leaderTimeoutNanos() : context.config.syncLimitNanos();
         };
+    }
+
+    /** An Apache ZooKeeper leader pings too rarely for the short timeout, and an observer cannot elect another leader. */
+    private boolean usesLeaderTimeout() {
+        return stage == Stage.SERVING && followsBaton() && !observer;
     }
 
     @Override
@@ -318,7 +333,9 @@ final class FollowingState implements RoleState {
     /** Resets the timeout after data has arrived from the leader. */
     void onHeard(long nowNanos) {
         if (timeoutAt != Election.NEVER) {
-            timeoutAt = nowNanos + silenceTimeoutNanos();
+            long timeoutNanos = silenceTimeoutNanos();
+            graceNanos = usesLeaderTimeout() ? timeoutNanos / 3 : 0;
+            timeoutAt = nowNanos + timeoutNanos - graceNanos;
         }
     }
 
@@ -379,10 +396,7 @@ final class FollowingState implements RoleState {
         }
         // The leader's history may end with an uncommitted configuration. A member that has that history must also
         // count the configuration before it, which a snapshot would not show.
-        EnsembleConfig leaderActive = context.parse(info.activeConfig());
-        if (leaderActive != null) {
-            context.activate(leaderActive);
-        }
+        context.lists.onLeaderInfo(info.activeConfig());
         if (epoch > context.acceptedEpoch()) {
             // Send ACKEPOCH only once the promise is durable, so that a crash cannot undo it. By then all earlier
             // entries are durable too, so the reply describes a history that is on disk (ZOOKEEPER-335, 1081). A member
@@ -418,7 +432,7 @@ final class FollowingState implements RoleState {
         if (master == leader) {
             context.waits.onRefused(leader, leaderDescription);
         }
-        context.guard.backOffFrom(leader);
+        context.backoff.backOffFrom(leader);
         context.leave(TransitionReason.DATA_KEPT);
         return true;
     }
@@ -437,7 +451,7 @@ final class FollowingState implements RoleState {
         }
         if (context.diverged && !(message instanceof PeerMessage.Snap)) {
             // Applying entries on top of diverged data would not repair it.
-            context.guard.backOffFrom(leader);
+            context.backoff.backOffFrom(leader);
             context.leave(TransitionReason.DATA_DIFFERS);
             return true;
         }
@@ -565,9 +579,7 @@ final class FollowingState implements RoleState {
             return false;
         }
         newLeaderReceived = true;
-        leaderConfiguration = context.lists.areStatic()
-                ? context.lists.fromLeader(message.config(), epoch, followsBaton(), context.active())
-                : context.parse(message.config());
+        leaderConfiguration = context.lists.fromLeader(message.config(), epoch, followsBaton());
         // NEWLEADER can arrive while the storage is still checking the snapshot. In that case, onSnapshotReceived
         // adopts the history.
         if (!snapshotAwaited) {
@@ -592,7 +604,7 @@ final class FollowingState implements RoleState {
     private void adoptHistory() {
         context.guard.follow(ensemble);
         buffer.takeCommitted().forEach(context::append);
-        context.adoptConfiguration(leaderConfiguration);
+        context.lists.onLeadersEpoch(leaderConfiguration);
         long adopted = context.setEpochs(context.acceptedEpoch(), epoch);
         context.sendAfter(adopted, master, new PeerMessage.Ack(Zxid.start(epoch)));
         adoptedToken = adopted;
@@ -608,11 +620,8 @@ final class FollowingState implements RoleState {
         progressAt = Election.NEVER;
         answeredAt = context.nowNanos();
         long history = acknowledged;
-        if (leaderConfiguration != null) {
-            context.activate(leaderConfiguration);
-        }
+        context.lists.onCommitted(leaderConfiguration);
         buffer.takeRest().forEach(context::append);
-        context.guard.onServing();
         caughtUpAt = context.log.last();
         if (master != leader) {
             context.trace("this observer follows leader " + leader + " through member " + master);
@@ -637,12 +646,12 @@ final class FollowingState implements RoleState {
      * this member's role.
      */
     private void activateCommitted() {
-        if (!context.isReconfiguring()) {
+        if (!context.lists.areDynamic()) {
             return;
         }
         EnsembleConfig pending = context.pending();
         if (pending != null && context.log.committed() >= pending.version()) {
-            context.activate(pending);
+            context.lists.onCommitted(pending);
             if (observerMaster != null) {
                 observerMaster.onActivated(pending.version(), designated);
             }
@@ -735,9 +744,9 @@ final class FollowingState implements RoleState {
         return onEntry(entry) && onCommit(entry.zxid());
     }
 
-    /** Returns the interval between PROGRESS messages: one tick, or half the silence limit if that is shorter. */
+    /** Returns the interval between PROGRESS messages: one tick, or half of syncLimit if that is shorter. */
     private long progressIntervalNanos() {
-        return Math.min(context.config.tickNanos(), context.config.silenceLimitNanos() / 2);
+        return Math.min(context.config.tickNanos(), context.config.syncLimitNanos() / 2);
     }
 
     private boolean replyToPing(PeerMessage.Ping ping) {
@@ -861,7 +870,13 @@ final class FollowingState implements RoleState {
             progressAt = nowNanos + progressIntervalNanos();
             context.send(master, new PeerMessage.Progress());
         }
-        if (nowNanos >= timeoutAt) {
+        if (nowNanos >= timeoutAt && graceNanos > 0) {
+            timeoutAt = nowNanos + graceNanos;
+            graceNanos = 0;
+        } else if (nowNanos >= timeoutAt) {
+            if (stage == Stage.CONNECTING || stage == Stage.INTRODUCED) {
+                context.backoff.passOver(leader);
+            }
             context.election.markSilent(master);
             context.leave(TransitionReason.LEADER_SILENT);
         } else if (nowNanos >= retryAt) {

@@ -20,7 +20,7 @@ public interface LeaderPolicy {
         void answerAt(long zxid);
     }
 
-    /** Returns the leader's ping interval, which is short enough to report a silent member within two seconds. */
+    /** Returns the leader's longest ping interval, which is short enough to report a silent member within two seconds. */
     default long pingNanos(long tickNanos) {
         return Math.min(tickNanos / 2, 1_000_000_000);
     }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -128,12 +129,34 @@ final class LeadingState implements RoleState {
 
     /** Gives the voters time for the next step of discovery. They may have joined another leader without telling this one. */
     private void extendDiscovery(long nowNanos) {
-        timeoutAt = nowNanos + context.config.discoveryLimitNanos(context.isMixed());
+        timeoutAt =
+                nowNanos + (context.isMixed() ? context.config.stepLimitNanosMax() : context.backoff.stepLimitNanos());
     }
 
     @Override
     public void exit(TransitionReason reason) {
         learners.all().forEach(learner -> learners.reportAbandoned(learner, reason));
+        reportPause();
+        if (reason == TransitionReason.NO_QUORUM_CAME && epoch() == 0 && !learners.isQuorum()) {
+            context.trace("no quorum has connected to this member's quorum port, so it lets another member lead");
+            context.backoff.passOver(context.self());
+        }
+    }
+
+    /** Warns if this leader was unable to ping for so long that its followers give up on it. */
+    private void reportPause() {
+        long silentNanos = context.nowNanos() - pingAt + context.config.pingNanos();
+        if (pingAt <= context.nowNanos()
+                && silentNanos > context.config.leaderTimeoutNanos()
+                && !context.quorum().isQuorum(sid -> sid == context.self())) {
+            context.ready.reportProblem(
+                    Severity.WARN,
+                    "this leader was paused for about " + TimeUnit.NANOSECONDS.toMillis(silentNanos)
+                            + " ms, and followers elect another one after leaderTimeout="
+                            + TimeUnit.NANOSECONDS.toMillis(context.config.leaderTimeoutNanos())
+                            + " ms. Look for long garbage collections, swapping or a CPU limit,"
+                            + " or raise leaderTimeout on all members.");
+        }
     }
 
     @Override
@@ -228,7 +251,8 @@ final class LeadingState implements RoleState {
             return;
         }
         // A newer configuration means that this leader missed a reconfiguration and would count the wrong quorum.
-        if (context.isReconfiguring() && info.configVersion() > context.active().version()
+        if (context.lists.areDynamic()
+                        && info.configVersion() > context.active().version()
                 || info.protocolVersion() < PeerMessage.LearnerInfo.PROTOCOL_VERSION) {
             context.disconnect(info.sid(), TransitionReason.CONFIG_TOO_NEW);
             return;
@@ -349,7 +373,6 @@ final class LeadingState implements RoleState {
             return;
         }
         stream().onEstablished();
-        context.guard.onServing();
         context.guard.established(epoch());
         context.established(context.self(), epoch());
         context.role(PeerState.LEADING, phase, context.self(), epoch(), TransitionReason.PROGRESS);
@@ -358,9 +381,9 @@ final class LeadingState implements RoleState {
         if (pending != null) {
             // The configuration is part of the history that a quorum of both configurations has just adopted
             // (ZOOKEEPER-1324).
-            context.activate(pending);
+            context.lists.onCommitted(pending);
         }
-        if (pending != null && context.lists.isChangeWaiting(context.active())) {
+        if (pending != null && context.lists.isChangeWaiting()) {
             // This epoch has activated a member list that an earlier leader left pending, and this member's
             // configuration file contains yet another list. An epoch can activate only one list, so force an election
             // to start a new epoch. The other members learn the active list from the votes.
@@ -487,7 +510,7 @@ final class LeadingState implements RoleState {
     }
 
     private void activateConfiguration(EnsembleConfig next, long nowNanos) {
-        context.activate(next);
+        context.lists.onCommitted(next);
         long leader = designatedLeader();
         stream().onActivated(next.version(), leader);
         if (leader != context.self()) {
@@ -611,6 +634,7 @@ final class LeadingState implements RoleState {
             if (!learners.isQuorum()) {
                 leaveWithoutQuorum(TransitionReason.QUORUM_SILENT);
             } else if (nowNanos >= pingAt) {
+                reportPause();
                 pingAt = nowNanos + context.config.pingNanos();
                 ping(nowNanos);
             }

@@ -214,7 +214,8 @@ final class LearnerProgress {
             return Long.MAX_VALUE;
         }
         if (stage != Stage.SERVING) {
-            return 1 + heardAt + config.handshakeLimitNanos(!isBaton()) + (isBaton() ? 0 : transferNanos);
+            // The leader cannot know how often this learner has failed, so it allows the longest time.
+            return 1 + heardAt + (isBaton() ? config.stepLimitNanosMax() : config.initLimitNanos() + transferNanos);
         }
         // Count PROGRESS messages as a sign of life. UPTODATE is queued behind all the entries that were proposed
         // during the transfer, and the learner cannot acknowledge those entries until UPTODATE arrives.
@@ -225,12 +226,15 @@ final class LearnerProgress {
      * Returns when the learner stops counting toward the leader's quorum. Progress on a backlog does not extend this
      * deadline, because such a learner cannot help the leader commit.
      */
-    long inQuorumUntil(ZabConfig config) {
-        return stage == Stage.SERVING ? servedUntil(config, answeredAt, unackedSince) : disconnectAt(config);
+    long inQuorumUntil(ZabContext context) {
+        if (stage == Stage.SERVING) {
+            return servedUntil(context.config, answeredAt, unackedSince);
+        }
+        return isBaton() && !isSynced() ? 1 + heardAt + context.backoff.stepLimitNanos() : disconnectAt(context.config);
     }
 
     private long servedUntil(ZabConfig config, long silentSince, long owingSince) {
-        long until = silentSince + config.silenceLimitNanos();
+        long until = silentSince + config.syncLimitNanos();
         boolean owesAck = !observer && sent > acked;
         return 1 + (owesAck ? Math.min(until, owingSince + config.syncLimitNanos()) : until);
     }

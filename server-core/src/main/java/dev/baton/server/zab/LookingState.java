@@ -13,6 +13,7 @@ final class LookingState implements RoleState {
     private final TransitionReason reason;
     private final SafetyCopy copy;
     private boolean waitingForStorage;
+    private long electingSince;
 
     LookingState(ZabContext context, TransitionReason reason) {
         this.context = context;
@@ -40,6 +41,8 @@ final class LookingState implements RoleState {
     }
 
     private void elect(long nowNanos) {
+        electingSince = nowNanos;
+        context.election.passOver(context.backoff.passedOver());
         // Vote with the end of the log, not the last applied entry: any logged entry may have been committed
         // (ZOOKEEPER-2845).
         if (reason == TransitionReason.QUORUM_SILENT) {
@@ -86,6 +89,11 @@ final class LookingState implements RoleState {
 
     @Override
     public void onLookingPeer(long nowNanos, long peer, Vote vote) {
+        ElectionResult result = context.election.result();
+        if (result != null && peer == result.leader() && vote.supersedes(result.vote())) {
+            // The leader that this member was going to retry has given up.
+            elect(nowNanos);
+        }
         copy.consider(nowNanos);
     }
 
@@ -106,6 +114,20 @@ final class LookingState implements RoleState {
     public void onDeadline(long nowNanos) {
         context.election.onDeadline(nowNanos);
         copy.onDeadline(nowNanos);
+        if (context.election.isPassingOver() && nowNanos - electingSince >= passOverNanos()) {
+            context.backoff.stopPassingOver();
+            elect(nowNanos);
+        }
+    }
+
+    /**
+     * Returns how long to try to elect somebody else, given that a member that is passed over may be the only one that
+     * can lead. If the others are a quorum, they get time to give up on that member too.
+     */
+    private long passOverNanos() {
+        return context.election.canDoWithoutPassedOver()
+                ? context.config.syncLimitNanos()
+                : context.config.election().resendMaxNanos() / 2;
     }
 
     @Override
@@ -113,7 +135,7 @@ final class LookingState implements RoleState {
         ElectionResult result = context.election.result();
         // If the election has a result but this member is still looking, it is waiting out a backoff before it retries
         // that leader.
-        long next = result == null ? context.election.deadlineNanos() : context.guard.backoffUntil(result.leader());
+        long next = result == null ? context.election.deadlineNanos() : context.backoff.retryAt(result.leader());
         return Math.min(next, copy.deadlineNanos());
     }
 

@@ -69,7 +69,7 @@ final class ObserverMaster {
     private void onObserverInfo(long nowNanos, PeerMessage.LearnerInfo info) {
         if (!info.observer() || context.isVoter(info.sid())) {
             drop(info.sid(), TransitionReason.NOT_LEADING);
-        } else if (context.isReconfiguring()
+        } else if (context.lists.areDynamic()
                         && info.configVersion() > context.active().version()
                 || info.protocolVersion() < PeerMessage.LearnerInfo.PROTOCOL_VERSION) {
             drop(info.sid(), TransitionReason.CONFIG_TOO_NEW);

@@ -96,25 +96,23 @@ public record ZabConfig(
      *
      * @param tickNanos the unit of the limits. The leader pings at least every half tick
      * @param initLimitTicks how long the handshake with an Apache ZooKeeper member may go without progress
-     * @param syncLimitTicks how long a learner may take to acknowledge a proposal, and how long the handshake between
-     *     Baton members may go without progress
-     * @param silenceLimitTicks how long a leader or learner may be silent; at most {@code syncLimitTicks}
+     * @param syncLimitTicks how long a learner may take to answer a ping or a proposal, and how long the first
+     *     handshake between Baton members may go without progress
+     * @param leaderTimeoutNanos how long a voter waits for a silent Baton leader, unless syncLimit is shorter
      */
-    public record Timing(long tickNanos, int initLimitTicks, int syncLimitTicks, int silenceLimitTicks) {
-        public Timing {
-            if (silenceLimitTicks < 1 || silenceLimitTicks > syncLimitTicks) {
-                throw new IllegalArgumentException("silenceLimit is " + silenceLimitTicks
-                        + " ticks; it must be at least 1 and must not exceed the syncLimit of " + syncLimitTicks);
-            }
-        }
-    }
+    public record Timing(long tickNanos, int initLimitTicks, int syncLimitTicks, long leaderTimeoutNanos) {}
+
+    private static final long LEADER_TIMEOUT_NANOS = 1_500_000_000;
+
+    /** The minimum number of pings within the leader timeout. */
+    private static final int PINGS_MIN = 6;
 
     /** The delay between attempts to connect to the leader. */
     static final long CONNECT_RETRY_NANOS = 100_000_000;
 
     private static final long START_WAIT_NANOS_MAX = 2_000_000_000L;
     private static final long EMPTY_START_WAIT_NANOS_MAX = 30_000_000_000L;
-    private static final long DISCOVERY_NANOS_MAX = 30_000_000_000L;
+    private static final long STEP_NANOS_MAX = 30_000_000_000L;
 
     /** The number of attempts to connect to the leader. */
     static final int CONNECT_ATTEMPTS = 5;
@@ -125,7 +123,7 @@ public record ZabConfig(
         return new ZabConfig(
                 self,
                 ensembleConfig,
-                new Timing(tickNanos, initLimitTicks, syncLimitTicks, syncLimitTicks),
+                new Timing(tickNanos, initLimitTicks, syncLimitTicks, LEADER_TIMEOUT_NANOS),
                 ElectionSettings.DEFAULTS,
                 WindowLimits.DEFAULTS,
                 PeerVersion.CURRENT,
@@ -206,9 +204,8 @@ public record ZabConfig(
         return with(copy -> copy.newEnsembleId = id);
     }
 
-    /** Returns a copy with a silence timeout that is shorter than the acknowledgment timeout. */
-    public ZabConfig withSilenceLimit(int ticks) {
-        return with(copy -> copy.timing = new Timing(tickNanos(), timing.initLimitTicks, timing.syncLimitTicks, ticks));
+    public ZabConfig withLeaderTimeoutNanos(long nanos) {
+        return with(copy -> copy.timing = new Timing(tickNanos(), timing.initLimitTicks, timing.syncLimitTicks, nanos));
     }
 
     /** Returns a copy in which followers serve observers on this port, and observers connect to it. */
@@ -271,23 +268,20 @@ public record ZabConfig(
     }
 
     long pingNanos() {
-        return leaderPolicy.pingNanos(tickNanos());
+        return Math.min(leaderPolicy.pingNanos(tickNanos()), leaderTimeoutNanos() / PINGS_MIN);
     }
 
-    private long initLimitNanos() {
+    long initLimitNanos() {
         return timing.tickNanos * timing.initLimitTicks;
     }
 
-    /**
-     * Returns how long a learner may take to acknowledge a proposal. This is never shorter than the silence timeout.
-     */
+    /** Returns how long a learner may take to answer a ping or acknowledge a proposal. */
     public long syncLimitNanos() {
         return timing.tickNanos * timing.syncLimitTicks;
     }
 
-    /** Returns how long a leader and a learner may go without hearing from each other. */
-    long silenceLimitNanos() {
-        return timing.tickNanos * timing.silenceLimitTicks;
+    long leaderTimeoutNanos() {
+        return Math.min(timing.leaderTimeoutNanos, syncLimitNanos());
     }
 
     /**
@@ -308,18 +302,10 @@ public record ZabConfig(
     }
 
     /**
-     * Returns how long a leader and a learner wait for each other, without progress, until the learner serves. Apache
-     * ZooKeeper shows no signs of life during a transfer, so it gets the longer {@code initLimit}.
+     * Returns the longest time that {@link JoinBackoff} allows for a step. It is {@code initLimit}, but capped, because a
+     * step is not a whole transfer.
      */
-    long handshakeLimitNanos(boolean withApache) {
-        return withApache ? initLimitNanos() : syncLimitNanos();
-    }
-
-    /**
-     * Returns how long an elected leader waits for the next step toward its epoch. The limit is capped, because no data
-     * is transferred in this phase.
-     */
-    long discoveryLimitNanos(boolean withApache) {
-        return Math.min(handshakeLimitNanos(withApache), Math.max(syncLimitNanos(), DISCOVERY_NANOS_MAX));
+    public long stepLimitNanosMax() {
+        return Math.max(syncLimitNanos(), Math.min(initLimitNanos(), STEP_NANOS_MAX));
     }
 }

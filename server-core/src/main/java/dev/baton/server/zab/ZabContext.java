@@ -1,7 +1,6 @@
 package dev.baton.server.zab;
 
 import dev.baton.server.ensemble.EnsembleConfig;
-import dev.baton.server.quorum.JointQuorum;
 import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.zab.election.Election;
 import dev.baton.server.zab.election.Notification;
@@ -40,6 +39,7 @@ final class ZabContext {
     final Election election;
     final EnsembleGuard guard;
     final MemberLists lists;
+    final JoinBackoff backoff = new JoinBackoff(this);
     final WaitReporter waits = new WaitReporter(this);
 
     /** The peers with an open quorum connection that this member may use. */
@@ -104,12 +104,10 @@ final class ZabContext {
     private long currentEpoch;
     private final StorageProgress storage = new StorageProgress();
     private long nowNanos;
+    private ZabPhase phase = ZabPhase.ELECTION;
+    private long phaseSince;
     private @Nullable TransitionReason leaving;
     private long successor = NOBODY;
-
-    private EnsembleConfig active;
-    private @Nullable EnsembleConfig pending;
-    private QuorumVerifier quorum;
 
     ZabContext(ZabConfig config, PersistentZabState state, Ready ready) {
         this.config = config;
@@ -118,31 +116,21 @@ final class ZabContext {
                 state.history(), config.window().entriesMax(), config.window().bytesMax());
         this.acceptedEpoch = state.acceptedEpoch();
         this.currentEpoch = state.currentEpoch();
-        this.lists = new MemberLists(config);
-        this.active = lists.active(state.ensemble());
-        this.quorum = QuorumVerifier.of(active);
+        this.lists = new MemberLists(this, state.ensemble());
         this.guard = new EnsembleGuard(this, state.ensemble());
-        this.election = new Election(config.self(), active, config.election(), this::sendVote);
+        this.election = new Election(config.self(), active(), config.election(), this::sendVote);
         // A snapshot with neither an epoch nor a log was copied from another member while there was no leader (see
         // SafetyCopy). It is unverified, so the next leader must replace it.
         snapshotNeeded =
                 currentEpoch == 0 && Zxid.epoch(log.last()) > 0 && log.history().floor() == log.last();
         boolean newDisk = acceptedEpoch == 0 && log.last() == Zxid.NONE;
         election.histories().restore(state.ensemble().reported(), newDisk, lists.areForced());
-        ZabConfig.Reconfiguration changes = config.reconfiguration();
-        // A configuration that a leader proposed along with its epoch is not in any log, so restore it from the stored
-        // ensemble record. It may already be active on other members.
-        EnsembleConfig lastSeen = changes == null
-                ? null
-                : ZabConfig.latest(changes.lastSeen(), state.ensemble().pending());
-        if (changes != null) {
-            configure(active, lastSeen != null && lastSeen.version() > active.version() ? lastSeen : null);
-        }
+        lists.onRestart(state.ensemble());
     }
 
     private void sendVote(long to, Notification notification) {
         EnsembleId own = guard.boundId();
-        Notification vote = lists.withLists(notification, active, pending);
+        Notification vote = lists.withLists(notification);
         if (config.isBaton()) {
             vote = vote.with(election.histories().report(history()));
         }
@@ -164,12 +152,12 @@ final class ZabContext {
 
     /** Returns the effective quorum: that of the active configuration, joined with that of the pending one, if any. */
     QuorumVerifier quorum() {
-        return quorum;
+        return lists.quorum();
     }
 
     /** Returns whether a member is a voter in the active or the pending configuration. */
     boolean isVoter(long sid) {
-        return quorum.isVoter(sid);
+        return quorum().isVoter(sid);
     }
 
     /**
@@ -177,17 +165,17 @@ final class ZabContext {
      * its acknowledgments may be needed.
      */
     boolean isObserver() {
-        return active.isObserver(self()) && !quorum.isVoter(self());
+        return active().isObserver(self()) && !quorum().isVoter(self());
     }
 
     /** Returns whether any voter is known to run Apache ZooKeeper. */
     boolean isMixed() {
-        return quorum.voters().stream().anyMatch(election::isApache);
+        return quorum().voters().stream().anyMatch(election::isApache);
     }
 
     /** Returns the active configuration. */
     EnsembleConfig active() {
-        return active;
+        return lists.active();
     }
 
     /**
@@ -196,76 +184,7 @@ final class ZabContext {
      */
     @Nullable
     EnsembleConfig pending() {
-        return pending;
-    }
-
-    /** Returns whether the configuration can change through transactions. */
-    boolean isReconfiguring() {
-        return config.reconfiguration() != null && !lists.areStatic();
-    }
-
-    /** Parses the configuration in a message. Returns null if there is none, or if the configuration cannot change. */
-    @Nullable
-    EnsembleConfig parse(String text) {
-        return config.reconfiguration() == null ? null : Notification.parseConfig(text);
-    }
-
-    /**
-     * Records a proposed configuration. This member might miss its commit, so from now on it commits nothing without a
-     * quorum of that configuration.
-     */
-    void recordProposed(EnsembleConfig next) {
-        EnsembleConfig last = pending == null ? active : pending;
-        if (next.version() > last.version()) {
-            configure(active, next);
-        }
-    }
-
-    /** Activates a committed configuration, and forgets earlier ones. Returns whether the members have changed. */
-    boolean activate(EnsembleConfig next) {
-        if (next.version() <= active.version()) {
-            return false;
-        }
-        boolean changed = !active.hasSameEntries(next);
-        boolean superseded = pending != null && pending.version() <= next.version();
-        configure(next, superseded ? null : pending);
-        guard.save();
-        return changed;
-    }
-
-    /** Forgets the pending configuration if its entry is no longer in the log, which now ends at {@code zxid}. */
-    private void dropPendingAfter(long zxid) {
-        if (pending != null && pending.isFromTransaction() && pending.version() > zxid) {
-            configure(active, null);
-        }
-    }
-
-    /**
-     * Adopts the initial configuration of the leader's epoch. A later pending configuration that is not in this
-     * member's log comes from an abandoned history and is dropped.
-     */
-    void adoptConfiguration(@Nullable EnsembleConfig fromLeader) {
-        if (fromLeader == null) {
-            return;
-        }
-        if (pending != null
-                && pending.version() > fromLeader.version()
-                && !log.history().contains(pending.version())) {
-            configure(active, null);
-        }
-        recordProposed(fromLeader);
-        guard.save();
-    }
-
-    private void configure(EnsembleConfig newActive, @Nullable EnsembleConfig next) {
-        active = newActive;
-        pending = next;
-        QuorumVerifier present = QuorumVerifier.of(newActive);
-        // While a change is pending, either configuration may turn out to be the committed one, so require both.
-        quorum = lists.withFile(
-                newActive, next, next == null ? present : new JointQuorum(present, QuorumVerifier.of(next)));
-        election.configure(newActive, quorum);
-        ready.add(new EnsembleConfigChange(newActive, next, lists.areStatic()));
+        return lists.pending();
     }
 
     long acceptedEpoch() {
@@ -288,6 +207,10 @@ final class ZabContext {
         storage.next(nowNanos);
     }
 
+    boolean isStorageSlow() {
+        return storage.isSlow();
+    }
+
     /** Returns whether the storage thread has completed everything. */
     boolean isStorageIdle() {
         return storage.isIdle();
@@ -300,7 +223,7 @@ final class ZabContext {
     long storageOverdueAt() {
         return storage.isIdle() || config.isStandalone()
                 ? Election.NEVER
-                : storage.waitingSince() + config.syncLimitNanos();
+                : storage.waitingSince() + backoff.stepLimitNanos();
     }
 
     /** Returns when the storage last completed an operation or received work after being idle. */
@@ -329,15 +252,7 @@ final class ZabContext {
 
     /** Appends an entry to the log, and records the configuration that it proposes, if any. */
     void append(LogEntry entry) {
-        EnsembleConfig next = isReconfiguring() ? entry.ensembleConfig() : null;
-        if (next != null) {
-            // A leader proposes a configuration only after the previous one is committed. The COMMIT can arrive later
-            // than this entry, and a member that simply replaced the pending configuration would never count it.
-            if (pending != null && pending.isFromTransaction() && pending.version() < next.version()) {
-                activate(pending);
-            }
-            recordProposed(next);
-        }
+        lists.onProposal(entry);
         long token = storage.next(nowNanos);
         log.append(entry, token);
         ready.add(new StorageOp.Append(token, entry.zxid(), entry.bytes()));
@@ -357,6 +272,7 @@ final class ZabContext {
 
     /** Records that this member has the history of an established leader on disk, and tells the other members. */
     void established(long leader, long epoch) {
+        backoff.onServing();
         masterAttempts = 0;
         snapshotNeeded = false;
         election.established(epoch);
@@ -404,7 +320,7 @@ final class ZabContext {
             treeToken = token;
         }
         log.truncate(zxid, token);
-        dropPendingAfter(zxid);
+        lists.onTruncated(zxid);
         ready.add(new StorageOp.Truncate(token, zxid, rebuild));
     }
 
@@ -422,7 +338,7 @@ final class ZabContext {
         treeToken = storage.next(nowNanos);
         log.reset(zxid, treeToken);
         // The pending configuration goes with the old log. If the snapshot contains it, treeRebuilt brings it back.
-        dropPendingAfter(Zxid.NONE);
+        lists.onTruncated(Zxid.NONE);
         snapshotNeeded = false;
         ready.add(new StorageOp.InstallSnapshot(treeToken, zxid, diverged));
         treeDropped = false;
@@ -521,11 +437,18 @@ final class ZabContext {
     }
 
     void role(PeerState role, ZabPhase phase, long leader, long epoch, TransitionReason reason) {
+        this.phase = phase;
+        phaseSince = nowNanos;
         RoleChange change = new RoleChange(role, phase, leader, epoch, reason);
         roleChanges.add(change);
         if (!config.isStandalone()) {
             ready.reportRole(change);
         }
+    }
+
+    /** Returns whether this member has finished an election, and had not begun to serve before this turn. */
+    boolean isJoining() {
+        return phase == ZabPhase.BROADCAST ? phaseSince == nowNanos : phase != ZabPhase.ELECTION;
     }
 
     /** Leaves the role after the current event and starts an election. If called repeatedly, the first reason wins. */
@@ -577,7 +500,7 @@ final class ZabContext {
      * failed.
      */
     long chooseMaster(long leader) {
-        List<Long> followers = active.voters().stream()
+        List<Long> followers = active().voters().stream()
                 .filter(voter -> voter != leader && voter != self())
                 .toList();
         if (config.observerMasterPort() == 0 || followers.isEmpty() || masterAttempts == MASTER_ATTEMPTS) {

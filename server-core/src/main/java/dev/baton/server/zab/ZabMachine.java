@@ -95,7 +95,7 @@ public final class ZabMachine {
     public void start() {
         context.election.awaitVoters(
                 now() + context.config.startWaitNanos(), now() + context.config.emptyStartWaitNanos());
-        context.lists.reportForced(context, context.guard.found());
+        context.lists.reportForced(context.guard.found());
         role.enter(now());
         settle();
     }
@@ -131,9 +131,7 @@ public final class ZabMachine {
      * @param logged the configuration in that tree, or null if it has none
      */
     public void treeRebuilt(@Nullable EnsembleConfig logged) {
-        if (logged != null && context.isReconfiguring()) {
-            context.recordProposed(logged);
-        }
+        context.lists.onSnapshot(logged);
     }
 
     /** Records that the storage has purged the log up to this zxid, which a snapshot now covers. */
@@ -560,10 +558,15 @@ public final class ZabMachine {
             return;
         }
         context.waits.onMember(from, notification.state() == PeerState.LOOKING);
-        activateReportedConfig(context.lists.areStatic() ? notification.inForce() : notification.config(), now);
+        // Without the committed list, a looking member might wait for members that are no longer voters. A member that
+        // has a
+        // leader gets the list from it, in order with everything else.
+        if (role instanceof LookingState && context.lists.onVote(notification)) {
+            changeTo(new LookingState(context, TransitionReason.RECONFIGURED), now);
+        }
         context.recordOwnHistory();
         context.election.onNotification(now, from, notification);
-        context.lists.compare(from, notification.config(), context.isMixed(), context.guard);
+        context.lists.compare(from, notification.config());
         HistoryReport report = notification.report();
         // Log a data loss only if the sender itself reports it. A delayed notification can show less data than its
         // sender has now.
@@ -573,18 +576,6 @@ public final class ZabMachine {
         context.waits.warnIfDataLost(context.self());
         if (notification.state() == PeerState.LOOKING) {
             role.onLookingPeer(now, from, notification.vote());
-        }
-    }
-
-    /**
-     * Activates a configuration reported by another member, but only while this member is looking for a leader.
-     * Otherwise it might wait for members that are no longer voters. A member that has a leader gets the configuration
-     * from the leader, in order with everything else.
-     */
-    private void activateReportedConfig(String text, long now) {
-        EnsembleConfig reported = role instanceof LookingState ? context.parse(text) : null;
-        if (reported != null && context.activate(reported)) {
-            changeTo(new LookingState(context, TransitionReason.RECONFIGURED), now);
         }
     }
 
@@ -602,6 +593,7 @@ public final class ZabMachine {
             if (reason != null) {
                 long successor = context.takeSuccessor();
                 role.exit(reason);
+                context.backoff.onRoleLost(reason);
                 context.election.histories().onRoleLost();
                 disconnectAll(reason);
                 changeTo(
@@ -614,7 +606,7 @@ public final class ZabMachine {
                 ElectionResult result = context.election.result();
                 // Don't act on the election result yet if it names a leader that this member recently failed to join
                 // and is still backing off from.
-                if (result != null && now >= context.guard.backoffUntil(result.leader())) {
+                if (result != null && now >= context.backoff.retryAt(result.leader())) {
                     if (result.role() == PeerState.LEADING && !result.vote().hasData()) {
                         context.waits.warnIfDataMayExist();
                     }

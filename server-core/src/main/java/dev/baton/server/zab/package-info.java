@@ -44,10 +44,10 @@
  * <tr><th>fault</th><th>detected by</th><th>then</th></tr>
  * <tr><td>The leader's process dies.</td><td>followers: the connection closes</td>
  *   <td>They start an election immediately. Baton members do not wait for the dead member.</td></tr>
- * <tr><td>The leader is paused, or the others cannot hear it.</td><td>followers: silence for silenceLimit</td>
+ * <tr><td>The leader is paused, or the others cannot hear it.</td><td>followers: silence for leaderTimeout</td>
  *   <td>They elect another leader without waiting. The old leader finds no quorum for its proposals. It follows when
  *   the others hear it again.</td></tr>
- * <tr><td>The leader cannot hear the others.</td><td>the leader: silence of a quorum for silenceLimit</td>
+ * <tr><td>The leader cannot hear the others.</td><td>the leader: silence of a quorum for syncLimit</td>
  *   <td>It steps down. It is not a candidate until it hears from a member, since it could win unknowingly.</td></tr>
  * <tr><td>A follower is lost, paused or cut off.</td><td>the leader: connection, silence, or no ACK for syncLimit</td>
  *   <td>The leader drops it and continues with the others. The follower returns by DIFF, TRUNC or SNAP.</td></tr>

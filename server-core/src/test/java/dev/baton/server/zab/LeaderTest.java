@@ -214,30 +214,12 @@ class LeaderTest {
     }
 
     /**
-     * The timeout for silence can be shorter than the timeout for acknowledgements, because a disk may be slower than
-     * the network.
-     */
-    @Test
-    void lessSilenceThanLatenessMayBeTolerated() {
-        ZabProbe probe =
-                new ZabProbe(3, 3, PersistentZabState.empty(), config -> config.withSilenceLimit(2)).serving(1, 2);
-        probe.step(zab -> zab.propose(ZabProbe.entry(1, 1))).persistAll();
-        for (int i = 0; i < 2; i++) {
-            probe.pass(900 * ZabProbe.MILLI);
-            probe.from(1, new PeerMessage.Pong(E1, List.of()));
-            assertThat(probe.zab.isServingLeader()).as("after %s replies", i).isTrue();
-        }
-        probe.forget().pass(1_100 * ZabProbe.MILLI);
-        assertThat(probe.take()).contains("disconnect 1 LEARNER_SILENT", "LOOKING ELECTION QUORUM_SILENT");
-    }
-
-    /**
      * A synchronized learner sends nothing until it may serve, and the slowest member of the quorum determines how long
      * that takes.
      */
     @Test
     void whoWaitsForTheOthersIsNotSilent() {
-        ZabProbe probe = new ZabProbe(5, 5, PersistentZabState.empty(), config -> config.withSilenceLimit(2)).elected();
+        ZabProbe probe = new ZabProbe(5, 5, PersistentZabState.empty()).elected();
         probe.linkUp(1).from(1, probe.info(1, 0)).promises(2, 0, 0, 0).from(1, new PeerMessage.AckEpoch(0, 0));
         probe.persistAll().from(1, new PeerMessage.Ack(E1));
         probe.pass(3_000 * ZabProbe.MILLI).from(2, new PeerMessage.Ack(E1));

@@ -70,16 +70,7 @@ class SecureConnectionsTest extends PeerSuite {
 
     private TestPeer member(long self, PeerSecurity security) throws IOException {
         return kept(new TestPeer(new PeerSettings(
-                self,
-                members,
-                5_000,
-                5_000,
-                HANDSHAKE_MILLIS,
-                5_000,
-                PACKET_BYTES_MAX,
-                false,
-                false,
-                security)));
+                self, members, 5_000, 5_000, HANDSHAKE_MILLIS, 5_000, PACKET_BYTES_MAX, false, false, security)));
     }
 
     /** Sends votes and packets between members 1 and 3, in both directions. */
@@ -119,16 +110,7 @@ class SecureConnectionsTest extends PeerSuite {
         PeerMessage info = new PeerMessage.LearnerInfo(true, 0, 1, PeerMessage.LearnerInfo.PROTOCOL_VERSION, 0, 0);
         for (PeerSecurity security : List.of(new PeerSecurity(null, LOGIN), withTls("member.pem"), both)) {
             try (TestPeer observer = new TestPeer(new PeerSettings(
-                    1,
-                    members,
-                    5_000,
-                    5_000,
-                    HANDSHAKE_MILLIS,
-                    5_000,
-                    PACKET_BYTES_MAX,
-                    false,
-                    false,
-                    security))) {
+                    1, members, 5_000, 5_000, HANDSHAKE_MILLIS, 5_000, PACKET_BYTES_MAX, false, false, security))) {
                 observer.order(new PeerCommand.Connect(2, port));
                 observer.awaitTold(told -> !told.isEmpty());
                 observer.send(2, info);
@@ -248,16 +230,7 @@ class SecureConnectionsTest extends PeerSuite {
         PeerSecurity shared = new PeerSecurity(
                 new PeerSecurity.Tls(material, material, true, false, true, true, true, HANDSHAKE_MILLIS), null);
         TestPeer leader = kept(new TestPeer(new PeerSettings(
-                        3,
-                        listed,
-                        5_000,
-                        5_000,
-                        HANDSHAKE_MILLIS,
-                        5_000,
-                        PACKET_BYTES_MAX,
-                        true,
-                        false,
-                        shared)))
+                        3, listed, 5_000, 5_000, HANDSHAKE_MILLIS, 5_000, PACKET_BYTES_MAX, true, false, shared)))
                 .accepting();
         TestPeer stranger = member(1, withTls(key));
 

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>It answers a member that is looking and has another vote.
  *   <li>When a quorum agrees with the proposal, it waits briefly for a better vote, unless none can come.
  *   <li>It joins a leader that a quorum follows and that confirms that it leads, whatever the round.
+ *   <li>It casts no vote for a member that it {@linkplain #passOver passes over}.
  * </ol>
  *
  * <p>Rounds only increase, and proposals only improve within a round, so the members converge. Rounds are lost on
@@ -71,6 +72,8 @@ public final class Election {
 
     /** The leader that this member left because it went silent. Its connection may still look open. */
     private long silentLeader = Vote.NOBODY;
+
+    private SortedSet<Long> passedOver = new TreeSet<>();
 
     /** Until when this member waits for voters that it has not heard from, if the candidate has data and if not. */
     private long awaitedWithDataUntil = Long.MIN_VALUE;
@@ -165,7 +168,7 @@ public final class Election {
         votes.clear();
         own = new Vote(self, history.zxid(), 0, history.epoch());
         // A diverged member must not win even if its history is the latest, because it would spread its bad data.
-        isCandidate = active.isVoter(self) && !histories.isDiverged();
+        isCandidate = active.isVoter(self) && !histories.isDiverged() && !passedOver.contains(self);
         beginRound(vote.round() + 1);
         resendIntervalNanos = settings.resendMinNanos();
         resendAt = nowNanos + resendIntervalNanos;
@@ -184,6 +187,14 @@ public final class Election {
     /** Makes the next election not wait for the vote of a leader that has gone silent, unless it sends something. */
     public void markSilent(long leader) {
         silentLeader = leader;
+    }
+
+    /**
+     * Sets the members that get no vote after the next {@link #start}. If this member is one of them, it still votes only
+     * for a candidate that is not behind it.
+     */
+    public void passOver(SortedSet<Long> members) {
+        passedOver = members;
     }
 
     /** Adopts a designated leader without an election, and returns the vote for it. */
@@ -335,7 +346,7 @@ public final class Election {
             // Pass the vote on, even as a non-voter, because others may know a later list in which this member votes.
             // Its round may be an earlier one: a notification without a candidate moves nobody to this member's round.
             propose(theirs.inRound(vote.round()), notification.ensemble());
-        } else if (QuorumVerifier.of(active).isQuorum(voter -> hasCast(voter, theirs))) {
+        } else if (!passedOver.contains(self) && QuorumVerifier.of(active).isQuorum(voter -> hasCast(voter, theirs))) {
             // That candidate may need this member's promise, and would refuse it. Standing any earlier could stall
             // Apache ZooKeeper members, which ignore votes for a member that they do not list.
             isCandidate = true;
@@ -360,7 +371,10 @@ public final class Election {
      */
     private boolean isElectable(Vote candidate) {
         boolean weightless = quorum.isVoter(candidate.leader()) && quorum.weight(candidate.leader()) == 0;
-        return candidate.hasCandidate() && candidate.zxid() != UNUSABLE_ZXID && !weightless;
+        return candidate.hasCandidate()
+                && candidate.zxid() != UNUSABLE_ZXID
+                && !weightless
+                && !passedOver.contains(candidate.leader());
     }
 
     private boolean hasCast(long voter, Vote wanted) {
@@ -503,6 +517,16 @@ public final class Election {
     /** Returns why this member does not finish the election although a quorum agrees, or null if nothing holds it back. */
     public @Nullable WaitReason waitReason() {
         return isUndecided() ? waitReason : null;
+    }
+
+    /** Returns whether this member is looking for a leader and passes anybody over. */
+    public boolean isPassingOver() {
+        return isUndecided() && !passedOver.isEmpty();
+    }
+
+    /** Returns whether the reachable voters that are not passed over are enough to elect a leader. */
+    public boolean canDoWithoutPassedOver() {
+        return histories.suffice(voter -> (voter == self || reachable.contains(voter)) && !passedOver.contains(voter));
     }
 
     /** Returns the time at which the caller must call {@link #onDeadline}. */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An ensemble of server processes of one kind. Both kinds use the same settings: 500 ms ticks, an initLimit of 20 and a
- * syncLimit of 4. Baton's members also have a silenceLimit of 2, and share a session secret. Not thread-safe.
+ * syncLimit of 4. Baton's members also share a session secret. Not thread-safe.
  */
 public final class EnsembleProcesses implements Deployment {
     /** The number of voters in an ensemble with observers. */
@@ -115,7 +115,6 @@ public final class EnsembleProcesses implements Deployment {
         var lines = new ArrayList<>(List.of("tickTime=500", "initLimit=20", "syncLimit=4"));
         if (kind != ServerKind.APACHE) {
             lines.add(SECRET);
-            lines.add("silenceLimit=2");
         }
         for (int other = 1; other <= ports.size(); other++) {
             MemberPorts direct = ports.get(other - 1);

@@ -54,8 +54,8 @@ class ShippedConfigurationIT {
 
     private static ServerSettings withLimitsOf(Properties shipped, ServerSettings settings) {
         ServerSettings result = settings.inOwnProcess();
-        for (String key : List.of("tickTime", "initLimit", "syncLimit", "silenceLimit")) {
-            result = result.withConfig(key, shipped.getProperty(key, "0"));
+        for (String key : List.of("tickTime", "initLimit", "syncLimit")) {
+            result = result.withConfig(key, shipped.getProperty(key));
         }
         return result;
     }

@@ -133,10 +133,11 @@ public record SimOptions(
         }
         SeededRandom random = new SeededRandom(SeededRandom.mix(seed + 46));
         boolean mixed = random.oneIn(MIXED_ONE_IN);
-        return options.withNodes(node -> mixed && random.oneIn(2)
-                ? node
-                : node.withEnsemble(
-                        Objects.requireNonNull(node.ensemble()).withLeaderPolicy(ApacheLeaderPolicy.INSTANCE)));
+        return options.withNodes(SimOptions::withoutLeaderTimeout)
+                .withNodes(node -> mixed && random.oneIn(2)
+                        ? node
+                        : node.withEnsemble(
+                                Objects.requireNonNull(node.ensemble()).withLeaderPolicy(ApacheLeaderPolicy.INSTANCE)));
     }
 
     /**
@@ -193,6 +194,11 @@ public record SimOptions(
                         .withWindow(zab.window())
                         .withCounterMax(zab.counterMax())
                         .withObserverMasterPort(zab.observerMasterPort()));
+    }
+
+    /** Apache ZooKeeper's leaders ping twice per tick, and their followers wait for syncLimit. */
+    private static ServerConfig withoutLeaderTimeout(ServerConfig node) {
+        return node.withEnsemble(Objects.requireNonNull(node.ensemble()).withLeaderTimeoutNanos(Long.MAX_VALUE));
     }
 
     private static ServerConfig withObserverMasterPort(ServerConfig node) {
