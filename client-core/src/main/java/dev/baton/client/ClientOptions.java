@@ -61,7 +61,8 @@ public final class ClientOptions {
      * Sets the session timeout to request. The server may grant a different one. The default is 20 s.
      *
      * <p>Even a pause shorter than a third of the timeout can suspend a lock and cancel the task running under it.
-     * Choose at least four times the longest pause you expect.
+     * Choose at least four times the longest pause you expect. A long timeout does not delay failover: a client that
+     * knows another server leaves a silent one within a few seconds.
      */
     public ClientOptions withSessionTimeout(Duration timeout) {
         Arguments.between("sessionTimeout", timeout, Duration.ofMillis(100), DAY);

@@ -158,7 +158,7 @@ public final class FakeServer implements AutoCloseable {
 
         /**
          * Opens a session with a timeout so long that a stall on a busy machine neither drops the connection nor causes
-         * a ping.
+         * a ping, provided that the client knows no other server.
          */
         public ConnectRequest handshake() throws IOException {
             return handshake(LONG_TIMEOUT_MILLIS);

@@ -172,7 +172,8 @@ final class Dialer {
             try {
                 setup.loop().execute(() -> {
                     if (why.isEmpty()) {
-                        candidates.sort(Comparator.comparing(each -> Objects.requireNonNull(each.address()), setup.order()));
+                        candidates.sort(
+                                Comparator.comparing(each -> Objects.requireNonNull(each.address()), setup.order()));
                         found(host, candidates, handlers);
                     } else {
                         lost(host, why, handlers);

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LeaseTest {
     private static final long TIMEOUT = TIMEOUT_MILLIS * MILLI;
 
-    private final MachineRig rig = MachineRig.connected("a", "b");
+    private final MachineRig rig = MachineRig.connected("a");
     private final long initialExpiry = expiry();
 
     private int renewals;

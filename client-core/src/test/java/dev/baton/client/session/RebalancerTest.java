@@ -37,7 +37,7 @@ class RebalancerTest {
         rig.accept();
         rig.racer = 0;
         rig.down("cut");
-        assertThat(rig.dials.get(1).hosts()).isEqualTo(hosts("c", "d", "a"));
+        assertThat(rig.dials.get(1).hosts()).isEqualTo(hosts("c", "d", "a", "b"));
     }
 
     @Test
@@ -86,7 +86,11 @@ class RebalancerTest {
                     new MachineRig(MachineRig.config(hosts("a", "b"), false, false, Long.MAX_VALUE, seed * 7919L));
             rig.open();
             rig.step(new SessionInput.Hosts(hosts("a", "b", "c", "d")));
-            rig.pass(2_100);
+            rig.pass(1_000);
+            if (rig.machine.isPingOutstanding()) {
+                rig.pong(0);
+            }
+            rig.pass(1_100);
             moved += rig.dials.size() - 1;
         }
         assertThat(moved).isBetween(160, 240);

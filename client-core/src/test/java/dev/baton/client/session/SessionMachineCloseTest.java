@@ -245,8 +245,7 @@ class SessionMachineCloseTest {
                 rig.awaitDial();
                 rig.down("refused");
             }
-            int attemptsInARound = (hosts.length + 2) / 3;
-            assertThat(rig.dials).hasSize(before + 2 * attemptsInARound);
+            assertThat(rig.dials).hasSize(before + 2);
             assertThat(rig.now - begun).isLessThanOrEqualTo(100 * MILLI);
             assertThat(rig.changes.get(rig.changes.size() - 1).oldSessionId()).isEqualTo(SESSION);
         }

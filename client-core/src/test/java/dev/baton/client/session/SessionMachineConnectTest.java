@@ -44,16 +44,14 @@ class SessionMachineConnectTest {
     void triesAllHostsWithoutPauseThenPausesWithJitter() {
         MachineRig rig = new MachineRig("a", "b", "c", "d", "e");
         rig.start();
-        rig.down("refused");
         assertThat(rig.dials)
                 .extracting(dial -> dial.hosts().stream().map(HostPort::host).toList())
-                .containsExactly(List.of("a", "b", "c"), List.of("d", "e"));
+                .containsExactly(List.of("a", "b", "c", "d", "e"));
         long before = rig.now;
         rig.down("refused");
-        assertThat(rig.dials).hasSize(2);
+        assertThat(rig.dials).hasSize(1);
         rig.awaitDial();
         assertThat(rig.now - before).isBetween(50 * MILLI, 100 * MILLI);
-        assertThat(rig.dials.get(2).hosts().get(0).host()).isEqualTo("a");
     }
 
     @Test
@@ -92,7 +90,7 @@ class SessionMachineConnectTest {
         MachineRig rig = new MachineRig("a", "b", "c", "d");
         rig.start();
         rig.pass(3_000);
-        assertThat(rig.log).containsExactly("connect a", "disconnect", "connect d");
+        assertThat(rig.log).containsExactly("connect a", "disconnect", "connect b");
     }
 
     @Test
@@ -219,7 +217,7 @@ class SessionMachineConnectTest {
         rig.step(new SessionInput.TransportDown(old, "late"));
         rig.step(new SessionInput.Frame(old, new byte[40], 0, 40));
         rig.step(new SessionInput.Garbage(old, "late"));
-        assertThat(rig.log).containsExactly("connect a", "disconnect", "connect d");
+        assertThat(rig.log).containsExactly("connect a", "disconnect", "connect b");
         rig.up();
         rig.accept();
         assertThat(rig.machine.state()).isEqualTo(ConnectionState.CONNECTED);

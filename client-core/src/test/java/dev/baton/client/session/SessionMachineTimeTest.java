@@ -36,14 +36,14 @@ class SessionMachineTimeTest {
     }
 
     @Test
-    void leavesASilentServerAfterTwoThirds() {
-        MachineRig rig = MachineRig.connected("a", "b");
+    void leavesItsOnlyServerAfterTwoThirds() {
+        MachineRig rig = MachineRig.connected("a");
         rig.pass(TIMEOUT_MILLIS / 3 * 2 - 1);
         assertThat(rig.machine.state()).isEqualTo(ConnectionState.CONNECTED);
         rig.pass(2);
         assertThat(rig.machine.state()).isEqualTo(ConnectionState.SUSPENDED);
         assertThat(rig.changes.get(1).reason()).isEqualTo(ConnectionStateReason.SERVER_SILENT);
-        assertThat(rig.log).endsWith("disconnect", "state SUSPENDED", "connect b");
+        assertThat(rig.log).endsWith("disconnect", "state SUSPENDED");
     }
 
     @Test
