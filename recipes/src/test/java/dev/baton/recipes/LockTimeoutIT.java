@@ -29,10 +29,16 @@ class LockTimeoutIT extends RecipeSuite {
     private static final Duration SOON = Duration.ofMillis(100);
 
     private static void assertTimesOut(Callable<?> acquisition, String message) {
+        assertTimesOut(acquisition, message, /* busy= */ true);
+    }
+
+    private static void assertTimesOut(Callable<?> acquisition, String message, boolean busy) {
         await().atMost(LIMIT)
                 .pollInSameThread()
                 .untilAsserted(() -> assertThatThrownBy(acquisition::call)
-                        .isInstanceOf(LockTimeoutException.class)
+                        .isInstanceOfSatisfying(
+                                LockTimeoutException.class,
+                                e -> assertThat(e.isBusy()).isEqualTo(busy))
                         .hasMessageFindingMatch(message));
     }
 
@@ -118,8 +124,23 @@ class LockTimeoutIT extends RecipeSuite {
         link.refuse();
         BatonClient client = client(link, LONG_SESSION);
 
-        assertTimesOut(() -> Mutex.on(client, path).acquire(SOON), "no connection to the ensemble");
-        assertTimesOut(() -> CohortLock.of(Mutex.on(client, path), 8).acquire(SOON), "no connection to the ensemble");
-        assertTimesOut(() -> DistributedSemaphore.on(client, path, 1).acquire(SOON), "no connection to the ensemble");
+        assertNothingIsBusy(client, "no connection to the ensemble");
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false, slow = true)
+    void aSilentServerDoesNotMakeALockBusy(BackEnd on) {
+        FaultProxy link = link(on);
+        BatonClient client = client(link, LONG_SESSION);
+        assertThat(client.exists("/")).isPresent();
+        link.blackHole();
+
+        assertNothingIsBusy(client, "the server did not reply in time");
+    }
+
+    private void assertNothingIsBusy(BatonClient client, String message) {
+        assertTimesOut(() -> Mutex.on(client, path).acquire(SOON), message, false);
+        assertTimesOut(() -> CohortLock.of(Mutex.on(client, path), 8).acquire(SOON), message, false);
+        assertTimesOut(() -> DistributedSemaphore.on(client, path, 1).acquire(SOON), message, false);
     }
 }

@@ -41,7 +41,7 @@ abstract class AbstractLock implements FencedLock {
     abstract FencedLock forCaller(boolean keptByCaller);
 
     /** Describes who holds the lock, for a thread whose wait has timed out. The future never fails. */
-    abstract CompletableFuture<String> describeHolder(Thread caller);
+    abstract CompletableFuture<TimeoutReport> describeHolder(Thread caller);
 
     @Override
     @CheckReturnValue

@@ -69,14 +69,15 @@ final class Acquisition<T> implements ContentionDriver.Listener {
         }
         return Waits.whenRoom(monitor.context(), spec.timeout(), left -> contend(monitor, left), () -> {
             if (afterTimeout == null) {
-                throw timedOut(monitor.context().describeBacklog());
+                throw timedOut(TimeoutReport.notBusy(monitor.context().describeBacklog()));
             }
             return afterTimeout;
         });
     }
 
-    private LockTimeoutException timedOut(String situation) {
-        return new LockTimeoutException(Failures.context("lock", spec.parent(), client), spec.timeout(), situation);
+    private LockTimeoutException timedOut(TimeoutReport report) {
+        return new LockTimeoutException(
+                Failures.context("lock", spec.parent(), client), spec.timeout(), report.text(), report.isBusy());
     }
 
     private CompletableFuture<T> contend(SessionMonitor monitor, Duration left) {
@@ -104,7 +105,7 @@ final class Acquisition<T> implements ContentionDriver.Listener {
             result.complete(afterTimeout);
         } else if (reason == NotAdmittedReason.TIMEOUT) {
             TimeoutReport.ofLock(client, spec.parent(), Objects.requireNonNull(driver), options.thread())
-                    .thenAccept(situation -> result.completeExceptionally(timedOut(situation)));
+                    .thenAccept(report -> result.completeExceptionally(timedOut(report)));
         } else {
             result.completeExceptionally(LockFailures.notAdmitted(client, spec, reason, cause));
         }

@@ -68,8 +68,8 @@ final class ApplicationLock extends AbstractLock {
     }
 
     @Override
-    CompletableFuture<String> describeHolder(Thread caller) {
-        return CompletableFuture.completedFuture("this process is still waiting for " + lock);
+    CompletableFuture<TimeoutReport> describeHolder(Thread caller) {
+        return CompletableFuture.completedFuture(TimeoutReport.notBusy("this process is still waiting for " + lock));
     }
 
     @Override

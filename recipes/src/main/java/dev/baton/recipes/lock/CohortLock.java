@@ -157,7 +157,7 @@ public final class CohortLock extends AbstractLock {
     }
 
     @Override
-    CompletableFuture<String> describeHolder(Thread caller) {
+    CompletableFuture<TimeoutReport> describeHolder(Thread caller) {
         return lock.describeHolder(caller);
     }
 
@@ -175,8 +175,8 @@ public final class CohortLock extends AbstractLock {
     private void join(Contender contender, Duration timeout) {
         CompletableFuture<LockHandle> result = contender.result();
         Runnable giveUp = () -> steps.execute(() -> describeTimeout(contender.thread())
-                .thenAccept(situation -> result.completeExceptionally(
-                        new LockTimeoutException(new ErrorContext("lock", path(), 0), timeout, situation))));
+                .thenAccept(report -> result.completeExceptionally(new LockTimeoutException(
+                        new ErrorContext("lock", path(), 0), timeout, report.text(), report.isBusy()))));
         context.onTimeout(
                 result,
                 timeout,
@@ -196,12 +196,13 @@ public final class CohortLock extends AbstractLock {
         machine.join(contender);
     }
 
-    private CompletableFuture<String> describeTimeout(Thread caller) {
+    private CompletableFuture<TimeoutReport> describeTimeout(Thread caller) {
         Contender current = holder;
         if (sharedHandle == null || current == null) {
             return lock.describeHolder(caller);
         }
         return CompletableFuture.completedFuture(TimeoutReport.ofCohort(
+                context.client(),
                 current.thread(),
                 caller,
                 Duration.ofNanos(System.nanoTime() - grantedNanos),

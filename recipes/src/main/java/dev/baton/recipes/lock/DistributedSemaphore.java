@@ -399,7 +399,7 @@ public final class DistributedSemaphore implements AutoCloseable {
     }
 
     /** Describes the holders that blocked an acquisition until it timed out; see {@link TimeoutReport#ofSemaphore}. */
-    CompletableFuture<String> describeHolders(@Nullable ContentionDriver waiter, Thread caller) {
+    CompletableFuture<TimeoutReport> describeHolders(@Nullable ContentionDriver waiter, Thread caller) {
         return TimeoutReport.ofSemaphore(client, leases, queue.path(), maxPermits(), waiter, caller);
     }
 

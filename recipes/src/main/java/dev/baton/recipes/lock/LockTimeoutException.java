@@ -15,8 +15,19 @@ public final class LockTimeoutException extends DeadlineExceededException {
     @Serial
     private static final long serialVersionUID = 1L;
 
+    private final boolean busy;
+
     /** Creates an exception for a recipe. */
-    public LockTimeoutException(ErrorContext context, Duration timeout, String situation) {
+    public LockTimeoutException(ErrorContext context, Duration timeout, String situation, boolean busy) {
         super(context, "not acquired within " + Durations.format(timeout) + ": " + situation);
+        this.busy = busy;
+    }
+
+    /**
+     * Returns true if other callers had the lock or the permits, and false if no server confirmed that, for example
+     * because none was answering when the timeout expired.
+     */
+    public boolean isBusy() {
+        return busy;
     }
 }

@@ -101,7 +101,7 @@ final class PermitAcquisition {
     Optional<LockHandle> foundNoRoom() {
         if (failsAfterTimeout) {
             throw new LockTimeoutException(
-                    context(), timeout, semaphore.monitor().context().describeBacklog());
+                    context(), timeout, semaphore.monitor().context().describeBacklog(), /* busy= */ false);
         }
         return Optional.empty();
     }
@@ -210,8 +210,8 @@ final class PermitAcquisition {
                         0,
                         () -> semaphore
                                 .describeHolders(waiter, caller)
-                                .thenAccept(holders -> outcome.completeExceptionally(
-                                        new LockTimeoutException(context(), timeout, situation + "; " + holders))));
+                                .thenAccept(holders -> outcome.completeExceptionally(new LockTimeoutException(
+                                        context(), timeout, situation + "; " + holders.text(), holders.isBusy()))));
     }
 
     /** One attempt to obtain all the permits, with one participant per permit. */

@@ -124,7 +124,7 @@ sealed class QueueLock extends AbstractLock permits Mutex {
     }
 
     @Override
-    CompletableFuture<String> describeHolder(Thread caller) {
+    CompletableFuture<TimeoutReport> describeHolder(Thread caller) {
         return TimeoutReport.ofLongestWaiting(monitor.client(), path, caller);
     }
 

@@ -1,6 +1,7 @@
 package dev.baton.recipes.lock;
 
 import dev.baton.client.BatonClient;
+import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.error.NoAuthException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.event.ConnectionState;
@@ -27,8 +28,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Explains why an acquisition timed out. It reads the queue only after the timeout, so successful acquisitions pay
  * nothing. Confined to the event loop.
+ *
+ * @param isBusy see {@link LockTimeoutException#isBusy()}
  */
-final class TimeoutReport {
+record TimeoutReport(String text, boolean isBusy) {
     /** The timeout for reading the queue. It is short because the caller's timeout has already expired. */
     private static final Duration READ_TIMEOUT = Duration.ofMillis(250);
 
@@ -39,7 +42,13 @@ final class TimeoutReport {
         final Map<String, CompletableFuture<List<String>>> inFlight = new HashMap<>();
     }
 
-    private TimeoutReport() {}
+    private static TimeoutReport busy(String text) {
+        return new TimeoutReport(text, true);
+    }
+
+    static TimeoutReport notBusy(String text) {
+        return new TimeoutReport(text, false);
+    }
 
     /**
      * Describes who holds a lock, how many participants are waiting, and how long the waiter has observed that holder.
@@ -47,7 +56,7 @@ final class TimeoutReport {
      *
      * @param thread the thread that made the call, if known
      */
-    static CompletableFuture<String> ofLock(
+    static CompletableFuture<TimeoutReport> ofLock(
             BatonClient client, String path, ContentionDriver waiter, @Nullable Object thread) {
         // Read the name of the waiter's znode now, because the name is cleared when the waiter gives up. With a cohort
         // lock, the znode may not have been created yet.
@@ -58,7 +67,7 @@ final class TimeoutReport {
                     String own = nameAtTimeout != null ? nameAtTimeout : waiter.ownName();
                     if (own == null) {
                         return CompletableFuture.completedFuture(
-                                "the server did not create this client's znode in time");
+                                notBusy("the server did not create this client's znode in time"));
                     }
                     List<String> queue = new ArrayList<>(listed);
                     queue.remove(own);
@@ -66,19 +75,21 @@ final class TimeoutReport {
                     int ahead = QueuePosition.of(own, queue.subList(0, Math.min(2, queue.size())))
                             .aheadCount(name -> true);
                     if (ahead == 0) {
-                        return CompletableFuture.completedFuture("the lock became free just as the timeout expired");
+                        return CompletableFuture.completedFuture(new TimeoutReport(
+                                "the lock became free just as the timeout expired", waiter.hasSeenOthersThan(own)));
                     }
                     List<String> holders = lockHolders(queue);
                     if (countHeldBy(thread, client, path, holders) > 0) {
-                        return CompletableFuture.completedFuture("held by the calling thread itself; the lock is not"
-                                + " reentrant, so release the first handle or use asJavaLock()");
+                        return CompletableFuture.completedFuture(
+                                busy("held by the calling thread itself; the lock is not"
+                                        + " reentrant, so release the first handle or use asJavaLock()"));
                     }
                     Duration seen = waiter.seenHolding(queue.get(0), TimeoutReport::lockHolders, ahead == 1);
                     return holder(view, path, queue.get(0))
-                            .thenApply(holder -> "held by " + holder
+                            .thenApply(holder -> busy("held by " + holder
                                     + (holders.size() > 1 ? " and " + (holders.size() - 1) + " more" : "")
                                     + (seen == null ? ", who acquired it during this wait" : forAtLeast(seen))
-                                    + ", " + others(queue.size() - holders.size()) + REMEDY);
+                                    + ", " + others(queue.size() - holders.size()) + REMEDY));
                 }));
     }
 
@@ -86,15 +97,15 @@ final class TimeoutReport {
      * Describes who holds a lock that this process is waiting for. May be called from any thread. The future never
      * fails.
      */
-    static CompletableFuture<String> ofLongestWaiting(BatonClient client, String path, Object thread) {
+    static CompletableFuture<TimeoutReport> ofLongestWaiting(BatonClient client, String path, Object thread) {
         RecipeContext context = RecipeContext.of(client);
         // Start from a zero-delay timer, which fires after the tasks already queued, so that an acquisition that has
         // only just begun sends its requests first.
         CompletableFuture<Boolean> begun = new CompletableFuture<>();
-        CompletableFuture<String> report = begun.thenCompose(unused -> {
+        CompletableFuture<TimeoutReport> report = begun.thenCompose(unused -> {
             ContentionDriver waiter = ContentionDriver.longestWaiting(context, path);
             return waiter == null
-                    ? CompletableFuture.completedFuture("the lock became free just as the timeout expired")
+                    ? CompletableFuture.completedFuture(notBusy("the lock became free just as the timeout expired"))
                     : ofLock(client, path, waiter, thread);
         });
         context.scheduleNanos(0, () -> begun.complete(true));
@@ -107,7 +118,7 @@ final class TimeoutReport {
      * @param waiter this client's participant at the head of the queue, if any; only the head sees the permits
      * @param thread the thread that made the call, if known
      */
-    static CompletableFuture<String> ofSemaphore(
+    static CompletableFuture<TimeoutReport> ofSemaphore(
             BatonClient client,
             String leases,
             String queue,
@@ -119,34 +130,36 @@ final class TimeoutReport {
                 client,
                 view -> list(view, leases).thenApply(holdersOf).thenCompose(holders -> {
                     if (holders.isEmpty()) {
-                        return CompletableFuture.completedFuture("no permits are held");
+                        return CompletableFuture.completedFuture(notBusy("no permits are held"));
                     }
                     long own = countHeldBy(thread, client, leases, holders);
                     if (own == holders.size()) {
                         return CompletableFuture.completedFuture(
-                                "every permit in use is held by the calling thread itself;"
-                                        + " release a handle first, or raise the limit");
+                                busy("every permit in use is held by the calling thread itself;"
+                                        + " release a handle first, or raise the limit"));
                     }
                     Duration seen = waiter == null ? null : waiter.seenHolding(holders.get(0), holdersOf, false);
                     return holder(view, leases, holders.get(0))
                             .thenCombine(
                                     view.existsAsync(queue),
-                                    (holder, waiters) -> "the oldest permit is held by " + holder
+                                    (holder, waiters) -> busy("the oldest permit is held by " + holder
                                             + (seen == null ? "" : forAtLeast(seen))
                                             + (own == 0 ? "" : ", the calling thread itself holds " + own)
                                             + ", "
                                             + others(waiters.map(Stat::numChildren)
                                                     .orElse(0))
-                                            + "; release permits sooner, or raise the timeout or the limit");
+                                            + "; release permits sooner, or raise the timeout or the limit"));
                 }));
     }
 
     /** Describes the thread of this process that holds a {@link CohortLock}. */
-    static String ofCohort(Thread holder, Thread caller, Duration heldFor, int othersWaiting) {
-        return holder == caller
+    static TimeoutReport ofCohort(
+            BatonClient client, Thread holder, Thread caller, Duration heldFor, int othersWaiting) {
+        String text = holder == caller
                 ? "held by the calling thread itself; the lock is not reentrant, so release the first handle"
                 : "held by this process, acquired on thread '" + holder.getName() + "'" + forAtLeast(heldFor) + ", "
                         + others(othersWaiting) + " in this process" + REMEDY;
+        return new TimeoutReport(text, client.state() == ConnectionState.CONNECTED);
     }
 
     private static List<String> lockHolders(List<String> queue) {
@@ -163,21 +176,21 @@ final class TimeoutReport {
         return " for at least " + time.toMillis() + " ms";
     }
 
-    private static CompletableFuture<String> describe(
-            BatonClient client, Function<BatonClient, CompletableFuture<String>> reads) {
+    private static CompletableFuture<TimeoutReport> describe(
+            BatonClient client, Function<BatonClient, CompletableFuture<TimeoutReport>> reads) {
         if (client.state() != ConnectionState.CONNECTED) {
-            return CompletableFuture.completedFuture("no connection to the ensemble (" + Failures.describeState(client)
-                    + "); check the servers and the network");
+            return CompletableFuture.completedFuture(notBusy("no connection to the ensemble ("
+                    + Failures.describeState(client) + "); check the servers and the network"));
         }
         return reads.apply(client.withTimeout(READ_TIMEOUT)).exceptionally(wrapped -> {
             Throwable error = CallbackFuture.unwrapped(wrapped);
             if (error instanceof NoNodeException) {
-                return "the holder released it just as the timeout expired";
+                return busy("the holder released it just as the timeout expired");
             }
             return error instanceof NoAuthException
-                    ? "held by a client whose znode this client has no permission to read"
-                    : "the holder is unknown, because the server did not reply in time ("
-                            + Failures.describeState(client) + ")";
+                    ? busy("held by a client whose znode this client has no permission to read")
+                    : notBusy("the holder is unknown, because the server did not reply in time ("
+                            + Failures.describeState(client) + ")");
         });
     }
 
@@ -197,7 +210,12 @@ final class TimeoutReport {
 
     private static CompletableFuture<String> holder(BatonClient client, String parent, String name) {
         String path = ZnodePath.child(parent, name);
-        return client.getDataAsync(path).thenApply(node -> who(client, LockParticipant.of(path, node)));
+        // The listing has shown that there is a holder, even if this read is stuck behind the waiter's own delete.
+        return client.getDataAsync(path)
+                .thenApply(node -> who(client, LockParticipant.of(path, node)))
+                .exceptionallyCompose(error -> CallbackFuture.unwrapped(error) instanceof DeadlineExceededException
+                        ? CompletableFuture.completedFuture("the owner of " + name)
+                        : CompletableFuture.failedFuture(error));
     }
 
     private static String others(int waiting) {

@@ -25,7 +25,7 @@ class AcquisitionTest {
     @Test
     void aTimeoutIsAnEmptyResult() {
         acquisition.completeExceptionally(
-                new LockTimeoutException(new ErrorContext("lock", "/lock", 0), Duration.ofSeconds(1), "test"));
+                new LockTimeoutException(new ErrorContext("lock", "/lock", 0), Duration.ofSeconds(1), "test", true));
         assertThat(result).isCompletedWithValue(Optional.empty());
     }
 

@@ -325,6 +325,11 @@ public final class ContentionDriver {
                 : null;
     }
 
+    /** Returns whether the participant found others in the queue. */
+    public boolean hasSeenOthersThan(String own) {
+        return firstSeen.stream().anyMatch(name -> !name.equals(own));
+    }
+
     @Override
     public String toString() {
         return "ContentionDriver[" + parent + ", " + machine + "]";

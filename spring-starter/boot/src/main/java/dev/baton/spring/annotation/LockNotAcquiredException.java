@@ -30,8 +30,8 @@ public final class LockNotAcquiredException extends RuntimeException {
     }
 
     /**
-     * Returns true if another caller held the lock: the timeout was zero, or it expired while the client was connected.
-     * Returns false if no server was available, the server rejected the request, or the thread was interrupted.
+     * Returns true if a server confirmed that another caller held the lock. Returns false if no server answered in time,
+     * the server rejected the request, or the thread was interrupted.
      */
     public boolean isBusy() {
         return busy;

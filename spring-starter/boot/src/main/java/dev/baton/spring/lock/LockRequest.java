@@ -1,7 +1,6 @@
 package dev.baton.spring.lock;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.event.ConnectionState;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.lock.LockOptions;
 import dev.baton.recipes.lock.LockTimeoutException;
@@ -40,10 +39,7 @@ record LockRequest(GuardedCall call, BatonClient client, List<String> paths, Dur
 
     /** Returns the exception for a failed acquisition. */
     LockNotAcquiredException failed(String path, Throwable cause) {
-        // a call that does not wait can only time out because no server answers
-        boolean busy = cause instanceof LockTimeoutException
-                && !timeout.isZero()
-                && client.state() == ConnectionState.CONNECTED;
+        boolean busy = cause instanceof LockTimeoutException timedOut && timedOut.isBusy();
         return new LockNotAcquiredException(call.describe(), path, busy, cause);
     }
 

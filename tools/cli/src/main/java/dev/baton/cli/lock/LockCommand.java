@@ -84,6 +84,9 @@ public final class LockCommand implements Callable<Integer> {
             }
             return lock.lost().isDone() ? ExitCode.FAILED : process.exitValue();
         } catch (LockTimeoutException e) {
+            if (!e.isBusy()) {
+                throw e;
+            }
             baton.printNote("Another client holds the lock " + path + ". See 'baton locks " + path + "'.");
             return ExitCode.FAILED;
         } finally {
