@@ -1,13 +1,10 @@
 package dev.baton.benchmarks.restarts;
 
-import dev.baton.recipes.LockLostException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.Executors;
 import dev.baton.bindings.jdbc.JdbcFence;
 import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
 import dev.baton.recipes.DistributedLease;
+import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.atomic.DistributedCounter;
 import dev.baton.recipes.leader.EndReason;
 import dev.baton.recipes.leader.LeaderLatch;
@@ -27,6 +24,9 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
 /** The application with Baton's recipes and default options. It never retries a call. */
 final class BatonApplication implements Application {
@@ -80,7 +80,8 @@ final class BatonApplication implements Application {
     static AutoCloseable startLongTasks(String servers, String root, Ledger ledger) {
         BatonClient client = BatonClient.connect(servers);
         LeaderLatch.on(client, root + "/election").runWhileLeader(leadership -> ledger.runLongTask());
-        DistributedScheduler.on(client, root + "/jobs", "tasks").schedule("long", JOB_PERIOD, run -> ledger.runLongTask());
+        DistributedScheduler.on(client, root + "/jobs", "tasks")
+                .schedule("long", JOB_PERIOD, run -> ledger.runLongTask());
         Runnable lockTask = () -> {
             try {
                 Mutex.on(client, root + "/lock").withLock(LOCK_TIMEOUT, lock -> {

@@ -1,19 +1,19 @@
 package dev.baton.benchmarks.restarts;
 
-import dev.baton.benchmarks.server.PowerCut;
-import java.util.stream.IntStream;
-import java.util.Comparator;
-import java.io.PrintWriter;
 import dev.baton.benchmarks.load.Frames;
 import dev.baton.benchmarks.server.EnsembleProcesses;
+import dev.baton.benchmarks.server.PowerCut;
 import dev.baton.benchmarks.server.ServerProcess;
+import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 
 /** Keeps the instances of an application busy while it restarts the members of their ensemble. */
 final class RestartRun {
@@ -105,9 +105,15 @@ final class RestartRun {
                     : IntStream.rangeClosed(1, ensemble.size())
                             .filter(id -> id != leader)
                             .boxed()
-                            .max(Comparator.comparingLong(id -> ensemble.member(id).sessions()))
+                            .max(Comparator.comparingLong(
+                                    id -> ensemble.member(id).sessions()))
                             .orElseThrow();
-            log.printf("death %d: %s %d with %d clients%n", event, victim == leader ? "leader" : "follower", victim, ensemble.member(victim).sessions());
+            log.printf(
+                    "death %d: %s %d with %d clients%n",
+                    event,
+                    victim == leader ? "leader" : "follower",
+                    victim,
+                    ensemble.member(victim).sessions());
             log.flush();
             PowerCut cut = ensemble.cutPower(victim);
             try (cut) {

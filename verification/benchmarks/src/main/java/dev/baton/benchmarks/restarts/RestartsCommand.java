@@ -1,7 +1,5 @@
 package dev.baton.benchmarks.restarts;
 
-import org.apache.curator.framework.state.ConnectionStateErrorPolicy;
-import java.time.Duration;
 import dev.baton.benchmarks.load.Frames;
 import dev.baton.benchmarks.server.EnsembleProcesses;
 import dev.baton.benchmarks.server.ServerKind;
@@ -9,11 +7,13 @@ import dev.baton.benchmarks.server.ServerOptions;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.curator.framework.state.ConnectionStateErrorPolicy;
 import org.apache.curator.framework.state.SessionConnectionStateErrorPolicy;
 import org.apache.curator.framework.state.StandardConnectionStateErrorPolicy;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
         description = "Restarts the members of an ensemble in turn, and kills the leader at every fourth event, while"
                 + " two clients use the recipes.",
         footer = "Exits with 1 if Baton's recipes had an error, a lost or duplicated effect, a leadership change"
- + " or an interrupted task.")
+                + " or an interrupted task.")
 public final class RestartsCommand implements Callable<Integer> {
     private static final int MEMBERS = 3;
 
@@ -50,11 +50,15 @@ public final class RestartsCommand implements Callable<Integer> {
         }
 
         Application start(String servers, String name, Ledger ledger) throws Exception {
-            return this == BATON ? new BatonApplication(servers, name, ledger) : new CuratorApplication(servers, name, ledger, policy());
+            return this == BATON
+                    ? new BatonApplication(servers, name, ledger)
+                    : new CuratorApplication(servers, name, ledger, policy());
         }
 
         AutoCloseable startLongTasks(String servers, String root, Ledger ledger) {
-            return this == BATON ? BatonApplication.startLongTasks(servers, root, ledger) : CuratorApplication.startLongTasks(servers, root, ledger, policy());
+            return this == BATON
+                    ? BatonApplication.startLongTasks(servers, root, ledger)
+                    : CuratorApplication.startLongTasks(servers, root, ledger, policy());
         }
 
         private ConnectionStateErrorPolicy policy() {
@@ -126,15 +130,22 @@ public final class RestartsCommand implements Callable<Integer> {
                     // The long tasks get their own clients, because an idle client has the shortest lease.
                     AutoCloseable third = library.startLongTasks(addresses, "/third", ledger);
                     AutoCloseable fourth = library.startLongTasks(addresses, "/fourth", ledger);
-                    try (third; fourth) {
-                        run.runDeaths(events, !sparesLeader, library.downtime(), spec.commandLine().getOut());
+                    try (third;
+                            fourth) {
+                        run.runDeaths(
+                                events,
+                                !sparesLeader,
+                                library.downtime(),
+                                spec.commandLine().getOut());
                     }
                 } else {
                     run.runRestarts(events);
                 }
             }
             ledger.settle();
-            return report(library.label + " on " + server.label() + "'s server, " + events + (silent ? " deaths" : " events"), ledger);
+            return report(
+                    library.label + " on " + server.label() + "'s server, " + events + (silent ? " deaths" : " events"),
+                    ledger);
         }
     }
 
@@ -174,7 +185,7 @@ public final class RestartsCommand implements Callable<Integer> {
                 duplicated,
                 changes,
                 pause,
- silent ? ", " + ledger.tasksInterrupted() + " of " + ledger.tasksStarted() + " tasks interrupted" : "");
+                silent ? ", " + ledger.tasksInterrupted() + " of " + ledger.tasksStarted() + " tasks interrupted" : "");
         terminal.flush();
         return errors + lost + duplicated + changes + ledger.tasksInterrupted() == 0;
     }

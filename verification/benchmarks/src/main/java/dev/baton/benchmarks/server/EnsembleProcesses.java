@@ -177,7 +177,8 @@ public final class EnsembleProcesses implements Deployment {
                 .findFirst()
                 .orElseThrow()
                 .split(":");
-        return new PowerCut(member(id), List.of(member(id).port(), Integer.parseInt(entry[1]), Integer.parseInt(entry[2])));
+        return new PowerCut(
+                member(id), List.of(member(id).port(), Integer.parseInt(entry[1]), Integer.parseInt(entry[2])));
     }
 
     public int size() {

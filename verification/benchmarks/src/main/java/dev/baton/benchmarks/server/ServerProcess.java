@@ -239,11 +239,12 @@ public final class ServerProcess implements Deployment {
 
     /** Sends a four-letter word, and returns the rest of the reply line that starts with the prefix. */
     private String reported(String word, String prefix) {
-        return ask(word).lines()
-                    .filter(line -> line.startsWith(prefix))
-                    .map(line -> line.substring(prefix.length()).strip())
-                    .findFirst()
-                    .orElse("");
+        return ask(word)
+                .lines()
+                .filter(line -> line.startsWith(prefix))
+                .map(line -> line.substring(prefix.length()).strip())
+                .findFirst()
+                .orElse("");
     }
 
     private String ask(String word) {

@@ -161,6 +161,14 @@ public final class SimClient implements Host, Receiver {
         return isConnected() && connection != null && connection.listener() == server;
     }
 
+    /** Returns whether the program waits for a write that it made without a recipe. */
+    public boolean awaitsPlainWrite() {
+        return incomplete.stream().anyMatch(operation -> {
+            Completion completion = operation.completion();
+            return operation.request().op().isWrite() && completion != null && !completion.isLibraryRequest();
+        });
+    }
+
     /** Returns the time until which the leader cannot have expired the session. */
     public long safeUntilNanos() {
         return machine == null ? 0 : machine.leaseExpiryNanos();
@@ -595,7 +603,11 @@ public final class SimClient implements Host, Receiver {
             }
             HostPort host = order.hosts().get(started++);
             network.dial(
-                    SimClient.this, SimClient.this, servers.apply(host), Network.CLIENT_PORT, made -> onOutcome(host, made));
+                    SimClient.this,
+                    SimClient.this,
+                    servers.apply(host),
+                    Network.CLIENT_PORT,
+                    made -> onOutcome(host, made));
             after(STAGGER_NANOS, () -> dial(index + 1));
         }
 

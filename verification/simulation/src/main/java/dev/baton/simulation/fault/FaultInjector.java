@@ -1,15 +1,15 @@
 package dev.baton.simulation.fault;
 
-import java.util.function.Consumer;
-import dev.baton.simulation.net.Traffic;
 import dev.baton.simulation.client.SimClient;
 import dev.baton.simulation.context.CoveragePoint;
 import dev.baton.simulation.context.SimContext;
 import dev.baton.simulation.net.Host;
 import dev.baton.simulation.net.Network;
+import dev.baton.simulation.net.Traffic;
 import dev.baton.simulation.process.SimServer;
 import java.util.List;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 

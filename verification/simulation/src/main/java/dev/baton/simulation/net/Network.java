@@ -1,6 +1,5 @@
 package dev.baton.simulation.net;
 
-import java.util.function.Predicate;
 import dev.baton.simulation.context.CoveragePoint;
 import dev.baton.simulation.context.SeededRandom;
 import dev.baton.simulation.context.SimContext;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,5 @@
 package dev.baton.simulation.run;
 
-import dev.baton.simulation.net.Traffic;
-import dev.baton.simulation.net.Network;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.zab.Wait;
@@ -13,6 +11,8 @@ import dev.baton.simulation.context.SeededRandom;
 import dev.baton.simulation.context.SimContext;
 import dev.baton.simulation.context.ViolationError;
 import dev.baton.simulation.fault.FaultInjector;
+import dev.baton.simulation.net.Network;
+import dev.baton.simulation.net.Traffic;
 import dev.baton.simulation.operator.MemberPlan;
 import dev.baton.simulation.operator.Operator;
 import dev.baton.simulation.process.SimCluster;
@@ -91,7 +91,8 @@ final class QuorumAlonePhase {
         awaitPossibleCore();
         List<SimServer> core = chooseCore();
         healOnly(core);
-        if (awaitWrite(core, SimOptions.CLIENT_BASE + options.clients()) && cluster.network().hasBlocks()) {
+        if (awaitWrite(core, SimOptions.CLIENT_BASE + options.clients())
+                && cluster.network().hasBlocks()) {
             // A blocked port may do no harm until the next election, so force one.
             long pauseNanos = (SimOptions.SYNC_LIMIT + 1) * options.tickNanos();
             context.print("!", "pauses the leader");
@@ -226,10 +227,11 @@ final class QuorumAlonePhase {
                 case ELECTION_PORT_BLOCKED -> blockPort(server, Network.ELECTION_PORT);
                 case NO_NEW_INBOUND -> network.block(traffic -> traffic.connecting() && traffic.listener() == server);
                 case NO_NEW_OUTBOUND -> network.block(traffic -> traffic.connecting() && traffic.dialler() == server);
-                case SOME_PORTS_BLOCKED -> servers.stream().filter(other -> other != server).forEach(other -> {
-                    blockSomePorts(server, other);
-                    blockSomePorts(other, server);
-                });
+                case SOME_PORTS_BLOCKED ->
+                    servers.stream().filter(other -> other != server).forEach(other -> {
+                        blockSomePorts(server, other);
+                        blockSomePorts(other, server);
+                    });
             }
             if (!server.isUp()) {
                 // An earlier fault may have scheduled a restart.
@@ -259,11 +261,19 @@ final class QuorumAlonePhase {
             if (random.oneIn(2)) {
                 boolean reply = random.oneIn(2);
                 boolean onlyNew = random.oneIn(2);
-                context.print("!", "blocks %s of %s connections from m%s to m%s:%s".formatted(
-                        reply ? "replies" : "requests", onlyNew ? "new" : "all", dialler.address(), listener.address(), port));
+                context.print(
+                        "!",
+                        "blocks %s of %s connections from m%s to m%s:%s"
+                                .formatted(
+                                        reply ? "replies" : "requests",
+                                        onlyNew ? "new" : "all",
+                                        dialler.address(),
+                                        listener.address(),
+                                        port));
                 cluster.network().block(new Traffic(dialler, listener, port, reply, /* connecting= */ true)::equals);
                 if (!onlyNew) {
-                    cluster.network().block(new Traffic(dialler, listener, port, reply, /* connecting= */ false)::equals);
+                    cluster.network()
+                            .block(new Traffic(dialler, listener, port, reply, /* connecting= */ false)::equals);
                 }
             }
         }

@@ -131,7 +131,8 @@ public record SimOptions(
         }
         if (mode == Mode.ROUTINE) {
             // Only Baton's protocol replaces a silent leader in time.
-            return options.withNodes(node -> node.withEnsemble(Objects.requireNonNull(node.ensemble()).withPeerVersion(PeerVersion.CURRENT)));
+            return options.withNodes(node ->
+                    node.withEnsemble(Objects.requireNonNull(node.ensemble()).withPeerVersion(PeerVersion.CURRENT)));
         }
         if (!mode.emulatesApache()) {
             return options;
@@ -170,8 +171,9 @@ public record SimOptions(
                         tickNanos * random.between(1, 3) / 4,
                         false,
                         null)
-                .withNodes(node -> node.withEnsemble(
-                        Objects.requireNonNull(node.ensemble()).withElection(ElectionSettings.DEFAULTS).withCounterMax(Zxid.COUNTER_MAX - 1)));
+                .withNodes(node -> node.withEnsemble(Objects.requireNonNull(node.ensemble())
+                        .withElection(ElectionSettings.DEFAULTS)
+                        .withCounterMax(Zxid.COUNTER_MAX - 1)));
     }
 
     private static SimOptions drawEnsemble(long seed, Mode mode) {

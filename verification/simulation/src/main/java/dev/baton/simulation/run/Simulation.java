@@ -403,9 +403,14 @@ public final class Simulation implements SimCluster {
     private void checkFailover(SimServer dead) {
         boolean led = servers.stream().anyMatch(server -> server != dead && server.isLeader() && server.isServing());
         ViolationError.unless(led, "ROUTINE", "no leader after the death of member %s: %s", dead.address(), servers);
-        // Skip the workers, because a client is more patient while a plain write is in flight.
-        for (SimClient client : clients.subList(options.workers(), clients.size())) {
-            ViolationError.unless(!client.isConnectedTo(dead), "ROUTINE", "%s has not left the dead member %s", client, dead.address());
+        for (SimClient client : clients) {
+            // A client is more patient with a plain write, whose outcome would become unknown.
+            ViolationError.unless(
+                    !client.isConnectedTo(dead) || client.awaitsPlainWrite(),
+                    "ROUTINE",
+                    "%s has not left the dead member %s",
+                    client,
+                    dead.address());
         }
     }
 

@@ -1,8 +1,5 @@
 package dev.baton.simulation.socket;
 
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.Future;
-import io.netty.channel.ConnectTimeoutException;
 import dev.baton.simulation.net.Connection;
 import dev.baton.simulation.net.Network;
 import dev.baton.simulation.net.Receiver;
@@ -15,6 +12,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelMetadata;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPromise;
+import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.DefaultSocketChannelConfig;
 import io.netty.channel.socket.ServerSocketChannel;
@@ -27,6 +25,8 @@ import java.net.SocketAddress;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Queue;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** One end of a connection on the simulated network, as a Netty channel. */
