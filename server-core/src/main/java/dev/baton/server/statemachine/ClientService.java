@@ -98,7 +98,8 @@ final class ClientService {
                 proposer,
                 locals,
                 stages,
-                new ClientAuthenticator(context, authenticator, replies));
+                new ClientAuthenticator(context, authenticator, replies),
+                monitor);
         sessionManager = new SessionManager(context, replies, proposer);
         expirer = new SessionExpirer(context, proposer, preparer, locals);
         reaper = new Reaper(context, proposer, preparer);

@@ -779,6 +779,11 @@ final class MemberMonitor {
 
     // ---- queries ----
 
+    /** Returns whether this member still has its role, although its leader or its quorum is silent. */
+    boolean isOutOfContact() {
+        return isLearning() ? peer(master).lost : isLeading() && !context.isStandalone() && !hearsQuorum();
+    }
+
     /** Returns the conditions that this member reports about itself. */
     Set<Condition> conditions() {
         Set<Condition> conditions = new TreeSet<>();
@@ -791,7 +796,7 @@ final class MemberMonitor {
         if (context.digests.hasProblem()) {
             conditions.add(Condition.DATA_DIFFERS);
         }
-        if (isLearning() ? peer(master).lost : isLeading() && !context.isStandalone() && !hearsQuorum()) {
+        if (isOutOfContact()) {
             conditions.add(Condition.NO_CONTACT);
         }
         if (context.refusesClients()) {

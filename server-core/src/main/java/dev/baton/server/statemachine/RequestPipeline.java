@@ -46,6 +46,7 @@ final class RequestPipeline {
     private static final Sync.Request SYNC = new Sync.Request("/");
 
     private final ServerContext context;
+    private final MemberMonitor monitor;
     private final ReadScheduler reads;
     private final ReplyMemory memory;
     private final ReplyWriter replies;
@@ -64,7 +65,9 @@ final class RequestPipeline {
             Proposer proposer,
             LocalSessions locals,
             WriteStages stages,
-            ClientAuthenticator authenticator) {
+            ClientAuthenticator authenticator,
+            MemberMonitor monitor) {
+        this.monitor = monitor;
         this.context = context;
         this.replies = replies;
         this.reads = reads;
@@ -299,10 +302,11 @@ final class RequestPipeline {
 
     /**
      * Answers a ping immediately, even if earlier writes are slow. The reply shows that the server is alive, and
-     * clients expect it out of order.
+     * clients expect it out of order. A member that is cut off from the ensemble lets the ping wait behind the writes
+     * instead, so that the client moves to another server before its lease runs out.
      */
     private void admitLocal(ClientConnection connection, int xid, OpRequest request, int bytes, long sinceNanos) {
-        if (request.op() == OpCode.PING) {
+        if (request.op() == OpCode.PING && (connection.queue.isEmpty() || !monitor.isOutOfContact())) {
             replies.read(connection, xid, request, connection.identities, sinceNanos, /* cannotWait= */ true);
         } else {
             admitRead(connection, xid, request, bytes, sinceNanos);

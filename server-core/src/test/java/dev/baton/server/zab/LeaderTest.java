@@ -224,7 +224,7 @@ class LeaderTest {
         probe.persistAll().from(1, new PeerMessage.Ack(E1));
         probe.pass(3_000 * ZabProbe.MILLI).from(2, new PeerMessage.Ack(E1));
         assertThat(probe.take()).contains("to 1: UPTODATE", "to 2: UPTODATE");
-        probe.pass(900 * ZabProbe.MILLI);
+        probe.pass(2_400 * ZabProbe.MILLI);
         assertThat(probe.zab.isServingLeader()).as("silence within the limit").isTrue();
         probe.forget().pass(200 * ZabProbe.MILLI);
         assertThat(probe.take())
@@ -350,7 +350,7 @@ class LeaderTest {
         assertThat(probe.notices()).singleElement().asString().contains("for member 1 to receive its history");
 
         probe.pass(2_600 * ZabProbe.MILLI);
-        assertThat(probe.take()).contains("disconnect 1 LEARNER_SILENT", "LOOKING ELECTION QUORUM_SILENT");
+        assertThat(probe.take()).contains("disconnect 1 QUORUM_SILENT", "LOOKING ELECTION QUORUM_SILENT");
     }
 
     /** On a busy machine, learners can take longer than a tick to connect. */

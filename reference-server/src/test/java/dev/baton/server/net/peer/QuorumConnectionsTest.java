@@ -51,6 +51,9 @@ class QuorumConnectionsTest extends PeerSuite {
         pair.learner.send(3, new PeerMessage.Ack(8));
 
         pair.learner.awaitTold(event(listener -> listener.received(3, new PeerMessage.Commit(8))));
+        assertThat(pair.learner.told.removeIf(told -> told.is("transferProgress")))
+                .as("a part of the large proposal counts as a sign of life")
+                .isTrue();
         assertThat(pair.learner.told)
                 .containsExactly(
                         up(3, PeerConnectionType.QUORUM),
@@ -166,6 +169,7 @@ class QuorumConnectionsTest extends PeerSuite {
             expected.add(event(listener -> listener.received(3, new PeerMessage.Proposal(entry))));
             expected.add(event(listener -> listener.received(3, new PeerMessage.Commit(entry.zxid()))));
         }
+        pair.learner.told.removeIf(told -> told.is("transferProgress"));
         assertThat(pair.learner.told.size()).isEqualTo(expected.size());
         assertThat(pair.learner.told.equals(expected)).isTrue();
         await().atMost(LIMIT).until(() -> pair.leader.storage.openCursors.get() == 0);

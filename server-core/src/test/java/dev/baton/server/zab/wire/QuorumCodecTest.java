@@ -177,4 +177,19 @@ class QuorumCodecTest {
         QuorumCodec.encode(message, out);
         assertThat(QuorumCodec.decode(new WireReader(out.toByteArray()))).isEqualTo(message);
     }
+
+    @Test
+    void aLaterVersionMayAppendFields() {
+        WireWriter data = new WireWriter();
+        data.writeInt(0x10000);
+        data.writeInt(0x42544E31);
+        data.writeInt(2);
+        data.writeLong(7);
+        data.writeLong(1);
+        data.writeString("");
+        data.writeLong(-1);
+
+        assertThat(decode(17, EPOCH_2, data))
+                .isEqualTo(new PeerMessage.LeaderInfo(EPOCH_2, 0x10000, 2, new EnsembleId(7, 1)));
+    }
 }

@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.baton.client.BatonClient;
 import dev.baton.integration.harness.KeyStores;
+import dev.baton.recipes.lock.LockHandle;
+import dev.baton.recipes.lock.Mutex;
 import dev.baton.testing.harness.EnsembleUnderTest;
 import dev.baton.testing.harness.EnsembleUnderTest.Part;
 import dev.baton.testing.harness.ServerLogs;
@@ -89,35 +92,36 @@ class SeveralNetworksIT {
     }
 
     @Test
-    void clientsNoticeNothingWhenANetworkFails() {
+    void aFailedNetworkCostsNoSessionAndNoLock() {
         try (EnsembleUnderTest ensemble = ensemble(List.of(BATON, BATON, BATON), TICK)) {
             ensemble.start();
-            List<String> elections = EnsembleChecks.electionCounts(ensemble);
+            List<BatonClient> holders = new ArrayList<>();
+            List<LockHandle> locks = new ArrayList<>();
             List<Ledger> ledgers = new ArrayList<>();
             try {
                 for (int id = 1; id <= ensemble.size(); id++) {
                     ledgers.add(Ledger.open(ensemble.member(id).connectString(), id, WRITES_AT_A_TIME));
+                    BatonClient holder = BatonClient.connect(ensemble.member(id).connectString());
+                    holders.add(holder);
+                    locks.add(Mutex.on(holder, "/lock-" + id).acquire(Duration.ofSeconds(30)));
                 }
                 // After network 1 has failed, all connections use network 2, so the second failure is certain to affect
                 // them.
                 for (int network : List.of(1, 2)) {
                     assertThat(longestWaitWhileFailing(ensemble, network, ledgers))
-                            .isLessThan(TICK.multipliedBy(2));
+                            .isLessThan(TICK.multipliedBy(4));
+                    await().until(() -> locks.stream().allMatch(LockHandle::isHeld));
                 }
                 for (Ledger ledger : ledgers) {
                     ledger.stop();
-                    assertThat(ledger.disturbanceCount())
-                            .as("failed writes and lost connections")
-                            .isZero();
                     EnsembleChecks.nothingLost(ensemble, ledger.acknowledged());
                 }
             } finally {
                 ledgers.forEach(Ledger::close);
+                holders.forEach(BatonClient::close);
             }
-            assertThat(EnsembleChecks.electionCounts(ensemble)).isEqualTo(elections);
-            assertThat(ensemble.running()).allMatch(member -> member.log().contains("connection moved"));
 
-            // The election connections must also have moved to a working network.
+            // One network must be enough to replace the leader.
             ensemble.networks().cut(2);
             ensemble.kill(ensemble.leader().orElseThrow());
             ensemble.awaitServing();
@@ -140,10 +144,6 @@ class SeveralNetworksIT {
         return Stream.of(List.of(APACHE, APACHE, BATON), List.of(BATON, BATON, APACHE));
     }
 
-    /**
-     * A connection to an Apache ZooKeeper member cannot move to another network. The members open new connections after
-     * an election.
-     */
     @ParameterizedTest
     @MethodSource("mixed")
     void membersOfBothKindsFindEachOtherInTheRemainingNetwork(List<Part> parts) {

@@ -260,7 +260,7 @@ class CatchUpTest {
         assertThat(abandonedTransfers(ensemble.leader()))
                 .singleElement()
                 .asString()
-                .contains("no progress for syncLimit");
+                .contains("made no progress for");
     }
 
     @ParameterizedTest
@@ -306,7 +306,7 @@ class CatchUpTest {
         ensemble.run(3 * INIT_LIMIT);
 
         assertThat(abandonedTransfers(learner)).singleElement().asString().contains("nothing was received for");
-        assertThat(abandonedTransfers(leader)).singleElement().asString().contains("no progress for syncLimit");
+        assertThat(abandonedTransfers(leader)).singleElement().asString().contains("made no progress for");
     }
 
     @Test

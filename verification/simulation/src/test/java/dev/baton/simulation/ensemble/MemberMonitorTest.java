@@ -20,8 +20,9 @@ class MemberMonitorTest {
 
     private static ServerConfig withDefaultTick(ServerConfig config) {
         ZabConfig zab = config.ensemble();
-        return config.withEnsemble(
-                ZabConfig.of(zab.self(), zab.ensembleConfig(), TICK, 10, 5).withElection(zab.election()));
+        return config.withEnsemble(ZabConfig.of(zab.self(), zab.ensembleConfig(), TICK, 10, 5)
+                .withLeaderTimeoutNanos(5 * TICK)
+                .withElection(zab.election()));
     }
 
     private List<String> lost(SimServer by, SimServer member) {

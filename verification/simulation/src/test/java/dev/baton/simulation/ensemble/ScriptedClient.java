@@ -71,6 +71,7 @@ final class ScriptedClient implements Host, Receiver {
     CloseReason closeReason;
     boolean closed;
     boolean pinging = true;
+    int pongCount;
     long lastZxid;
     private int lastXid;
 
@@ -217,6 +218,7 @@ final class ScriptedClient implements Host, Receiver {
             lastZxid = header.zxid();
         }
         if (header.xid() == ReservedXids.PING) {
+            pongCount++;
             return;
         }
         Call call = inFlight.remove();
