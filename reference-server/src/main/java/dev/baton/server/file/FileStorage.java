@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -28,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores a server's data in files. It locks the directories and uses three threads. The package description says which
+ * Stores a server's data in files. It locks the directories and uses four threads. The package description says which
  * thread writes which files.
  *
  * <p>Only one thread may call {@link #submit}.
@@ -40,6 +41,7 @@ public final class FileStorage implements Storage {
     private final FileStorageOptions options;
     private final List<Closeable> locks = new ArrayList<>();
     private final Worker ahead;
+    private final Worker marks;
     private final LogFileAllocator allocator;
     private final EpochFiles epochs;
     private final EnsembleFile ensemble;
@@ -78,6 +80,7 @@ public final class FileStorage implements Storage {
         this.options = options;
         this.dir = new DataDir(options.dataDir(), options.logDir(), files);
         this.ahead = workers.create("baton-log-ahead", listener::failed);
+        this.marks = workers.create("baton-marks", listener::failed);
         this.allocator = new LogFileAllocator(dir, options.preallocBytes(), ahead, clock);
         this.snapshots = new SnapshotThread(dir, options, listener, workers);
         this.epochs = new EpochFiles(dir);
@@ -85,7 +88,7 @@ public final class FileStorage implements Storage {
         this.log = new LogThread(
                 new LogWriter(allocator, options.forceSync()),
                 listener,
-                new LogThreadTasks(),
+                new LogThreadTasks(listener),
                 dir.logs(),
                 options.slowSyncMillis(),
                 workers,
@@ -102,6 +105,14 @@ public final class FileStorage implements Storage {
      */
     private final class LogThreadTasks implements LogThread.Tasks {
         private final HistoryRewriter change = new HistoryRewriter(dir, options);
+        private final StorageListener listener;
+
+        /** The record to write in the background. A later one replaces it, so a slow disk builds up no queue. */
+        private final AtomicReference<@Nullable EnsembleRecord> unsaved = new AtomicReference<>();
+
+        LogThreadTasks(StorageListener listener) {
+            this.listener = listener;
+        }
 
         @Override
         public void setEpochs(long accepted, long current) throws IOException {
@@ -109,8 +120,25 @@ public final class FileStorage implements Storage {
         }
 
         @Override
-        public void saveEnsemble(EnsembleRecord changed) throws IOException {
-            ensemble.save(changed);
+        public void saveEnsemble(StorageOp.SaveEnsemble op) throws IOException {
+            if (!op.background()) {
+                unsaved.set(null);
+                marks.awaitQueued();
+                ensemble.save(op.ensemble());
+            } else if (unsaved.getAndSet(op.ensemble()) == null) {
+                marks.execute(this::saveInBackground);
+            }
+        }
+
+        private void saveInBackground() {
+            EnsembleRecord latest = unsaved.getAndSet(null);
+            try {
+                if (latest != null) {
+                    ensemble.save(latest);
+                }
+            } catch (IOException e) {
+                listener.failed(DiskFault.in(dir.snapshots().toString(), e));
+            }
         }
 
         @Override
@@ -251,7 +279,7 @@ public final class FileStorage implements Storage {
         snapshots.expect(op);
         // After the last zxid of epoch 0, a standalone server's zxids look like those of an ensemble.
         if (implied != null && op instanceof StorageOp.Append append && append.zxid() == Zxid.COUNTER_MAX) {
-            log.submit(new StorageOp.SaveEnsemble(implied));
+            log.submit(new StorageOp.SaveEnsemble(implied, /* background= */ false));
         }
     }
 
@@ -419,6 +447,7 @@ public final class FileStorage implements Storage {
             snapshots.close();
         }
         ahead.close();
+        marks.close();
         if (started && lastSnapshot != null) {
             writeLastSnapshot(lastSnapshot);
         }

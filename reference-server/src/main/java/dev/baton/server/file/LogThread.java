@@ -4,7 +4,6 @@ import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.storage.StorageListener;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.zab.StorageOp;
-import dev.baton.server.zab.identity.EnsembleRecord;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -61,7 +60,7 @@ final class LogThread implements AutoCloseable {
         @Nullable
         DataTree truncate(long zxid, boolean rebuildTree) throws IOException;
 
-        void saveEnsemble(EnsembleRecord ensemble) throws IOException;
+        void saveEnsemble(StorageOp.SaveEnsemble op) throws IOException;
 
         /** Replaces the whole history while no log file is open. Returns the new tree. */
         DataTree installSnapshot(long zxid, boolean diverged) throws IOException;
@@ -142,8 +141,7 @@ final class LogThread implements AutoCloseable {
             long bytes = 0;
             for (StorageOp[] ops = first; ops != null; ops = bytes < BATCH_BYTES_MAX ? queue.poll() : null) {
                 for (StorageOp op : ops) {
-                    // Acknowledgments need not wait for the two fsyncs that replace a file.
-                    if (bytes >= BATCH_BYTES_MAX || op.kind() == StorageOp.Kind.SAVE_ENSEMBLE) {
+                    if (bytes >= BATCH_BYTES_MAX) {
                         complete(token);
                         bytes = 0;
                     }
@@ -203,7 +201,7 @@ final class LogThread implements AutoCloseable {
                 StorageOp.SetEpochs epochs = (StorageOp.SetEpochs) op;
                 tasks.setEpochs(epochs.accepted(), epochs.current());
             }
-            case SAVE_ENSEMBLE -> tasks.saveEnsemble(((StorageOp.SaveEnsemble) op).ensemble());
+            case SAVE_ENSEMBLE -> tasks.saveEnsemble((StorageOp.SaveEnsemble) op);
             case TRUNCATE -> {
                 // Sync and close the current file, which the truncation may shorten or move.
                 writer.roll();

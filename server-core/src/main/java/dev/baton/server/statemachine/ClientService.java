@@ -100,7 +100,7 @@ final class ClientService {
                 stages,
                 new ClientAuthenticator(context, authenticator, replies),
                 monitor);
-        sessionManager = new SessionManager(context, replies, proposer);
+        sessionManager = new SessionManager(context, replies, proposer, monitor);
         expirer = new SessionExpirer(context, proposer, preparer, locals);
         reaper = new Reaper(context, proposer, preparer);
         snapshots = new SnapshotScheduler(context, state, this::oldStateBytesMax);

@@ -54,6 +54,7 @@ final class SessionManager {
     private record DelayedHandshake(ClientConnection connection, ConnectRequest request) {}
 
     private final ServerContext context;
+    private final MemberMonitor monitor;
     private final ReplyWriter replies;
     private final Proposer proposer;
 
@@ -64,7 +65,8 @@ final class SessionManager {
 
     private @Nullable SessionIds ids;
 
-    SessionManager(ServerContext context, ReplyWriter replies, Proposer proposer) {
+    SessionManager(ServerContext context, ReplyWriter replies, Proposer proposer, MemberMonitor monitor) {
+        this.monitor = monitor;
         this.context = context;
         this.replies = replies;
         this.proposer = proposer;
@@ -166,10 +168,13 @@ final class SessionManager {
     }
 
     private boolean admits(ConnectRequest request) {
-        // A leader that cannot propose cannot create the session, so the client is better off on another server.
+        // A member that is cut off, or a leader that cannot propose, commits nothing, so the client is better off on
+        // another server.
         return context.isReadOnly()
                 ? Boolean.TRUE.equals(request.readOnly())
-                : context.isServing() && (!context.isLeading() || context.takesProposals());
+                : context.isServing()
+                        && (!context.isLeading() || context.takesProposals())
+                        && !monitor.isOutOfContact();
     }
 
     /**

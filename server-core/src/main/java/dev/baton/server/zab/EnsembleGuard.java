@@ -162,7 +162,7 @@ final class EnsembleGuard {
         save();
     }
 
-    /** Persists any changes, ordered before all storage operations that this member submits later. */
+    /** Persists any changes. Later storage operations wait for that, unless only marks have risen. */
     void save() {
         EnsembleConfig active = context.active();
         EnsembleConfig pending = context.pending();
@@ -172,34 +172,38 @@ final class EnsembleGuard {
                     pending == null || pending.isFromTransaction() ? null : pending);
         }
         if (!ensemble.equals(stored)) {
+            context.ready.add(new StorageOp.SaveEnsemble(ensemble, haveOnlyMarksRisen()));
             stored = ensemble;
-            context.ready.add(new StorageOp.SaveEnsemble(ensemble));
         }
+    }
+
+    /** A voter's first mark, and one that shows this member's own loss, must not be forgotten in a crash. */
+    private boolean haveOnlyMarksRisen() {
+        SortedMap<Long, HistoryEnd> before = stored.reported();
+        return ensemble.withReported(before).equals(stored)
+                && before.keySet().equals(ensemble.reported().keySet())
+                && ensemble.reported().entrySet().stream()
+                        .allMatch(mark ->
+                                mark.getValue().compareTo(before.getOrDefault(mark.getKey(), HistoryEnd.NONE)) >= 0)
+                && !context.election.histories().hasLostData(context.self());
     }
 
     /**
      * Persists the voters' high-water marks, which are used to detect data loss, if they have changed. To avoid an
      * fsync for every write, they are stored at most every five seconds. They are stored immediately if an epoch has
      * changed or if this member has lost data, which it must still know after a crash.
-     *
-     * <p>Rewriting the file takes two fsyncs, and all writes wait behind it. On a slow disk, the marks therefore wait
-     * until the handshake and the first commits are over.
      */
     void storeMarks() {
         ReportedHistories histories = context.election.histories();
         long now = context.nowNanos();
-        if (histories.changeCount() == marksSeen && storeMarksAt == Election.NEVER) {
-            return;
-        }
-        boolean changed = histories.changeCount() != marksSeen;
-        marksSeen = histories.changeCount();
-        if (changed && hasNewLoss(histories)) {
-            storeMarksAt = now;
-        } else if (context.isStorageSlow()) {
-            storeMarksAt =
-                    context.isJoining() ? now + STORE_MARKS_NANOS : Math.min(storeMarksAt, now + STORE_MARKS_NANOS);
-        } else if (changed) {
-            storeMarksAt = hasNewEpoch(histories.marks()) ? now : marksStoredAt + STORE_MARKS_NANOS;
+        if (histories.changeCount() != marksSeen) {
+            marksSeen = histories.changeCount();
+            boolean urgent = hasNewEpoch(histories.marks())
+                    || histories.hasLostData(context.self())
+                            && !histories
+                                    .mark(context.self())
+                                    .equals(ensemble.reported().get(context.self()));
+            storeMarksAt = urgent ? now : marksStoredAt + STORE_MARKS_NANOS;
         }
         if (now >= storeMarksAt) {
             storeMarksAt = Election.NEVER;
@@ -207,12 +211,6 @@ final class EnsembleGuard {
             ensemble = ensemble.withReported(histories.marks());
             save();
         }
-    }
-
-    private boolean hasNewLoss(ReportedHistories histories) {
-        long self = context.self();
-        return histories.hasLostData(self)
-                && !histories.mark(self).equals(ensemble.reported().get(self));
     }
 
     private boolean hasNewEpoch(SortedMap<Long, HistoryEnd> marks) {

@@ -66,8 +66,10 @@ public sealed interface StorageOp {
     /**
      * Stores the ensemble to which this directory belongs. The record is durable before all later operations. Earlier
      * entries need not be durable first.
+     *
+     * @param background whether later operations go ahead instead, so that commits do not wait for two more fsyncs
      */
-    record SaveEnsemble(EnsembleRecord ensemble) implements StorageOp {
+    record SaveEnsemble(EnsembleRecord ensemble, boolean background) implements StorageOp {
         @Override
         public Kind kind() {
             return Kind.SAVE_ENSEMBLE;

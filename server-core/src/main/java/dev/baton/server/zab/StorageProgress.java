@@ -2,12 +2,9 @@ package dev.baton.server.zab;
 
 /** Tracks which operations the storage thread has completed, and when it last made progress. */
 final class StorageProgress {
-    private static final long SLOW_NANOS = 1_000_000_000;
-
     private long lastToken;
     private long durableToken;
     private long waitingSince;
-    private boolean slow;
 
     /** Allocates the token for the next storage operation. */
     long next(long nowNanos) {
@@ -21,7 +18,6 @@ final class StorageProgress {
     void completed(long token, long nowNanos) {
         if (token > durableToken) {
             durableToken = token;
-            slow = nowNanos - waitingSince > SLOW_NANOS;
             waitingSince = nowNanos;
         }
     }
@@ -42,10 +38,5 @@ final class StorageProgress {
     /** Returns when the storage thread last completed an operation or received work after being idle. */
     long waitingSince() {
         return waitingSince;
-    }
-
-    /** Returns whether the last operation took more than a second. */
-    boolean isSlow() {
-        return slow;
     }
 }

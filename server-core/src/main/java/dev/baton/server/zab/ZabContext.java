@@ -104,8 +104,6 @@ final class ZabContext {
     private long currentEpoch;
     private final StorageProgress storage = new StorageProgress();
     private long nowNanos;
-    private ZabPhase phase = ZabPhase.ELECTION;
-    private long phaseSince;
     private @Nullable TransitionReason leaving;
     private long successor = NOBODY;
 
@@ -205,10 +203,6 @@ final class ZabContext {
      */
     void failStorage() {
         storage.next(nowNanos);
-    }
-
-    boolean isStorageSlow() {
-        return storage.isSlow();
     }
 
     /** Returns whether the storage thread has completed everything. */
@@ -437,18 +431,11 @@ final class ZabContext {
     }
 
     void role(PeerState role, ZabPhase phase, long leader, long epoch, TransitionReason reason) {
-        this.phase = phase;
-        phaseSince = nowNanos;
         RoleChange change = new RoleChange(role, phase, leader, epoch, reason);
         roleChanges.add(change);
         if (!config.isStandalone()) {
             ready.reportRole(change);
         }
-    }
-
-    /** Returns whether this member has finished an election, and had not begun to serve before this turn. */
-    boolean isJoining() {
-        return phase == ZabPhase.BROADCAST ? phaseSince == nowNanos : phase != ZabPhase.ELECTION;
     }
 
     /** Leaves the role after the current event and starts an election. If called repeatedly, the first reason wins. */

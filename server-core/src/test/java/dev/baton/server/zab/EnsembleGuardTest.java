@@ -242,18 +242,4 @@ class EnsembleGuardTest {
                 .isNotEqualTo(alone.joining(6, 0, 99).id());
         assertThat(alone.joining(0, 0, 99)).as("nothing was written").isEqualTo(EnsembleRecord.NONE);
     }
-
-    @Test
-    void aSlowDiskStoresTheMarksOnlyAfterTheFirstCommits() {
-        ZabProbe probe = new ZabProbe(1, 3, ZabProbe.state(1, 1, E1 + 1)).follow(3, 2);
-        probe.from(3, new PeerMessage.Diff(E1 + 1)).from(3, new PeerMessage.NewLeader(Zxid.start(2), ""));
-        probe.pass(2_000 * ZabProbe.MILLI).persistAll().from(3, new PeerMessage.UpToDate());
-
-        for (int second = 0; second < 5; second++) {
-            assertThat(probe.storedEnsemble().reported()).isEmpty();
-            probe.pass(1_000 * ZabProbe.MILLI).from(3, new PeerMessage.Ping(E1 + 1));
-        }
-
-        assertThat(probe.storedEnsemble().reported().get(1L).epoch()).isEqualTo(2);
-    }
 }

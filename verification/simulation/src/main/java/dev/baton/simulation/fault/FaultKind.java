@@ -97,7 +97,7 @@ public enum FaultKind {
      * the fault's other member (2). That member forms a quorum with the lagging ones. The remaining members come back
      * later.
      */
-    DISK_REPLACED(4),
+    DISK_REPLACED(9),
     /**
      * An operator transfers leadership to the member in the fault's {@code other} field. {@link FaultPlan} adds this
      * fault to some of the runs.

@@ -4,6 +4,7 @@ import static dev.baton.simulation.ensemble.Ensemble.MILLI;
 import static dev.baton.simulation.ensemble.Ensemble.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.baton.server.statemachine.CloseReason;
 import dev.baton.server.zab.PeerVersion;
 import dev.baton.server.zab.ZabConfig;
 import dev.baton.simulation.net.Network;
@@ -83,7 +84,7 @@ class FailoverTest {
     /** Otherwise its clients would see no reason to move until it gives up its role, after syncLimit. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aMemberThatIsCutOffAnswersNoPingsAheadOfAWrite(boolean observer) {
+    void aMemberThatIsCutOffAnswersNoPingsAheadOfAWriteAndTakesNoClients(boolean observer) {
         SimServer leader = start(3, 1, zab -> zab);
         ScriptedClient client = ensemble.open(observer ? ensemble.member(4) : leader);
         ensemble.isolate(leader);
@@ -95,6 +96,7 @@ class FailoverTest {
 
         assertThat(client.isConnected()).isTrue();
         assertThat(client.pongCount).isPositive().isEqualTo(answered);
+        assertThat(ensemble.resume(client, client.server).closeReason).isEqualTo(CloseReason.NOT_SERVING);
     }
 
     @Test
