@@ -3,12 +3,13 @@
  * the interfaces of {@code dev.baton.server.storage} with ZooKeeper's file formats, so Baton and Apache ZooKeeper can
  * each start with the files of the other.
  *
- * <p>Each file is written by a single thread:
+ * <p>Each file is written by one thread at a time:
  *
  * <ul>
  *   <li>The <em>log thread</em> writes the log files.
  *   <li>The <em>snapshot thread</em> writes snapshots and deletes the files that a purge removes.
  *   <li>The <em>ahead thread</em> preallocates the next log file under light load, which makes syncs faster.
+ *   <li>The <em>marks thread</em> rewrites {@code baton-ensemble} if no commit has to wait for that.
  * </ul>
  *
  * <p>A file becomes visible only by a rename, which is durable once the directory is synced. A failed write

@@ -1,5 +1,9 @@
 package dev.baton.server.file;
 
+import dev.baton.server.zab.identity.EnsembleRecord;
+import dev.baton.server.zab.identity.EnsembleId;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -511,5 +515,31 @@ class FileStorageTest {
 
         assertThat(secret).hasSize(32);
         assertThat(SessionSecret.readOrCreate(dir)).isEqualTo(secret);
+    }
+
+    @Test
+    void commitsDoNotWaitForABackgroundSaveAndTheLastRecordWins() {
+        CompletableFuture<Void> entered = new CompletableFuture<>();
+        CompletableFuture<Void> released = new CompletableFuture<Void>().orTimeout(2, TimeUnit.MINUTES);
+        FileOpener opener = (path, options) -> {
+            if (path.endsWith("baton-ensemble.tmp") && entered.complete(null)) {
+                released.join();
+            }
+            return FileOpener.REAL.open(path, options);
+        };
+        EnsembleRecord last = EnsembleRecord.NONE.withId(new EnsembleId(7, 1));
+        try (FileStorage storage = new FileStorage(Disks.options(dir), recorder, opener)) {
+            storage.recover();
+            storage.submit(new StorageOp.SaveEnsemble(EnsembleRecord.NONE, /* background= */ true));
+            entered.join();
+
+            append(storage, 1, 1);
+            storage.submit(new StorageOp.SaveEnsemble(last, /* background= */ false));
+            released.complete(null);
+        }
+
+        try (FileStorage storage = new FileStorage(Disks.options(dir), recorder)) {
+            assertThat(storage.recover().ensemble()).isEqualTo(last);
+        }
     }
 }
