@@ -93,6 +93,7 @@ final class FollowingState implements RoleState {
     /** The number of attempts to connect to the leader so far. */
     private int attempts;
 
+    private long connectSince;
     private long connectUntil;
     private long retryAt = Election.NEVER;
     private long timeoutAt;
@@ -164,6 +165,7 @@ final class FollowingState implements RoleState {
     @Override
     public void enter(long nowNanos) {
         context.role(role(), ZabPhase.DISCOVERY, leader, 0, entryReason);
+        connectSince = nowNanos;
         connectUntil = nowNanos + silenceTimeoutNanos();
         // Give up on an unresponsive observer master early, since another follower can take its place.
         timeoutAt = master == leader ? connectUntil : nowNanos + context.config.tickNanos();
@@ -277,6 +279,10 @@ final class FollowingState implements RoleState {
     public void onLookingPeer(long nowNanos, long peer, Vote vote) {
         boolean accepted = stage != Stage.CONNECTING && stage != Stage.INTRODUCED;
         if (peer == leader && !accepted && vote.supersedes(context.election.vote())) {
+            // An unreachable leader may time out just before this member does, and must not win again.
+            if (stage == Stage.CONNECTING && nowNanos - connectSince >= context.config.leaderTimeoutNanos()) {
+                context.backoff.passOver(leader);
+            }
             context.leave(TransitionReason.LEADER_LOST);
         }
     }
