@@ -98,8 +98,9 @@ final class ClientService {
                 proposer,
                 locals,
                 stages,
-                new ClientAuthenticator(context, authenticator, replies));
-        sessionManager = new SessionManager(context, replies, proposer);
+                new ClientAuthenticator(context, authenticator, replies),
+                monitor);
+        sessionManager = new SessionManager(context, replies, proposer, monitor);
         expirer = new SessionExpirer(context, proposer, preparer, locals);
         reaper = new Reaper(context, proposer, preparer);
         snapshots = new SnapshotScheduler(context, state, this::oldStateBytesMax);
