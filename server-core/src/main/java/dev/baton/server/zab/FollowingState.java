@@ -279,8 +279,8 @@ final class FollowingState implements RoleState {
     public void onLookingPeer(long nowNanos, long peer, Vote vote) {
         boolean accepted = stage != Stage.CONNECTING && stage != Stage.INTRODUCED;
         if (peer == leader && !accepted && vote.supersedes(context.election.vote())) {
-            // An unreachable leader may time out just before this member does, and must not win again.
-            if (stage == Stage.CONNECTING && nowNanos - connectSince >= context.config.leaderTimeoutNanos()) {
+            // Somebody else has timed out just before this member would have. That leader must not win again.
+            if (nowNanos - connectSince >= context.config.leaderTimeoutNanos()) {
                 context.backoff.passOver(leader);
             }
             context.leave(TransitionReason.LEADER_LOST);

@@ -90,6 +90,8 @@ final class JoinBackoff {
 
     /** Withholds this member's vote from an elected member. {@link LookingState} limits for how long. */
     void passOver(long leader) {
+        // If nobody came to this member, they may have been waiting for that one. Somebody must remain to be elected.
+        passedOver.remove(context.self());
         passedOver.add(leader);
     }
 

@@ -15,6 +15,9 @@ final class LookingState implements RoleState {
     private boolean waitingForStorage;
     private long electingSince;
 
+    /** Since when no voter has been busy with an earlier winner. */
+    private long allLookingSince;
+
     LookingState(ZabContext context, TransitionReason reason) {
         this.context = context;
         this.reason = reason;
@@ -42,6 +45,7 @@ final class LookingState implements RoleState {
 
     private void elect(long nowNanos) {
         electingSince = nowNanos;
+        allLookingSince = nowNanos;
         context.election.passOver(context.backoff.passedOver());
         // Vote with the end of the log, not the last applied entry: any logged entry may have been committed
         // (ZOOKEEPER-2845).
@@ -114,7 +118,11 @@ final class LookingState implements RoleState {
     public void onDeadline(long nowNanos) {
         context.election.onDeadline(nowNanos);
         copy.onDeadline(nowNanos);
-        if (context.election.isPassingOver() && nowNanos - electingSince >= passOverNanos()) {
+        if (context.election.hasDecidedVoter() && context.election.canDoWithoutPassedOver()) {
+            // That voter may be more patient than this member, which must not forget before it gives up too.
+            allLookingSince = Math.min(nowNanos, electingSince + context.config.stepLimitNanosMax());
+        }
+        if (context.election.isPassingOver() && nowNanos - allLookingSince >= passOverNanos()) {
             context.backoff.stopPassingOver();
             elect(nowNanos);
         }

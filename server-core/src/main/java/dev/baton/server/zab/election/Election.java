@@ -524,6 +524,11 @@ public final class Election {
         return isUndecided() && !passedOver.isEmpty();
     }
 
+    /** Returns whether a voter's last answer in this election was that it leads or follows. */
+    public boolean hasDecidedVoter() {
+        return votes.values().stream().anyMatch(last -> last.state() != PeerState.LOOKING);
+    }
+
     /** Returns whether the reachable voters that are not passed over are enough to elect a leader. */
     public boolean canDoWithoutPassedOver() {
         return histories.suffice(voter -> (voter == self || reachable.contains(voter)) && !passedOver.contains(voter));
