@@ -49,10 +49,20 @@ final class QuorumAlonePhase {
         NO_NEW_INBOUND,
         NO_NEW_OUTBOUND,
         /** Each combination of peer, port and direction may be blocked. */
-        SOME_PORTS_BLOCKED
+        SOME_PORTS_BLOCKED;
+
+        boolean isPartlyReachable() {
+            return compareTo(ALL_PORTS_BLOCKED) > 0;
+        }
     }
 
     private static final int OUTAGE_TICKS_MAX = 4 * SimOptions.SYNC_LIMIT;
+
+    /**
+     * The extra time for each partly reachable member. It may win an election, and after the earlier faults the others'
+     * patience with a winner may have grown to this limit.
+     */
+    private static final long JOIN_NANOS_MAX = 30 * SimContext.SECOND;
 
     /** The number of ticks after which every fault has ended, and every crash that it has scheduled is over. */
     private static final int AFTERMATH_TICKS = 60;
@@ -293,10 +303,12 @@ final class QuorumAlonePhase {
                         options.tickNanos() * 30,
                         options.tickNanos())
                 .start();
+        long outageNanosMax = OUTAGE_TICKS_MAX * options.tickNanos()
+                + JOIN_NANOS_MAX * fates.values().stream().filter(Fate::isPartlyReachable).count();
         long healedAt = context.now();
         long since = healedAt;
         while (probe[0].succeededAt() < 0) {
-            if (context.now() - since > OUTAGE_TICKS_MAX * options.tickNanos()) {
+            if (context.now() - since > outageNanosMax) {
                 ViolationError.unless(
                         waitsToProtectData(core),
                         "I20",
