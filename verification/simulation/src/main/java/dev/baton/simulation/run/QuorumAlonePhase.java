@@ -304,7 +304,10 @@ final class QuorumAlonePhase {
                         options.tickNanos())
                 .start();
         long outageNanosMax = OUTAGE_TICKS_MAX * options.tickNanos()
-                + JOIN_NANOS_MAX * fates.values().stream().filter(Fate::isPartlyReachable).count();
+                + JOIN_NANOS_MAX
+                        * fates.values().stream()
+                                .filter(Fate::isPartlyReachable)
+                                .count();
         long healedAt = context.now();
         long since = healedAt;
         while (probe[0].succeededAt() < 0) {

@@ -111,6 +111,17 @@ class FailoverTest {
     }
 
     @Test
+    void aWinnerThatGivesUpBeforeItsFollowersIsPassedOverToo() {
+        SimServer leader = start();
+        // One follower still confirms the leader to the other, so both try to join it again.
+        ensemble.network().block(traffic -> traffic.listener() == leader && traffic.port() == Network.QUORUM_PORT);
+        ensemble.network().resetBetween(leader, ensemble.member(1));
+        ensemble.member(1).pause(500 * MILLI);
+
+        assertThat(nanosUntilReplaced(leader)).isLessThan(12 * SECOND);
+    }
+
+    @Test
     void theOnlyMemberWithAWriteIsNotPassedOverForGood() {
         SimServer leader = start();
         SimServer winner = ensemble.member(2);
