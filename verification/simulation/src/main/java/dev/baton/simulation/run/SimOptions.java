@@ -1,6 +1,5 @@
 package dev.baton.simulation.run;
 
-import dev.baton.client.ClientOptions;
 import dev.baton.client.session.Chroot;
 import dev.baton.client.session.HostPort;
 import dev.baton.client.session.SessionConfig;
@@ -116,7 +115,7 @@ public record SimOptions(
     /** The tick of Apache ZooKeeper's sample configuration. */
     private static final int ROUTINE_TICK_MILLIS = 2_000;
 
-    private static final ClientOptions CLIENT_DEFAULTS = ClientOptions.of("unused:2181");
+    private static final int DEFAULT_SESSION_MILLIS = 20_000;
 
     /** Returns the options for this seed in {@link Mode#BATON}. */
     public static SimOptions draw(long seed) {
@@ -163,7 +162,7 @@ public record SimOptions(
                         random.between(40, 70),
                         tickNanos / random.of(List.of(200, 400)),
                         tickNanos / random.of(List.of(100, 200)),
-                        (int) CLIENT_DEFAULTS.sessionTimeout().toMillis(),
+                        DEFAULT_SESSION_MILLIS,
                         1,
                         0,
                         recipes(random),
@@ -438,13 +437,13 @@ public record SimOptions(
             hosts.add(random.nextInt(hosts.size() + 1), SimClient.host(server));
         }
         // A client with the default session timeout, as in routine mode, also reconnects with the defaults.
-        boolean defaults = sessionMillis == CLIENT_DEFAULTS.sessionTimeout().toMillis();
+        boolean defaults = sessionMillis == DEFAULT_SESSION_MILLIS;
         return new SessionConfig(
                 hosts,
                 sessionMillis,
-                defaults ? CLIENT_DEFAULTS.connectTimeout().toNanos() : tickNanos() * 2,
-                defaults ? CLIENT_DEFAULTS.minBackoff().toNanos() : tickNanos() / 10,
-                defaults ? CLIENT_DEFAULTS.maxBackoff().toNanos() : tickNanos(),
+                defaults ? 5 * SimContext.SECOND : tickNanos() * 2,
+                defaults ? 50 * SimContext.MILLI : tickNanos() / 10,
+                defaults ? SimContext.SECOND : tickNanos(),
                 tickNanos() * 4,
                 FRAME_BYTES_MAX,
                 false,
