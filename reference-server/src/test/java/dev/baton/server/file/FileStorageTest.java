@@ -1,9 +1,5 @@
 package dev.baton.server.file;
 
-import dev.baton.server.zab.identity.EnsembleRecord;
-import dev.baton.server.zab.identity.EnsembleId;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,6 +10,8 @@ import dev.baton.server.tree.TreeListener;
 import dev.baton.server.tree.TreeSnapshotter;
 import dev.baton.server.txn.TxnEntry;
 import dev.baton.server.zab.StorageOp;
+import dev.baton.server.zab.identity.EnsembleId;
+import dev.baton.server.zab.identity.EnsembleRecord;
 import dev.baton.server.zab.log.Zxid;
 import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireWriter;
@@ -24,6 +22,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

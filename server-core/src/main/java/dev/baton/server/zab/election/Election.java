@@ -397,6 +397,13 @@ public final class Election {
         waitReason = waitReason(deciding, supporters, nowNanos < awaitedUntil ? unheardVoters() : new TreeSet<>());
         if (waitReason != null) {
             finalizeAt = waitReason.cause() == WaitReason.Cause.UNHEARD ? awaitedUntil : NEVER;
+        } else if (leads
+                && vote.hasData()
+                && nowNanos >= awaitedUntil
+                && histories.votersWithLostData().isEmpty()
+                && !deciding.isQuorum(supporters::contains)) {
+            // The leader has counted votes that cannot reach this member, and is waiting for it.
+            decide(vote);
         } else if (!deciding.isQuorum(supporters::contains)) {
             finalizeAt = NEVER;
         } else if (!mayGetBetterVote(supporters)) {

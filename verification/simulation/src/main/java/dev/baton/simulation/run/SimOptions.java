@@ -262,7 +262,12 @@ public record SimOptions(
                 .map(node -> node.withFeatures(new ServerConfig.Features(true, false, byRequests).withReadOnlyMode())
                         .withAuth(node.auth().withSkipAcl(byRequests)))
                 .toList();
-        return with(first, machines, plan);
+        SimOptions options = with(first, machines, plan);
+        // An Apache ZooKeeper leader passes no identity on, so a quorum of new members may choose another one, and an
+        // earlier member then stays out until an operator steps in. With one seed, all members choose the same.
+        return options.hasOnlyBatonMembers()
+                ? options
+                : options.withNodes(node -> node.withSeed(machines.get(0).seed()));
     }
 
     private SimOptions with(EnsembleConfig first, List<ServerConfig> machines, @Nullable MemberPlan plan) {
@@ -406,7 +411,7 @@ public record SimOptions(
     }
 
     /** Returns whether all members use Baton's protocol, with which an ensemble survives a replaced disk. */
-    boolean survivesReplacedDisk() {
+    boolean hasOnlyBatonMembers() {
         return nodes.stream()
                 .allMatch(node -> Objects.requireNonNull(node.ensemble()).isBaton());
     }

@@ -368,7 +368,7 @@ public final class Simulation implements SimCluster {
         } else if (mode.isRoutine()) {
             injector.allowOnly(this::isRoutineNow);
             injector.afterSilentDeath(FAILOVER_NANOS_MAX, this::checkFailover);
-        } else if (!options.survivesReplacedDisk()) {
+        } else if (!options.hasOnlyBatonMembers()) {
             injector.allowOnly(fault -> fault.kind() != FaultKind.DISK_REPLACED);
         }
         for (SimServer server : servers) {

@@ -156,4 +156,15 @@ class FailoverTest {
 
         assertThat(nanosUntilReplaced(second)).isLessThan(1_700 * MILLI);
     }
+
+    @Test
+    void followersNeedNotReachEachOther() {
+        SimServer leader = start(5, 0, zab -> zab);
+        ensemble.member(3).crash();
+        ensemble.network()
+                .block(traffic -> traffic.involves(ensemble.member(1)) && traffic.involves(ensemble.member(2)));
+        leader.crash();
+
+        assertThat(nanosUntilReplaced(leader)).isLessThan(2 * SECOND);
+    }
 }
