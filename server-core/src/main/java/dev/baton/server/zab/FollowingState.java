@@ -278,8 +278,10 @@ final class FollowingState implements RoleState {
     @Override
     public void onLookingPeer(long nowNanos, long peer, Vote vote) {
         boolean accepted = stage != Stage.CONNECTING && stage != Stage.INTRODUCED;
-        if (peer == leader && !accepted && vote.supersedes(context.election.vote())) {
-            // Somebody else has timed out just before this member would have. That leader must not win again.
+        // A winner that is still sending votes is not slow, so it gets no extra patience. It sees no quorum.
+        boolean overdue = nowNanos - connectSince >= context.config.syncLimitNanos();
+        if (peer == leader && !accepted && (overdue || vote.supersedes(context.election.vote()))) {
+            // A late change of mind means that somebody has timed out. That leader must not win again.
             if (nowNanos - connectSince >= context.config.leaderTimeoutNanos()) {
                 context.backoff.passOver(leader);
             }

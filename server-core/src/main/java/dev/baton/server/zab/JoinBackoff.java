@@ -3,6 +3,7 @@ package dev.baton.server.zab;
 import dev.baton.server.zab.election.Election;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.LongPredicate;
 
 /**
  * Remembers this member's failed attempts to lead or follow, so that the next attempt does not fail in the same way.
@@ -90,9 +91,25 @@ final class JoinBackoff {
 
     /** Withholds this member's vote from an elected member. {@link LookingState} limits for how long. */
     void passOver(long leader) {
+        if (!context.election.histories().votersWithLostData().isEmpty() && !suffice(voter -> voter != leader)) {
+            // The members are waiting to protect data, and can only report that while they agree on a candidate.
+            return;
+        }
         // If nobody came to this member, they may have been waiting for that one. Somebody must remain to be elected.
         passedOver.remove(context.self());
         passedOver.add(leader);
+    }
+
+    /** Returns whether the live voters that are not passed over are enough to elect a leader. */
+    boolean canElectAnother() {
+        return suffice(voter -> !passedOver.contains(voter)
+                && (voter == context.self() || context.election.isAnswering(voter, context.nowNanos())));
+    }
+
+    private boolean suffice(LongPredicate voters) {
+        Election election = context.election;
+        return election.histories()
+                .suffice(voters.and(voter -> voter == context.self() || election.isReachable(voter)));
     }
 
     void stopPassingOver() {

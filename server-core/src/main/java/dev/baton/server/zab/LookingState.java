@@ -118,7 +118,7 @@ final class LookingState implements RoleState {
     public void onDeadline(long nowNanos) {
         context.election.onDeadline(nowNanos);
         copy.onDeadline(nowNanos);
-        if (context.election.hasDecidedVoter() && context.election.canDoWithoutPassedOver()) {
+        if (context.election.hasDecidedVoter(nowNanos) && context.backoff.canElectAnother()) {
             // That voter may be more patient than this member, which must not forget before it gives up too.
             allLookingSince = Math.min(nowNanos, electingSince + context.config.stepLimitNanosMax());
         }
@@ -133,7 +133,7 @@ final class LookingState implements RoleState {
      * can lead. If the others are a quorum, they get time to give up on that member too.
      */
     private long passOverNanos() {
-        return context.election.canDoWithoutPassedOver()
+        return context.backoff.canElectAnother()
                 ? context.config.syncLimitNanos()
                 : context.config.election().resendMaxNanos() / 2;
     }

@@ -531,14 +531,10 @@ public final class Election {
         return isUndecided() && !passedOver.isEmpty();
     }
 
-    /** Returns whether a voter's last answer in this election was that it leads or follows. */
-    public boolean hasDecidedVoter() {
-        return votes.values().stream().anyMatch(last -> last.state() != PeerState.LOOKING);
-    }
-
-    /** Returns whether the reachable voters that are not passed over are enough to elect a leader. */
-    public boolean canDoWithoutPassedOver() {
-        return histories.suffice(voter -> (voter == self || reachable.contains(voter)) && !passedOver.contains(voter));
+    /** Returns whether a voter keeps answering that it leads or follows. */
+    public boolean hasDecidedVoter(long nowNanos) {
+        return votes.entrySet().stream()
+                .anyMatch(last -> last.getValue().state() != PeerState.LOOKING && isAnswering(last.getKey(), nowNanos));
     }
 
     /** Returns the time at which the caller must call {@link #onDeadline}. */
