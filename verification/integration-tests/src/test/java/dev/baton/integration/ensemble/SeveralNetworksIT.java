@@ -92,7 +92,7 @@ class SeveralNetworksIT {
     }
 
     @Test
-    void aFailedNetworkCostsNoSessionAndNoLock() {
+    void aFailedNetworkCostsNoSessionAndNoLock() throws InterruptedException {
         try (EnsembleUnderTest ensemble = ensemble(List.of(BATON, BATON, BATON), TICK)) {
             ensemble.start();
             List<BatonClient> holders = new ArrayList<>();
