@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -18,7 +18,7 @@ final class HostCursor {
     private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 
     private final ExponentialBackoff backoff;
-    private final Map<HostPort, Long> passedOverUntilNanos = new HashMap<>();
+    private final Map<HostPort, Long> passedOverUntilNanos = new LinkedHashMap<>();
     private List<HostPort> hosts;
     private long randomState;
     private int next;
