@@ -289,6 +289,13 @@ final class FollowingState implements RoleState {
         }
     }
 
+    @Override
+    public void onEpochBegun(long begun) {
+        if (stage == Stage.SERVING && begun > epoch) {
+            context.leave(TransitionReason.EPOCH_OVERTAKEN);
+        }
+    }
+
     private long silenceTimeoutNanos() {
         return switch (stage) {
             case CONNECTING, SYNCED -> context.backoff.stepLimitNanos();

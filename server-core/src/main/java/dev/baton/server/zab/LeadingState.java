@@ -176,6 +176,14 @@ final class LeadingState implements RoleState {
         }
     }
 
+    @Override
+    public void onEpochBegun(long begun) {
+        // A transfer ends within a second anyway, and has to report its outcome.
+        if (phase == ZabPhase.BROADCAST && begun > epoch() && !move.isRunning()) {
+            leaveWithoutQuorum(TransitionReason.EPOCH_OVERTAKEN);
+        }
+    }
+
     /**
      * Steps down because the quorum is lost. That is expected once a successor has been named, since learners
      * disconnect as soon as they learn of it. In that case this member follows the successor without an election.

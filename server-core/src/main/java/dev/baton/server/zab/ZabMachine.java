@@ -559,8 +559,7 @@ public final class ZabMachine {
         }
         context.waits.onMember(from, notification.state() == PeerState.LOOKING);
         // Without the committed list, a looking member might wait for members that are no longer voters. A member that
-        // has a
-        // leader gets the list from it, in order with everything else.
+        // has a leader gets the list from it, in order with everything else.
         if (role instanceof LookingState && context.lists.onVote(notification)) {
             changeTo(new LookingState(context, TransitionReason.RECONFIGURED), now);
         }
@@ -576,6 +575,11 @@ public final class ZabMachine {
         context.waits.warnIfDataLost(context.self());
         if (notification.state() == PeerState.LOOKING) {
             role.onLookingPeer(now, from, notification.vote());
+        } else if (report != null
+                && context.isVoter(from)
+                && (notification.state() == PeerState.LEADING || notification.isReportOnly())) {
+            // Only members that lead or serve count. Any other may have data that this ensemble has given up.
+            role.onEpochBegun(report.present().epoch());
         }
     }
 

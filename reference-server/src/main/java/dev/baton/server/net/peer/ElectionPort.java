@@ -175,6 +175,20 @@ final class ElectionPort extends PeerPort {
     }
 
     /**
+     * Reconnects to a silent leader that has several addresses. If only one network has failed, that is how it learns of
+     * its successor: the election may end before enough votes go unanswered.
+     */
+    void tryOtherNetworks(long serverId) {
+        Peer peer = peers.get(serverId);
+        if (peer != null
+                && peer.connection != null
+                && isListed(serverId)
+                && network.settings().member(serverId).addresses().size() > 1) {
+            peer.connection.close();
+        }
+    }
+
+    /**
      * Returns the peer that is using a connection. Returns null if the peer has not identified itself, if the
      * connection has been replaced, or if it only asks the other side to connect back.
      */

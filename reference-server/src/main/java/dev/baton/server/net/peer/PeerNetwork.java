@@ -16,6 +16,7 @@ import dev.baton.server.storage.Storage;
 import dev.baton.server.zab.EnsembleConfigChange;
 import dev.baton.server.zab.PeerCommand;
 import dev.baton.server.zab.PeerMessage;
+import dev.baton.server.zab.TransitionReason;
 import dev.baton.server.zab.election.Notification;
 import java.net.InetAddress;
 import java.util.List;
@@ -201,7 +202,12 @@ public final class PeerNetwork implements PeerConnections {
                 }
             }
             case CONNECT -> quorum.connect(command.peer(), ((PeerCommand.Connect) command).port());
-            case DISCONNECT -> quorum.disconnect(command.peer());
+            case DISCONNECT -> {
+                quorum.disconnect(command.peer());
+                if (((PeerCommand.Disconnect) command).reason() == TransitionReason.LEADER_SILENT) {
+                    election.tryOtherNetworks(command.peer());
+                }
+            }
             case PAUSE_READING, STREAM_LOG, SNAPSHOT_BEGIN, SNAPSHOT_BYTES, SNAPSHOT_END -> quorum.execute(command);
         }
     }

@@ -88,6 +88,8 @@ class FailoverTest {
         SimServer leader = start(3, 1, zab -> zab);
         ScriptedClient client = ensemble.open(observer ? ensemble.member(4) : leader);
         ensemble.isolate(leader);
+        // Without another leader, the observer has nowhere to go.
+        ensemble.member(1).crash();
         client.send(ScriptedClient.create("/a", 0));
         ensemble.run(2 * SECOND);
         int answered = client.pongCount;
@@ -97,6 +99,19 @@ class FailoverTest {
         assertThat(client.isConnected()).isTrue();
         assertThat(client.pongCount).isPositive().isEqualTo(answered);
         assertThat(ensemble.resume(client, client.server).closeReason).isEqualTo(CloseReason.NOT_SERVING);
+    }
+
+    /** Their clients may know no other server, and would lose their sessions. */
+    @Test
+    void aDeposedLeaderAndItsObserverJoinTheNextLeaderBeforeSyncLimit() {
+        SimServer leader = start(3, 1, zab -> zab);
+        long epoch = leader.stats().epoch();
+        ensemble.network().block(traffic -> traffic.listener() == leader && traffic.port() == Network.QUORUM_PORT);
+        nanosUntilReplaced(leader);
+
+        ensemble.run(SECOND);
+
+        assertThat(ensemble.servers()).allMatch(member -> member.stats().epoch() > epoch);
     }
 
     @Test
