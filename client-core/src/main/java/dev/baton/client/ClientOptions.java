@@ -91,7 +91,8 @@ public final class ClientOptions {
 
     /**
      * Sets the timeout for each of the two phases of a graceful shutdown: waiting for tasks that run under a lock or
-     * leadership, and then reaching a server and waiting for it to confirm the close. The default is 2 s.
+     * leadership, and then reaching a server and waiting for it to confirm the close. The default is 5 s,
+     * which is enough to leave a dead server. If no server confirms the close, the locks stay until the session expires.
      */
     public ClientOptions withCloseTimeout(Duration timeout) {
         Arguments.between("closeTimeout", timeout, MILLI, DAY);
@@ -340,7 +341,7 @@ public final class ClientOptions {
         Duration sessionTimeout = Duration.ofSeconds(20);
         Duration connectTimeout = Duration.ofSeconds(5);
         Duration operationTimeout = Duration.ofSeconds(15);
-        Duration closeTimeout = Duration.ofSeconds(2);
+        Duration closeTimeout = Duration.ofSeconds(5);
         Duration minBackoff = Duration.ofMillis(50);
         Duration maxBackoff = Duration.ofSeconds(1);
         int maxInFlight = 8_192;

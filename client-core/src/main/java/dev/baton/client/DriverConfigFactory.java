@@ -6,6 +6,8 @@ import dev.baton.client.session.SessionConfig;
 import dev.baton.client.transport.DriverConfig;
 import dev.baton.client.transport.LastAddresses;
 import dev.baton.wire.op.Auth;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -47,7 +49,7 @@ final class DriverConfigFactory {
                 session,
                 options.maxInFlight(),
                 options.overloadPolicy() == OverloadPolicy.AWAIT,
-                new LastAddresses(options.nameResolver()::addressesOf),
+                new LastAddresses(host -> addressesOf(host, options)),
                 options.tls() == null ? null : options.tls().engines(),
                 options.sasl() == null ? null : options.sasl().steps(),
                 hostSource(options),
@@ -65,6 +67,18 @@ final class DriverConfigFactory {
             Collections.shuffle(hosts, ThreadLocalRandom.current());
         }
         return hosts;
+    }
+
+    /** Shuffles the servers behind one name too, but keeps the resolver's preference for IPv4 or IPv6. */
+    private static List<InetAddress> addressesOf(String host, ClientOptions options) throws UnknownHostException {
+        List<InetAddress> found = options.nameResolver().addressesOf(host);
+        List<InetAddress> addresses = new ArrayList<>(found);
+        if (options.shuffledServers()) {
+            Collections.shuffle(addresses, ThreadLocalRandom.current());
+            addresses.sort(Comparator.comparing(
+                    address -> address.getClass() != found.get(0).getClass()));
+        }
+        return addresses;
     }
 
     /** Keeps known servers in their existing order, so that an unchanged list is not mistaken for an update. */

@@ -90,8 +90,9 @@ class ReconnectTest {
             return found;
         };
         try (FakeServer fake = new FakeServer(FakeServer::wellBehaved)) {
-            ClientOptions options =
-                    ClientOptions.of("zk.example:" + fake.port()).withNameResolver(resolver);
+            ClientOptions options = ClientOptions.of("zk.example:" + fake.port())
+                    .withShuffledServers(false)
+                    .withNameResolver(resolver);
             try (BatonClient client = BatonClient.connect(options)) {
                 assertThat(client.getData("/x").data()).hasSize(3);
                 addresses.set(List.of("127.0.0.1"));
@@ -102,6 +103,20 @@ class ReconnectTest {
                 assertThat(client.getData("/x").data()).hasSize(3);
             }
         }
+    }
+
+    @Test
+    void clientsSpreadOverTheServersBehindOneName() throws UnknownHostException {
+        List<InetAddress> found = List.of(address("10.0.0.1"), address("10.0.0.2"), address("fd00::1"));
+        ClientOptions options = ClientOptions.of("zk.example").withNameResolver(host -> found);
+        List<InetAddress> firstChoices = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            firstChoices.add(DriverConfigFactory.of(options)
+                    .lookup()
+                    .addressesOf("zk.example")
+                    .get(0));
+        }
+        assertThat(firstChoices).containsOnly(found.get(0), found.get(1));
     }
 
     @Test

@@ -37,11 +37,15 @@ final class ConnectionLifecycle {
     /** How long a silent host comes last: long enough for an election, but not for good, as it may just be slow. */
     private static final long PASS_OVER_NANOS_MAX = 2_500_000_000L;
 
+    /** The shortest wait for a handshake reply. It outlasts common pauses, such as garbage collections. */
+    private static final long HANDSHAKE_NANOS_MIN = 750_000_000L;
+
+    private static final int DOUBLINGS_MAX = 10;
+
     private static final HostPort NO_HOST = new HostPort("nowhere", 0);
 
     private final HostCursor hosts;
     private final long connectTimeoutNanos;
-    private final HandshakeTimeout handshakeTimeout = new HandshakeTimeout();
     private Phase phase = Phase.IDLE;
     private long attempt;
     private HostPort host = NO_HOST;
@@ -53,6 +57,7 @@ final class ConnectionLifecycle {
     private long handshakeSentNanos;
     private long closeDeadlineNanos = NEVER;
     private int unreachableCount;
+    private int handshakeTimeouts;
     private String lastFailure = "no server has been reached yet";
 
     ConnectionLifecycle(HostCursor hosts, long connectTimeoutNanos) {
@@ -136,9 +141,7 @@ final class ConnectionLifecycle {
 
     // ---- connecting ----
 
-    /**
-     * Starts a connection attempt. The handshake has its own, possibly shorter timeout; see {@link HandshakeTimeout}.
-     */
+    /** Starts a connection attempt. */
     void dial(long nowNanos, long sessionTimeoutNanos, SessionOutbox out) {
         retryAtNanos = NEVER;
         phase = Phase.DIALLING;
@@ -154,7 +157,13 @@ final class ConnectionLifecycle {
         out.add(new SessionOutput.Connect(attempt, candidates));
     }
 
-    /** Records that a server accepted the connection. The client now sends the handshake. */
+    /**
+     * Records that a server accepted the connection. The client now sends the handshake.
+     *
+     * <p>The kernel also accepts connections for a frozen process, so the reply must come soon if there is another server
+     * to try. That timeout doubles each time it expires, in case all servers are slow. Earlier replies are no guide to
+     * it, because the only one is usually from the time when the JVM was starting.
+     */
     void reached(HostPort winner, boolean otherAddresses, long nowNanos) {
         phase = Phase.HANDSHAKE;
         host = winner;
@@ -163,15 +172,14 @@ final class ConnectionLifecycle {
         hosts.reached(winner);
         handshakeSentNanos = nowNanos;
         if (hasOtherServer()) {
-            // Give up early on a slow handshake only if there is another server to try.
-            long handshakeTimeoutNanos = handshakeTimeout.nanos(nowNanos - dialledNanos);
-            attemptDeadlineNanos = Math.min(attemptDeadlineNanos, nowNanos + handshakeTimeoutNanos);
+            long timeoutNanos = Math.max(HANDSHAKE_NANOS_MIN, 4 * (nowNanos - dialledNanos)) << handshakeTimeouts;
+            attemptDeadlineNanos = Math.min(attemptDeadlineNanos, nowNanos + timeoutNanos);
         }
     }
 
     /** Records a handshake reply, whether or not it grants a session. */
-    void answered(long nowNanos) {
-        handshakeTimeout.answered(nowNanos - handshakeSentNanos);
+    void answered() {
+        handshakeTimeouts = 0;
     }
 
     /** Records that the server has opened the session. */
@@ -214,7 +222,7 @@ final class ConnectionLifecycle {
         }
         // Lengthen the next handshake timeout only if this attempt timed out during the handshake.
         if (phase == Phase.HANDSHAKE) {
-            handshakeTimeout.timedOut();
+            handshakeTimeouts = Math.min(handshakeTimeouts + 1, DOUBLINGS_MAX);
         }
     }
 

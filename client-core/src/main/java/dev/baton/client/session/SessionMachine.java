@@ -260,7 +260,7 @@ public final class SessionMachine {
             return;
         }
         ConnectResponse response = frames.handshake(frame);
-        connection.answered(now);
+        connection.answered();
         if (response.isExpired()) {
             // A handshake response that grants no session means "expired" if we asked to resume one, and "refused" if
             // we asked for a new one. A refusal loses nothing, so it is just a failed attempt.

@@ -2,6 +2,7 @@ package dev.baton.client.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.baton.client.ClientOptions;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ConnectionStateChange;
@@ -90,7 +91,7 @@ final class MachineRig {
                 3_000 * MILLI,
                 100 * MILLI,
                 1_000 * MILLI,
-                2_000 * MILLI,
+                ClientOptions.of("a").closeTimeout().toNanos(),
                 0xFFFFF,
                 readOnly,
                 Chroot.NONE,

@@ -76,7 +76,7 @@ class SessionMachineCloseTest {
         MachineRig.Probe write = rig.set("/w");
         MachineRig.Probe read = rig.get("/r");
         rig.close();
-        rig.pass(2_000);
+        rig.pass(CLOSE_TIMEOUT / MILLI);
         assertThat(rig.machine.state()).isEqualTo(ConnectionState.CLOSED);
         assertThat(write.error(ClientClosedException.class).applied()).isEqualTo(Applied.UNKNOWN);
         assertThat(read.error(ClientClosedException.class).applied()).isEqualTo(Applied.NO);
@@ -129,7 +129,7 @@ class SessionMachineCloseTest {
         rig.close();
         rig.accept();
         assertThat(rig.nextSent().op()).isEqualTo(OpCode.CLOSE_SESSION);
-        rig.pass(2_000);
+        rig.pass(CLOSE_TIMEOUT / MILLI);
         assertThat(states(rig)).containsExactly(ConnectionState.CLOSED);
 
         MachineRig cut = new MachineRig("a", "b");
@@ -140,7 +140,7 @@ class SessionMachineCloseTest {
         cut.down("reset");
         cut.up();
         cut.accept();
-        cut.pass(2_000);
+        cut.pass(CLOSE_TIMEOUT / MILLI);
         assertThat(states(cut)).containsExactly(ConnectionState.CLOSED);
     }
 

@@ -73,14 +73,12 @@ class SilentHandshakeTest {
     }
 
     @Test
-    void whoeverWasSlowIsWaitedForTheNextTime() {
+    void aSlowStartDoesNotLetAFrozenServerDelayALaterFailover() {
         MachineRig rig = new MachineRig("a", "b", "c");
         rig.start();
-        long slow = 1_200 * MILLI;
-        Map<String, Long> all = Map.of("a", slow, "b", slow, "c", slow);
-        connect(rig, all);
+        connect(rig, Map.of("a", 700 * MILLI));
         rig.down("cut");
-        assertThat(connect(rig, all)).as("the first one asked").isEqualTo(slow);
+        assertThat(connect(rig, Map.of("b", FROZEN))).isBetween(500 * MILLI, 1_000 * MILLI);
     }
 
     @Test

@@ -8,6 +8,7 @@ import dev.baton.client.event.ConnectionState;
 import dev.baton.client.session.MachineRig.Probe;
 import dev.baton.client.session.MachineRig.Sent;
 import dev.baton.data.Acl;
+import dev.baton.wire.op.OpCode;
 import dev.baton.wire.op.SetData;
 import dev.baton.wire.op.Sync;
 import dev.baton.wire.session.ConnectResponse;
@@ -54,6 +55,19 @@ class SilentServerTest {
         rig.submit(put);
         assertThat(millisUntilItLeaves()).isLessThan(3_100);
         assertThat(calls).allMatch(Probe::isOpen);
+    }
+
+    /** Otherwise the client's locks would block the others until its session expired. */
+    @Test
+    void theDefaultCloseTimeoutIsEnoughToCloseTheSessionOnAnotherServer() {
+        open();
+        rig.close();
+        millisUntilItLeaves();
+        rig.sent.clear();
+        rig.pass(1_000);
+        rig.up();
+        accept();
+        assertThat(rig.nextSent().op()).isEqualTo(OpCode.CLOSE_SESSION);
     }
 
     @Test

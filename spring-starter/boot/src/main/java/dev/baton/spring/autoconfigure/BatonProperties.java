@@ -42,7 +42,7 @@ public record BatonProperties(
         @DefaultValue("20s") Duration sessionTimeout,
         @DefaultValue("5s") Duration connectTimeout,
         @DefaultValue("15s") Duration operationTimeout,
-        @DefaultValue("2s") Duration closeTimeout,
+        @DefaultValue("5s") Duration closeTimeout,
         @DefaultValue Backoff backoff,
         @DefaultValue("8192") int maxInFlight,
         @DefaultValue("fail") OverloadPolicy overloadPolicy,
