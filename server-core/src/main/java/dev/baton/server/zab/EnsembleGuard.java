@@ -47,9 +47,9 @@ final class EnsembleGuard {
         return found;
     }
 
-    /** Returns the identity of the ensemble, which a leader gives to its followers. */
+    /** Returns the identity of the ensemble, which a leader gives to its followers. Apache's protocol has none. */
     EnsembleId id() {
-        return ensemble.id();
+        return context.config.isBaton() ? ensemble.id() : EnsembleId.NONE;
     }
 
     /**
@@ -57,7 +57,7 @@ final class EnsembleGuard {
      * member has no transactions, since it then has nothing to lose and may join any ensemble.
      */
     EnsembleId boundId() {
-        return context.log.last() == Zxid.NONE ? EnsembleId.NONE : ensemble.id();
+        return context.log.last() == Zxid.NONE ? EnsembleId.NONE : id();
     }
 
     /**

@@ -229,7 +229,7 @@ final class FollowingState implements RoleState {
                         PeerMessage.LearnerInfo.PROTOCOL_VERSION,
                         context.lists.areDynamic() ? context.active().version() : 0,
                         context.config.peerVersion(),
-                        context.config.isBaton() ? context.guard.idForLeader() : EnsembleId.NONE,
+                        context.guard.idForLeader(),
                         context.snapshotNeeded ? PeerMessage.LearnerInfo.SNAPSHOT : 0));
     }
 

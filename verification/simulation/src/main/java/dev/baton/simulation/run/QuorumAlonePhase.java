@@ -2,6 +2,7 @@ package dev.baton.simulation.run;
 
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.quorum.QuorumVerifier;
+import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.zab.Wait;
 import dev.baton.server.zab.identity.HistoryEnd;
 import dev.baton.simulation.check.HistoryChecker;
@@ -59,8 +60,8 @@ final class QuorumAlonePhase {
     private static final int OUTAGE_TICKS_MAX = 4 * SimOptions.SYNC_LIMIT;
 
     /**
-     * The extra time for each partly reachable member. It may win an election, and after the earlier faults the others'
-     * patience with a winner may have grown to this limit.
+     * How far the patience with an election's winner may have grown after the earlier faults. Each partly reachable member
+     * can win and cost this much, and so can a winner that fails while the core is joining it.
      */
     private static final long JOIN_NANOS_MAX = 30 * SimContext.SECOND;
 
@@ -329,9 +330,19 @@ final class QuorumAlonePhase {
             if (crashes(core) > crashes && context.now() - healedAt < AFTERMATH_TICKS * options.tickNanos()) {
                 core.stream().filter(member -> !member.isUp()).forEach(SimServer::start);
                 since = context.now();
+            } else if (context.now() - healedAt <= JOIN_NANOS_MAX
+                    && core.stream().anyMatch(this::isJoiningFailedWinner)) {
+                since += options.tickNanos() / 4;
             }
         }
         return true;
+    }
+
+    private boolean isJoiningFailedWinner(SimServer member) {
+        Fate fate = member.isUp() && !member.isServing()
+                ? fates.get((int) member.stats().leader())
+                : null;
+        return fate != null && !fate.isPartlyReachable();
     }
 
     private static int crashes(List<SimServer> members) {
@@ -347,10 +358,20 @@ final class QuorumAlonePhase {
         List<SimServer> intact =
                 core.stream().filter(member -> !hasLostData(member)).toList();
         return (empty || !isQuorum(intact))
-                && core.stream().filter(SimServer::isUp).anyMatch(member -> {
-                    Wait wait = member.stats().waiting();
-                    return wait != null && wait.members().stream().anyMatch(id -> !core.contains(cluster.member(id)));
-                });
+                && core.stream()
+                        .filter(SimServer::isUp)
+                        .flatMap(QuorumAlonePhase::awaitedBy)
+                        .anyMatch(id -> !core.contains(cluster.member(id)));
+    }
+
+    /** Returns the members that a status names as awaited, or as elected but with a blocked quorum port. */
+    private static Stream<Long> awaitedBy(SimServer member) {
+        Wait wait = member.stats().waiting();
+        return Stream.concat(
+                wait == null ? Stream.empty() : wait.members().stream(),
+                member.view().members().stream()
+                        .filter(other -> String.valueOf(other.problem()).contains("quorum port"))
+                        .map(ServerView.MemberStatus::id));
     }
 
     private boolean hasLostData(SimServer member) {

@@ -130,8 +130,7 @@ public record SimOptions(
         }
         if (mode == Mode.ROUTINE) {
             // Only Baton's protocol replaces a silent leader in time.
-            return options.withNodes(node ->
-                    node.withEnsemble(Objects.requireNonNull(node.ensemble()).withPeerVersion(PeerVersion.CURRENT)));
+            return options.withNodes(SimOptions::withBatonProtocol);
         }
         if (!mode.emulatesApache()) {
             return options;
@@ -211,6 +210,10 @@ public record SimOptions(
         return node.withEnsemble(Objects.requireNonNull(node.ensemble()).withObserverMasterPort(Network.OBSERVER_PORT));
     }
 
+    private static ServerConfig withBatonProtocol(ServerConfig node) {
+        return node.withEnsemble(Objects.requireNonNull(node.ensemble()).withPeerVersion(PeerVersion.CURRENT));
+    }
+
     private static ServerConfig withPlainProtocol(ServerConfig node) {
         ZabConfig zab = Objects.requireNonNull(node.ensemble());
         return node.withEnsemble(zab.withPeerVersion(PeerVersion.APACHE));
@@ -242,8 +245,7 @@ public record SimOptions(
                 tickNanos / random.of(List.of(20, 50, 100)),
                 tickNanos / random.of(List.of(20, 50, 100)),
                 // In Apache mode, often use session timeouts shorter than SYNC_LIMIT ticks. A deposed leader keeps
-                // running for
-                // that long, which affects only sessions that expire sooner.
+                // running for that long, which affects only sessions that expire sooner.
                 (int) tick * (mode == Mode.APACHE && random.oneIn(2) ? random.between(2, 3) : random.between(4, 16)),
                 random.between(1, 3),
                 random.between(0, 2),
@@ -264,7 +266,11 @@ public record SimOptions(
                 .toList();
         SimOptions options = with(first, machines, plan);
         // An Apache ZooKeeper leader passes no identity on, so a quorum of new members may choose another one, and an
-        // earlier member then stays out until an operator steps in. With one seed, all members choose the same.
+        // earlier member then stays out until an operator steps in. With one seed, all members choose the same. That
+        // does not help with the identity of a standalone server, which comes from its data.
+        if (plan.lists().get(0).size() == 1) {
+            return options.withNodes(SimOptions::withBatonProtocol);
+        }
         return options.hasOnlyBatonMembers()
                 ? options
                 : options.withNodes(node -> node.withSeed(machines.get(0).seed()));
