@@ -98,6 +98,7 @@ class ReconfigTest {
                         .withTickTime(Duration.ofMillis(500))
                         .with(OptionTable.INIT_LIMIT, 20)
                         .with(OptionTable.SYNC_LIMIT, 20)
+                        .with(OptionTable.LEADER_TIMEOUT, Integer.MAX_VALUE)
                         .with(OptionTable.MAX_SESSION_TIMEOUT, 60_000)
                         .with(OptionTable.PRE_ALLOC_SIZE, 1024)
                         .with(OptionTable.MAX_CLIENT_CNXNS, 0)

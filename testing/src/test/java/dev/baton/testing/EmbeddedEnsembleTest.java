@@ -17,8 +17,9 @@ import org.junit.jupiter.api.Timeout;
 class EmbeddedEnsembleTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
 
-    /** A syncLimit of ten seconds, so that a stall on a busy machine does not make a member lose its leader. */
-    static final UnaryOperator<ServerOptions> PATIENT = options -> options.with(OptionTable.SYNC_LIMIT, 20);
+    /** Timeouts of ten seconds, so that a stall on a busy machine does not make a member lose its leader. */
+    static final UnaryOperator<ServerOptions> PATIENT =
+            options -> options.with(OptionTable.SYNC_LIMIT, 20).with(OptionTable.LEADER_TIMEOUT, 10_000);
 
     @Test
     void servesWithoutItsLeaderAndAcceptsItAgain() {

@@ -39,8 +39,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class InProcessEnsembleTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
 
-    /** A syncLimit of ten seconds, so that a stall on a busy machine does not make a member lose its leader. */
-    private static final UnaryOperator<ServerOptions> PATIENT = options -> options.with(OptionTable.SYNC_LIMIT, 20);
+    /** Timeouts of ten seconds, so that a stall on a busy machine does not make a member lose its leader. */
+    private static final UnaryOperator<ServerOptions> PATIENT =
+            options -> options.with(OptionTable.SYNC_LIMIT, 20).with(OptionTable.LEADER_TIMEOUT, 10_000);
 
     private InProcessEnsemble ensemble = InProcessEnsemble.start(3, 0, PATIENT);
 

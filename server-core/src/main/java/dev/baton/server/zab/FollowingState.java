@@ -290,8 +290,8 @@ final class FollowingState implements RoleState {
     }
 
     @Override
-    public void onEpochBegun(long begun) {
-        if (stage == Stage.SERVING && begun > epoch) {
+    public void onEpochOvertaken() {
+        if (stage == Stage.SERVING) {
             context.leave(TransitionReason.EPOCH_OVERTAKEN);
         }
     }

@@ -177,9 +177,9 @@ final class LeadingState implements RoleState {
     }
 
     @Override
-    public void onEpochBegun(long begun) {
+    public void onEpochOvertaken() {
         // A transfer ends within a second anyway, and has to report its outcome.
-        if (phase == ZabPhase.BROADCAST && begun > epoch() && !move.isRunning()) {
+        if (phase == ZabPhase.BROADCAST && !move.isRunning()) {
             leaveWithoutQuorum(TransitionReason.EPOCH_OVERTAKEN);
         }
     }

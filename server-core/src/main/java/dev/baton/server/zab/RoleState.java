@@ -25,11 +25,8 @@ sealed interface RoleState permits LookingState, FollowingState, LeadingState {
     /** Handles a vote from another member that is looking for a leader. */
     default void onLookingPeer(long nowNanos, long peer, Vote vote) {}
 
-    /**
-     * Handles the news that a quorum has promised an epoch. No earlier epoch can commit anything more, so a member that
-     * is still in one need not wait for its timeout.
-     */
-    default void onEpochBegun(long begun) {}
+    /** Handles the news that this member's epoch can commit nothing more, so that it need not wait for a timeout. */
+    default void onEpochOvertaken() {}
 
     /** Handles completed storage operations. {@link ZabContext} is already up to date. */
     void onPersisted(long nowNanos);

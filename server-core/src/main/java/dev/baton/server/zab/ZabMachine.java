@@ -575,11 +575,8 @@ public final class ZabMachine {
         context.waits.warnIfDataLost(context.self());
         if (notification.state() == PeerState.LOOKING) {
             role.onLookingPeer(now, from, notification.vote());
-        } else if (report != null
-                && context.isVoter(from)
-                && (notification.state() == PeerState.LEADING || notification.isReportOnly())) {
-            // Only members that lead or serve count. Any other may have data that this ensemble has given up.
-            role.onEpochBegun(report.present().epoch());
+        } else if (context.election.isOvertaken(context.currentEpoch())) {
+            role.onEpochOvertaken();
         }
     }
 

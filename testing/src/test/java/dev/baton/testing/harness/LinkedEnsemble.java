@@ -43,7 +43,8 @@ public final class LinkedEnsemble implements AutoCloseable {
                     .withConfig("tickTime", String.valueOf(tickMillis))
                     .withConfig("minSessionTimeout", String.valueOf(2 * tickMillis))
                     .withConfig("initLimit", "20")
-                    .withConfig("syncLimit", String.valueOf(syncLimitTicks));
+                    .withConfig("syncLimit", String.valueOf(syncLimitTicks))
+                    .withConfig("leaderTimeout", String.valueOf(syncLimitTicks * tickMillis));
             for (int to = 0; to < size; to++) {
                 int quorumPort = quorumPorts[to];
                 if (from != to) {

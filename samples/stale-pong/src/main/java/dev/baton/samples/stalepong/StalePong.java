@@ -29,7 +29,7 @@ public final class StalePong {
 
     /**
      * The number of half-second ticks after which the follower gives up on its leader: more than twice the session
-     * timeout.
+     * timeout. Baton's followers wait that long, as Apache ZooKeeper's do, only if {@code leaderTimeout} is raised too.
      */
     private static final int SYNC_LIMIT_TICKS = 24;
 
@@ -65,8 +65,11 @@ public final class StalePong {
     record Result(Seen curator, Seen baton) {}
 
     Result run() throws InterruptedException, ExecutionException, TimeoutException {
-        try (InProcessEnsemble ensemble =
-                InProcessEnsemble.start(3, 0, settings -> settings.with(OptionTable.SYNC_LIMIT, SYNC_LIMIT_TICKS))) {
+        try (InProcessEnsemble ensemble = InProcessEnsemble.start(
+                3,
+                0,
+                settings -> settings.with(OptionTable.SYNC_LIMIT, SYNC_LIMIT_TICKS)
+                        .with(OptionTable.LEADER_TIMEOUT, SYNC_LIMIT_TICKS * 500))) {
             long leader = ensemble.awaitServing(LIMIT);
             long follower = ensemble.ids().stream()
                     .filter(id -> id != leader)

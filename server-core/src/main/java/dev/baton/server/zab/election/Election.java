@@ -169,7 +169,13 @@ public final class Election {
         own = new Vote(self, history.zxid(), 0, history.epoch());
         // A diverged member must not win even if its history is the latest, because it would spread its bad data.
         isCandidate = active.isVoter(self) && !histories.isDiverged() && !passedOver.contains(self);
-        beginRound(vote.round() + 1);
+        // The others keep relaying their votes for a member that is passed over until they see a later round.
+        long lastRound = heard.values().stream()
+                .map(last -> last.notification().vote())
+                .filter(theirs -> passedOver.contains(theirs.leader()))
+                .mapToLong(Vote::round)
+                .reduce(vote.round(), Math::max);
+        beginRound(lastRound + 1);
         resendIntervalNanos = settings.resendMinNanos();
         resendAt = nowNanos + resendIntervalNanos;
         sendToAll();
@@ -535,6 +541,18 @@ public final class Election {
     public boolean hasDecidedVoter(long nowNanos) {
         return votes.entrySet().stream()
                 .anyMatch(last -> last.getValue().state() != PeerState.LOOKING && isAnswering(last.getKey(), nowNanos));
+    }
+
+    /**
+     * Returns whether so many voters have reported a later epoch that this one has no quorum left. One voter's word is not
+     * enough, since it may be faulty or have data that the ensemble has given up.
+     */
+    public boolean isOvertaken(long epoch) {
+        return !quorum.isQuorum(voter -> {
+            Heard last = heard.get(voter);
+            HistoryReport report = last == null ? null : last.notification().report();
+            return report == null || report.present().epoch() <= epoch;
+        });
     }
 
     /** Returns the time at which the caller must call {@link #onDeadline}. */

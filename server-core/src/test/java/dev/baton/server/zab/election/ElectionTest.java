@@ -38,6 +38,17 @@ class ElectionTest {
     }
 
     @Test
+    void aMemberThatPassesADeadWinnerOverMakesTheOthersDropTheirVotesForIt() {
+        ElectionTranscript.playAmongBaton(1, 3, """
+                0 from 2: FOLLOWING 3(0x100000005 e1)/r5
+                1 passOver 3
+                1 start 0x100000005 e1
+                    to 2: LOOKING 1(0x100000005 e1)/r6
+                    to 3: LOOKING 1(0x100000005 e1)/r6
+                """);
+    }
+
+    @Test
     void aBetterVoteDuringTheWaitStartsOver() {
         ElectionTranscript.play(1, 3, """
                 0 start 0x100000005 e1

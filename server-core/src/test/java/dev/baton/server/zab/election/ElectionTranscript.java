@@ -6,8 +6,10 @@ import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.TestConfigs;
 import dev.baton.server.zab.identity.HistoryEnd;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Runs a script with one member's election, and compares the outputs with the script. A line is an input, and begins
@@ -72,6 +74,7 @@ final class ElectionTranscript {
             }
             case "deadline" -> election.onDeadline(now);
             case "reach" -> election.onReachable(Long.parseLong(words[2]));
+            case "passOver" -> election.passOver(new TreeSet<>(List.of(Long.parseLong(words[2]))));
             case "lose" -> election.onUnreachable(now, Long.parseLong(words[2]));
             case "established" -> election.established(epoch(words[2]));
             default -> throw new IllegalArgumentException(line);
