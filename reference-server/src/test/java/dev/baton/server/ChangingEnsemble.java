@@ -94,7 +94,7 @@ public final class ChangingEnsemble implements AutoCloseable {
                 .withClientPort(member(id).clientPort())
                 .withTickTime(TICK)
                 .with(OptionTable.SYNC_LIMIT, SYNC_LIMIT_TICKS)
-                .with(OptionTable.LEADER_TIMEOUT, Integer.MAX_VALUE)
+                .with(OptionTable.LEADER_TIMEOUT, (int) TICK.toMillis() * SYNC_LIMIT_TICKS)
                 .with(OptionTable.MAX_SESSION_TIMEOUT, SESSION_MILLIS_MAX)
                 .with(OptionTable.CLIENT_PORT_ADDRESS, "127.0.0.1")
                 .with(OptionTable.PRE_ALLOC_SIZE, 64)
