@@ -4,7 +4,6 @@ import dev.baton.client.error.NoAuthException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.NodeExistsException;
 import dev.baton.client.error.OutcomeUnknownException;
-import dev.baton.client.error.UnimplementedException;
 import dev.baton.data.CreateMode;
 import dev.baton.data.Stat;
 import dev.baton.wire.path.ZnodePath;
@@ -17,8 +16,7 @@ import org.jspecify.annotations.Nullable;
  * walks up to the first ancestor that it can create, and then back down.
  *
  * <p>The server deletes a container once its last child is gone. If that happens to a parent before the znode is
- * created, the procedure starts over. Servers older than ZooKeeper 3.5.3 have no containers and get
- * persistent parents.
+ * created, the procedure starts over.
  *
  * <p>All paths are server paths, so a missing chroot or namespace is created too. It and its ancestors are persistent,
  * because the application expects its root to remain while it is empty.
@@ -38,7 +36,6 @@ final class ParentCreator {
     private final byte @Nullable [] data;
     private final CreateOptions options;
     private final CompletableFuture<CreateResult> result = new CompletableFuture<>();
-    private CreateMode parentMode;
     private int rounds;
     private int lostReplies;
 
@@ -58,7 +55,6 @@ final class ParentCreator {
         this.path = path;
         this.data = data;
         this.options = options;
-        this.parentMode = options.parentMode();
     }
 
     CompletableFuture<CreateResult> run() {
@@ -86,15 +82,12 @@ final class ParentCreator {
     }
 
     private void make(String parent, Runnable then) {
-        CreateMode mode = requests.containsRoot(parent) ? CreateMode.PERSISTENT : parentMode;
+        CreateMode mode = requests.containsRoot(parent) ? CreateMode.PERSISTENT : options.parentMode();
         requests.createOnce(parent, NO_DATA, CreateOptions.of(mode)).whenComplete((created, error) -> {
             if (error == null || error instanceof NodeExistsException) {
                 then.run();
             } else if (error instanceof OutcomeUnknownException && lostReplies++ < ROUNDS_MAX) {
                 make(parent, then); // it does not matter which attempt creates a parent
-            } else if (error instanceof UnimplementedException && mode == CreateMode.CONTAINER) {
-                parentMode = CreateMode.PERSISTENT;
-                make(parent, then);
             } else if (error instanceof NoAuthException) {
                 requests.existsOnServer(parent).whenComplete((stat, failure) -> {
                     if (failure == null && stat.isPresent()) {

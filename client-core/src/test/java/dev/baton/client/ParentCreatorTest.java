@@ -88,20 +88,6 @@ class ParentCreatorTest {
     }
 
     @Test
-    void createsPersistentParentsOnAServerWithoutContainers() {
-        CompletableFuture<CreateResult> result = new ParentCreator(
-                        requests((path, data, options) -> options.mode() == CreateMode.CONTAINER
-                                ? refused(ErrorCode.UNIMPLEMENTED, path)
-                                : create(path, data, options)),
-                        "/a/b/c",
-                        null,
-                        CreateOptions.of(CreateMode.EPHEMERAL).withParents())
-                .run();
-        assertThat(result.join().path()).isEqualTo("/a/b/c");
-        assertThat(nodes).contains("/a", "/a/b");
-    }
-
-    @Test
     void makesAParentAgainThatVanishedInBetween() {
         CompletableFuture<CreateResult> result = new ParentCreator(
                         requests((path, data, options) -> {

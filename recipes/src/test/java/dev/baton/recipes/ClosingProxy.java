@@ -11,27 +11,21 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Imitates a server that lacks one operation, and closes the connection when it receives that operation. */
+/** Imitates a server that lacks one operation: it replies with {@code UNIMPLEMENTED} and closes the connection. */
 final class ClosingProxy implements AutoCloseable {
     private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final AtomicInteger closes = new AtomicInteger();
     private final String server;
     private final OpCode unknown;
-    private final boolean replies;
 
     private interface Work {
         void run() throws IOException;
     }
 
-    /**
-     * Starts a proxy in front of the given server.
-     *
-     * @param replies whether to send {@code UNIMPLEMENTED} before closing, as Apache ZooKeeper does
-     */
-    ClosingProxy(String server, OpCode unknown, boolean replies) throws IOException {
+    /** Starts a proxy in front of the given server. */
+    ClosingProxy(String server, OpCode unknown) throws IOException {
         this.server = server;
         this.unknown = unknown;
-        this.replies = replies;
         start(() -> {
             while (true) {
                 Socket client = listener.accept();
@@ -66,10 +60,8 @@ final class ClosingProxy implements AutoCloseable {
                 write(target.getOutputStream(), request);
             }
             closes.incrementAndGet();
-            if (replies) {
-                ByteBuffer reply = ByteBuffer.allocate(20).putInt(16).putInt(request.getInt(4));
-                write(toClient, reply.putLong(-1).putInt(ErrorCode.UNIMPLEMENTED.code()));
-            }
+            ByteBuffer reply = ByteBuffer.allocate(20).putInt(16).putInt(request.getInt(4));
+            write(toClient, reply.putLong(-1).putInt(ErrorCode.UNIMPLEMENTED.code()));
         }
     }
 

@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
 import dev.baton.client.CreateOptions;
-import dev.baton.client.DataCodec;
 import dev.baton.client.error.UnimplementedException;
 import dev.baton.client.event.WatchedEvent;
 import dev.baton.data.AddWatchMode;
@@ -15,12 +14,8 @@ import dev.baton.data.CreateMode;
 import dev.baton.data.Stat;
 import dev.baton.data.WatcherType;
 import dev.baton.recipes.barrier.DistributedBarrier;
-import dev.baton.recipes.group.ProcessGroup;
-import dev.baton.recipes.leader.LeaderLatch;
-import dev.baton.recipes.lock.DistributedSemaphore;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
-import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.testing.harness.BackEnd;
 import dev.baton.testing.harness.OnBackEnds;
 import dev.baton.testing.harness.RealBackEnd;
@@ -34,10 +29,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the client against servers that lack features. The tests that are parameterized by server matter most when
@@ -133,35 +126,9 @@ class OlderServersIT extends RecipeSuite {
                 .withBackoff(Duration.ofMillis(1), Duration.ofMillis(10))));
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void withoutContainersTheRecipesUsePersistentParents(boolean replies) throws Exception {
-        ClosingProxy proxy = closing(new ClosingProxy(RealBackEnd.BATON.oneMember(), OpCode.CREATE_CONTAINER, replies));
-        BatonClient client = client(proxy);
-
-        client.create(path + "/plain/node", null, CreateOptions.DEFAULT.withParents());
-        int closes = proxy.closes();
-        Mutex.on(client, path + "/lock").acquire(LIMIT).release();
-        DistributedSemaphore.on(client, path + "/permits", 2).acquire(LIMIT).release();
-        assertThat(closing(LeaderLatch.on(client, path + "/leader").start()).await(LIMIT))
-                .isTrue();
-        assertThat(closing(ProcessGroup.on(client, path + "/group").join("a", bytes("")))
-                        .awaitJoined(LIMIT))
-                .isTrue();
-        WorkQueue<String> queue = closing(WorkQueue.on(client, path + "/queue", DataCodec.utf8()));
-        queue.put("item");
-        queue.take(LIMIT).ack();
-
-        assertThatThrownBy(() -> client.create(path + "/container", null, CreateOptions.of(CreateMode.CONTAINER)))
-                .isInstanceOf(UnimplementedException.class)
-                .hasMessageContaining("container znodes");
-        assertThat(proxy.closes()).as("the client remembers what is missing").isEqualTo(closes);
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void anUnknownOperationFailsAloneAndLocksSurviveIt(boolean replies) throws Exception {
-        ClosingProxy proxy = closing(new ClosingProxy(RealBackEnd.BATON.oneMember(), OpCode.ADD_WATCH, replies));
+    @Test
+    void anUnknownOperationFailsAloneAndLocksSurviveIt() throws Exception {
+        ClosingProxy proxy = closing(new ClosingProxy(RealBackEnd.BATON.oneMember(), OpCode.ADD_WATCH));
         BatonClient client = client(proxy);
         LockHandle lock = closing(Mutex.on(client, path + "/lock").acquire(LIMIT));
         DistributedBarrier barrier = DistributedBarrier.on(client, path + "/barrier");
@@ -174,20 +141,7 @@ class OlderServersIT extends RecipeSuite {
         }
 
         assertHeld(lock);
-        assertThat(proxy.closes()).isLessThanOrEqualTo(4);
-    }
-
-    @Test
-    @Tag("extended")
-    void withoutMultiReadTheClientStillDeletesTheParentsOfItsLocks() throws Exception {
-        // Without container support, the server cannot remove the parent, so the client has to.
-        var noContainers = closing(new ClosingProxy(RealBackEnd.BATON.oneMember(), OpCode.CREATE_CONTAINER, true));
-        BatonClient client = client(closing(new ClosingProxy(noContainers.connectString(), OpCode.MULTI_READ, true)));
-
-        Mutex.on(client, path).acquire(LIMIT).release();
-
-        await().atMost(LIMIT)
-                .until(() -> observer(RealBackEnd.BATON).exists(path).isEmpty());
+        assertThat(proxy.closes()).isEqualTo(1);
     }
 
     /** Uses a lock. The test loads this class, the client and the recipes again, with Caffeine hidden. */

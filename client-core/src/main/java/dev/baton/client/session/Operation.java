@@ -56,11 +56,6 @@ public final class Operation {
          * and is reading its stat.
          */
         READING_STAT,
-        /**
-         * The connection was lost during a kind of create that the server may not support. To find out whether that was
-         * the cause, the client sends a create of the same kind that has no effect.
-         */
-        PROBING_CREATE,
         /** The client is probing whether the server supports several watch modes on one path. */
         PROBING_WATCH_MODES
     }
@@ -81,12 +76,6 @@ public final class Operation {
      * example, the client is looking up the outcome of a create or probing the server's features.
      */
     OpCode wireOp;
-
-    /**
-     * The opcode that the server must support to execute the request that was last sent; see
-     * {@link ServerFeatures#neededBy}.
-     */
-    OpCode requiredOp;
 
     /**
      * Whether this operation's latest request must be the only one in flight. Later requests then wait for its reply.
@@ -133,7 +122,6 @@ public final class Operation {
             @Nullable Completion completion) {
         this.request = request;
         this.wireOp = request.op();
-        this.requiredOp = ServerFeatures.neededBy(request);
         this.serverPath = serverPath;
         this.clientPath = clientPath;
         this.deadlineNanos = deadlineNanos;

@@ -6,7 +6,6 @@ import dev.baton.client.error.OutcomeUnknownException;
 import dev.baton.client.error.RequestTooLargeException;
 import dev.baton.client.error.UnimplementedException;
 import dev.baton.data.Acl;
-import dev.baton.data.ErrorCode;
 import dev.baton.wire.io.WireWriter;
 import dev.baton.wire.op.OpCode;
 import dev.baton.wire.op.OpRequest;
@@ -78,9 +77,6 @@ final class OperationQueue {
          */
         boolean needsProbe();
 
-        /** Records the reply to the request that tests whether the server supports several watch modes on one path. */
-        void probed(ErrorCode code);
-
         /** Returns the request for an operation with a watch, or null if the server cannot support that watch. */
         @Nullable
         OpRequest request(Operation operation, Collection<Operation> inFlight);
@@ -92,7 +88,7 @@ final class OperationQueue {
             ReadBatcher batcher,
             ServerFeatures features,
             SessionCredentials session) {
-        this.receipts = new Receipts(config.chroot(), session, features, priority::addLast);
+        this.receipts = new Receipts(config.chroot(), session, priority::addLast);
         this.features = features;
         this.maxFrameBytes = config.maxFrameBytes();
         this.watches = watches;
@@ -220,30 +216,23 @@ final class OperationQueue {
             fail(operation, deadlineExceeded(operation, zxid, "the caller abandoned the request"), out);
             return false;
         }
-        OpCode requiredOp = ServerFeatures.neededBy(operation.request());
-        if (features.isMissing(requiredOp)) {
+        OpCode op = operation.request().op();
+        if (features.isMissing(op)) {
             finishResolving(operation);
-            fail(operation, ServerFeatures.unsupported(operation, requiredOp, zxid), out);
+            fail(operation, ServerFeatures.unsupported(operation, op, zxid), out);
             return false;
         }
         boolean mixesModes = operation.watch() != null && watches.mixesModes(operation, inFlight);
         // A read-only Apache ZooKeeper server rejects writes and syncs immediately, ahead of the replies to earlier
         // reads. Replies are matched in order, so send these alone.
-        OpCode op = operation.request().op();
         boolean overtakes = readOnly && (op.isWrite() || op == OpCode.SYNC);
         // Also send an operation alone if its path has watches of other modes, because the request to send depends on
-        // which watches exist. Likewise if the server may not support the operation, so that a closed connection can be
-        // attributed to it.
-        operation.isolated = operation != resolving && (mixesModes || overtakes || features.isSuspect(requiredOp));
+        // which watches exist.
+        operation.isolated = operation != resolving && (mixesModes || overtakes);
         if (operation.isolated && !inFlight.isEmpty()) {
             draining = operation;
             waiting.addFirst(operation);
             return false;
-        }
-        // The client tests for support of several watch modes with a checkWatches request. Skip the test if the server
-        // lacks that operation, since it is then too old to support them.
-        if (mixesModes && features.isMissing(OpCode.CHECK_WATCHES)) {
-            watches.probed(ErrorCode.UNIMPLEMENTED);
         }
         if (mixesModes && watches.needsProbe()) {
             operation.resolution = Operation.Resolution.PROBING_WATCH_MODES;
@@ -282,11 +271,7 @@ final class OperationQueue {
     }
 
     private boolean mayBatch(Operation operation) {
-        if (features.isMissing(OpCode.MULTI_READ)) {
-            // stop batching for good, because retrying multiRead could make the server disconnect again
-            batcher.disable();
-        }
-        return batcher.canBatch(operation) && (inFlight.isEmpty() || !features.isSuspect(OpCode.MULTI_READ));
+        return batcher.canBatch(operation) && !features.isMissing(OpCode.MULTI_READ);
     }
 
     /**
@@ -332,8 +317,6 @@ final class OperationQueue {
         }
         for (Operation operation : batch) {
             markSent(operation, nextXid, OpCode.MULTI_READ, nowNanos);
-            operation.requiredOp = OpCode.MULTI_READ;
-            operation.isolated = features.isSuspect(OpCode.MULTI_READ);
             inFlight.addLast(operation);
         }
         batch.get(0).batchSize = batch.size();
@@ -377,7 +360,6 @@ final class OperationQueue {
         }
         markSent(operation, xid, request.op(), nowNanos);
         operation.sentBytes = size;
-        operation.requiredOp = ServerFeatures.neededBy(request);
         if (operation.isAuth()) {
             authSent.addLast(operation);
         } else {
@@ -421,9 +403,6 @@ final class OperationQueue {
                     return Receipts.transaction(operation.request(), operation.receipt);
                 }
                 return operation.watch() == null ? operation.request() : watches.request(operation, inFlight);
-            }
-            case PROBING_CREATE -> {
-                return ServerFeatures.harmlessCreate(operation.requiredOp);
             }
             case PROBING_WATCH_MODES -> {
                 return WatchManager.MODES_PROBE;
@@ -564,12 +543,6 @@ final class OperationQueue {
                 retries.add(operation);
             } else if (operation.isResolvable()) {
                 operation.resolution = Operation.Resolution.NEEDED;
-                retries.add(operation);
-            } else if (features.isSuspect(operation.requiredOp) || features.isMissing(operation.requiredOp)) {
-                // The server may have closed the connection because it does not support this kind of create. In that
-                // case nothing was created, and the caller can fall back to another kind. Probe the server's support
-                // before reporting an unknown outcome.
-                operation.resolution = Operation.Resolution.PROBING_CREATE;
                 retries.add(operation);
             } else {
                 fail(operation, new OutcomeUnknownException(operation.context(zxid), why), out);

@@ -22,8 +22,7 @@ import java.util.List;
  *
  * <p>The batch size adapts to the largest recently read data, so that the reply should stay below
  * {@value #ANSWER_BYTES_MAX} bytes. If the reply still exceeds the frame limit, the client retries the reads one by
- * one. It does the same if the server does not support multiRead (added in ZooKeeper 3.6, ZOOKEEPER-3402), and then
- * stops batching for good.
+ * one.
  */
 final class ReadBatcher {
     static final int READS_MAX = 64;
@@ -39,7 +38,6 @@ final class ReadBatcher {
     private final int answerBytesMax;
     private final int requestCharsMax;
     private int readBytes = READ_BYTES_ASSUMED;
-    private boolean disabled;
 
     ReadBatcher(int maxFrameBytes) {
         answerBytesMax = Math.min(ANSWER_BYTES_MAX, maxFrameBytes / 2);
@@ -48,8 +46,7 @@ final class ReadBatcher {
 
     /** Returns whether an operation may share a request with others. */
     boolean canBatch(Operation operation) {
-        return !disabled
-                && !operation.unbatchable
+        return !operation.unbatchable
                 && operation.request() instanceof GetData.Request read
                 && !read.watch()
                 && operation.watch() == null
@@ -82,11 +79,6 @@ final class ReadBatcher {
     /** Records the data size of a read. The estimate rises immediately and decays slowly. */
     void sawData(int bytes) {
         readBytes = Math.max(bytes + READ_OVERHEAD_BYTES, readBytes - readBytes / DECAY_DIVISOR);
-    }
-
-    /** Records that the server does not support {@code multiRead}. */
-    void disable() {
-        disabled = true;
     }
 
     /** Completes each read with its part of the reply. */

@@ -12,7 +12,6 @@ import dev.baton.wire.op.CreateRequest;
 import dev.baton.wire.op.Delete;
 import dev.baton.wire.op.GetData;
 import dev.baton.wire.op.Multi;
-import dev.baton.wire.op.OpCode;
 import dev.baton.wire.op.OpRequest;
 import dev.baton.wire.op.SetData;
 import dev.baton.wire.path.ZnodePath;
@@ -79,7 +78,6 @@ public final class Receipts {
 
     private final String sharedParent;
     private final SessionCredentials session;
-    private final ServerFeatures features;
     private final Consumer<Operation> sendFirst;
     private final Deque<Receipt> free = new ArrayDeque<>();
 
@@ -104,10 +102,9 @@ public final class Receipts {
      *
      * @param sendFirst queues an internal request ahead of all user requests
      */
-    Receipts(Chroot chroot, SessionCredentials session, ServerFeatures features, Consumer<Operation> sendFirst) {
+    Receipts(Chroot chroot, SessionCredentials session, Consumer<Operation> sendFirst) {
         this.sharedParent = chroot.toServer(PARENT);
         this.session = session;
-        this.features = features;
         this.sendFirst = sendFirst;
     }
 
@@ -169,14 +166,8 @@ public final class Receipts {
     private void create(Receipt receipt) {
         String parent = ZnodePath.parent(receipt.path);
         List<Acl> acl = receipt.acl;
-        // The parent is a container, so that nothing remains after the last session, unless the server lacks them.
-        boolean container =
-                !features.isMissing(OpCode.CREATE_CONTAINER) && !features.isSuspect(OpCode.CREATE_CONTAINER);
-        send(
-                receipt,
-                container
-                        ? new CreateContainer.Request(parent, new byte[0], acl, CreateMode.CONTAINER.flag())
-                        : new Create2.Request(parent, new byte[0], acl, CreateMode.PERSISTENT.flag()));
+        // The parent is a container, so that nothing remains after the last session.
+        send(receipt, new CreateContainer.Request(parent, new byte[0], acl, CreateMode.CONTAINER.flag()));
         send(receipt, new Create.Request(receipt.path, VOID, acl, CreateMode.EPHEMERAL.flag()));
     }
 

@@ -93,8 +93,7 @@ final class ReplyHandler {
 
     /** Handles the reply to an ordinary request. */
     ReplyEffect onReply(ReplyHeader header, WireReader body, long zxid, SessionOutbox out) {
-        boolean unimplemented = header.err() == ErrorCode.UNIMPLEMENTED.code();
-        if (unimplemented) {
+        if (header.err() == ErrorCode.UNIMPLEMENTED.code()) {
             // Apache ZooKeeper sends UNIMPLEMENTED immediately, ahead of the replies to earlier requests, and then
             // closes the connection. So look the operation up by xid first, before the reply is rejected for being out
             // of order.
@@ -104,10 +103,7 @@ final class ReplyHandler {
         if (operation == null) {
             return ReplyEffect.VIOLATION;
         }
-        if (!unimplemented) {
-            features.answered(operation.requiredOp);
-            features.accepted(operation.sentBytes);
-        }
+        features.accepted(operation.sentBytes);
         ErrorCode code = ErrorCode.of(header.err());
         if (code == ErrorCode.SESSION_MOVED) {
             // The server did not execute the request. Leave it in flight and mark it, so that it is retried on the next
@@ -149,13 +145,6 @@ final class ReplyHandler {
                 case NEEDED, CHECKING_QUORUM -> onQuorumCheckReply(operation, code, zxid, out);
                 case LISTING -> onListingReply(operation, code, body, zxid, out);
                 case READING_STAT -> onStatReply(operation, code, body, zxid, out);
-                // The server answered the probe, so it supports this kind of create. The original create, whose reply
-                // was lost, may therefore have been executed.
-                case PROBING_CREATE ->
-                    OperationQueue.fail(
-                            operation,
-                            new OutcomeUnknownException(operation.context(zxid), "the server closed the connection"),
-                            out);
                 case PROBING_WATCH_MODES -> {
                     watches.probed(code);
                     operations.continueResolving(operation, Operation.Resolution.NONE);
@@ -177,13 +166,13 @@ final class ReplyHandler {
 
     /** Fails an operation that the server does not support. Batched reads are retried one by one instead. */
     private void failUnsupported(@Nullable Operation operation, long zxid, SessionOutbox out) {
-        if (operation == null || (operation.isInternal() && operation.receipt == null)) {
+        if (operation == null || operation.isInternal()) {
             return;
         }
-        features.refused(operation.requiredOp, out);
-        if (operation.batchSize == 1 && !operation.isDone() && !operation.isInternal()) {
+        features.refused(operation.wireOp, out);
+        if (operation.batchSize == 1 && !operation.isDone()) {
             operations.finishResolving(operation);
-            OperationQueue.fail(operation, ServerFeatures.unsupported(operation, operation.requiredOp, zxid), out);
+            OperationQueue.fail(operation, ServerFeatures.unsupported(operation, operation.wireOp, zxid), out);
         }
     }
 

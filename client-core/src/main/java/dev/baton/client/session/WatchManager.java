@@ -185,8 +185,7 @@ final class WatchManager implements OperationQueue.WatchIndex {
     }
 
     /** Records the reply to {@link #MODES_PROBE}. */
-    @Override
-    public void probed(ErrorCode code) {
+    void probed(ErrorCode code) {
         modes = code == ErrorCode.OK || code == ErrorCode.NO_WATCHER ? Modes.SEPARATE : Modes.SHARED;
     }
 

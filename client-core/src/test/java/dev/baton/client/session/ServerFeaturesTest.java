@@ -170,24 +170,17 @@ class ServerFeaturesTest {
     }
 
     @Test
-    void aSilentCloseIsBlamedOnlyOnTheOperationThatCausesItAlone() {
+    void closedConnectionsDoNotMakeAnOperationUnsupported() {
         Probe watch = addWatch(AddWatchMode.PERSISTENT);
-        Probe container = createContainer();
-        serverCloses();
-        assertThat(sentOps()).containsExactly(OpCode.ADD_WATCH);
-        acceptWatch();
-        Probe write = rig.set("/b");
 
-        for (int i = 0; i < ServerFeatures.CLOSES_MAX; i++) {
-            assertThat(sentOps()).containsExactly(OpCode.CREATE_CONTAINER);
+        for (int i = 0; i < 20; i++) {
             serverCloses();
-            rig.refuse(rig.nextSent(), 5, ErrorCode.OK); // answers the re-registration of the watch
+            assertThat(sentOps()).containsExactly(OpCode.ADD_WATCH);
         }
+        acceptWatch();
 
-        assertThat(container.error(UnimplementedException.class)).hasMessageContaining("container znodes");
         assertThat(watch.result()).isNotInstanceOf(Exception.class);
-        assertThat(write.isOpen()).isTrue();
-        assertThat(sentOps()).containsExactly(OpCode.SET_DATA);
+        assertThat(rig.log).doesNotContain("warn");
     }
 
     @Test
@@ -195,24 +188,8 @@ class ServerFeaturesTest {
         Probe container = createContainer();
         serverCloses();
 
-        Sent probe = rig.nextSent();
-        assertThat(((CreateContainer.Request) probe.request()).path()).isEqualTo("/");
-        rig.refuse(probe, 5, ErrorCode.INVALID_ACL);
-
         container.error(OutcomeUnknownException.class);
         assertThat(sentOps()).isEmpty();
-    }
-
-    @Test
-    void anOperationThatWasAnsweredOnceIsNeverSuspected() {
-        createContainer();
-        rig.refuse(rig.nextSent(), 5, ErrorCode.NODE_EXISTS);
-
-        for (int i = 0; i < 10; i++) {
-            Probe container = createContainer();
-            serverCloses();
-            container.error(OutcomeUnknownException.class);
-        }
     }
 
     @Test
@@ -229,13 +206,13 @@ class ServerFeaturesTest {
     }
 
     @Test
-    void aServerThatClosesOnARequiredOperationCausesOneWarning() {
+    void closedConnectionsCauseNoWarningAboutTheServersVersion() {
         for (int i = 0; i < 20; i++) {
             rig.create("/a");
             serverCloses();
         }
 
-        assertThat(rig.log).containsOnlyOnce("warn");
+        assertThat(rig.log).doesNotContain("warn");
     }
 
     @Test

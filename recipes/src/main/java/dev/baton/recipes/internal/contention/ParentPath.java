@@ -6,7 +6,6 @@ import dev.baton.client.CreateResult;
 import dev.baton.client.error.NoAuthException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.NodeExistsException;
-import dev.baton.client.error.UnimplementedException;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.data.CreateMode;
@@ -314,15 +313,7 @@ final class ParentPath {
         // the namespace, so they are persistent and the client never deletes them.
         boolean top = level == nodes.size() - 1;
         CreateOptions options = top ? optionsOf(level).withParents() : optionsOf(level);
-        CreateOptions fallback = top ? CreateOptions.DEFAULT.withParents() : CreateOptions.DEFAULT;
-        return Requests.unlessExists(
-                client,
-                paths.get(level),
-                create(level, options)
-                        .exceptionallyCompose(
-                                error -> CallbackFuture.unwrapped(error) instanceof UnimplementedException && !left
-                                        ? create(level, fallback)
-                                        : CompletableFuture.failedFuture(error)));
+        return Requests.unlessExists(client, paths.get(level), create(level, options));
     }
 
     private CreateOptions optionsOf(int level) {

@@ -11,7 +11,6 @@ import dev.baton.client.error.NotEmptyException;
 import dev.baton.client.error.RequestTooLargeException;
 import dev.baton.client.error.ResponseTooLargeException;
 import dev.baton.client.error.ServerErrorException;
-import dev.baton.client.error.UnimplementedException;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.SafeLogger;
@@ -289,28 +288,8 @@ public final class NodeCleaner {
         // is based on that data.
         return client.syncAsync(ZnodePath.ROOT)
                 .thenCompose(synced -> client.multiReadAsync(all))
-                .exceptionallyCompose(error -> CallbackFuture.unwrapped(error) instanceof UnimplementedException
-                        ? readOneByOne(batch)
-                        : CompletableFuture.failedFuture(error))
                 .handle((results, error) -> error == null ? delete(select(batch, results)) : readFailed(batch, error))
                 .thenCompose(rest -> rest);
-    }
-
-    /** Reads a batch from a server that lacks {@code multiRead}. */
-    private CompletableFuture<List<ReadResult>> readOneByOne(List<Item> batch) {
-        List<CompletableFuture<ReadResult>> reads =
-                batch.stream().map(this::read).toList();
-        return CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> reads.stream().map(CompletableFuture::join).toList());
-    }
-
-    private CompletableFuture<ReadResult> read(Item item) {
-        return client.getDataAsync(clientPath(item))
-                .<ReadResult>thenApply(ReadResult.Data::new)
-                .exceptionallyCompose(error -> CallbackFuture.unwrapped(error) instanceof ServerErrorException rejection
-                                && !rejection.retryable()
-                        ? CompletableFuture.completedFuture(new ReadResult.Failed(rejection))
-                        : CompletableFuture.failedFuture(error));
     }
 
     /**
