@@ -29,6 +29,9 @@ abstract class AbstractLock implements FencedLock {
     /** Returns a key that is equal for all instances that represent this lock on the same client. */
     abstract Object identity();
 
+    /** Returns a key that is equal for all locks of a client that wait in the same queue, such as readers and writers. */
+    abstract Object queueKey();
+
     /** Returns how long an acquisition waits for the server's replies even if its own timeout is shorter. */
     abstract Duration replyTimeout();
 
@@ -66,6 +69,6 @@ abstract class AbstractLock implements FencedLock {
 
     @Override
     public JavaLock asJavaLock() {
-        return new JavaLock(this, identity());
+        return new JavaLock(this, identity(), queueKey());
     }
 }

@@ -58,6 +58,11 @@ final class ApplicationLock extends AbstractLock {
     }
 
     @Override
+    Object queueKey() {
+        return lock;
+    }
+
+    @Override
     Duration replyTimeout() {
         return Duration.ZERO;
     }

@@ -147,6 +147,11 @@ public final class CohortLock extends AbstractLock {
     }
 
     @Override
+    Object queueKey() {
+        return lock.queueKey();
+    }
+
+    @Override
     Duration replyTimeout() {
         return lock.replyTimeout();
     }
@@ -230,11 +235,11 @@ public final class CohortLock extends AbstractLock {
      */
     private static boolean isRevoked(LockHandle handle) {
         CompletableFuture<Void> requested = handle.revocationRequested();
-        // Try to complete the future, which fails if revocation has already completed it. Completing it also detaches
-        // it from the handle, which would otherwise retain one future per hand-over.
-        return requested instanceof CallbackFuture
-                ? !CallbackFuture.awaited(requested).complete(null)
-                : requested.isDone();
+        CompletableFuture<Void> source = CallbackFuture.awaited(requested);
+        // Try to complete the source, which fails if revocation has already completed it. Completing it also detaches
+        // it from the handle, which would otherwise retain one future per hand-over. A future without a source may
+        // belong to the application.
+        return source.equals(requested) ? requested.isDone() : !source.complete(null);
     }
 
     private void acquired(@Nullable LockHandle handle, @Nullable Throwable error) {

@@ -131,6 +131,6 @@ public interface FencedLock {
      * while held.
      */
     default JavaLock asJavaLock() {
-        return new JavaLock(this, this);
+        return new JavaLock(this, /* identity= */ this, /* queueKey= */ this);
     }
 }

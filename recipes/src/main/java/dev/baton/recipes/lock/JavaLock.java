@@ -2,6 +2,7 @@ package dev.baton.recipes.lock;
 
 import dev.baton.recipes.LostReason;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -12,6 +13,9 @@ import java.util.Optional;
  *   <li><b>Instances for the same lock and client are interchangeable.</b> A thread that has locked one of them also
  *       holds the others, and can unlock any of them. The exception is {@link CohortLock}, whose instances are always
  *       separate.
+ *   <li><b>A thread never waits for itself.</b> Methods that wait throw an {@link IllegalStateException} if the thread
+ *       holds the same path through a different kind of view: the other half of a read-write lock, a cohort lock or a
+ *       multi-lock. To go from writing to reading, use handles and {@link DistributedReadWriteLock#downgrade}.
  *   <li><b>If the lock is lost while a thread holds it</b>, that thread's next locking call acquires it again, with a
  *       larger fencing token. If that call is {@code tryLock} and returns false, the thread no longer holds the lock.
  *       Otherwise its final {@link #unlock()} reports the loss.
@@ -23,8 +27,8 @@ import java.util.Optional;
 public final class JavaLock extends ThreadOwnedLock<LockHandle> {
     private final FencedLock lock;
 
-    JavaLock(FencedLock lock, Object identity) {
-        super(lock.path(), identity);
+    JavaLock(FencedLock lock, Object identity, Object queueKey) {
+        super(lock.path(), identity, List.of(queueKey));
         this.lock = lock;
     }
 

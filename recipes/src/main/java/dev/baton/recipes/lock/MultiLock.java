@@ -142,7 +142,8 @@ public final class MultiLock {
      */
     public Lock asJavaLock() {
         Object identity = locks.stream().map(AbstractLock::identity).toList();
-        return new ThreadOwnedLock<MultiLockHandle>(allPaths(), identity) {
+        List<Object> queueKeys = locks.stream().map(AbstractLock::queueKey).toList();
+        return new ThreadOwnedLock<MultiLockHandle>(allPaths(), identity, queueKeys) {
             @Override
             Optional<MultiLockHandle> tryAcquire(Duration timeout) throws InterruptedException {
                 return MultiLock.this.tryAcquire(timeout);

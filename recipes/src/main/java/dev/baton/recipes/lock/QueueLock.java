@@ -110,7 +110,12 @@ sealed class QueueLock extends AbstractLock permits Mutex {
 
     @Override
     Object identity() {
-        return List.of(rule, context().nodeKey(path));
+        return List.of(rule, queueKey());
+    }
+
+    @Override
+    Object queueKey() {
+        return context().nodeKey(path);
     }
 
     @Override

@@ -5,7 +5,9 @@ import dev.baton.recipes.DistributedLease;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.internal.node.Failures;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -27,14 +29,17 @@ abstract class ThreadOwnedLock<H extends DistributedLease> implements Lock {
 
     private final String path;
     private final Object identity;
+    private final List<Object> queueKeys;
 
     /** A thread's reentrant hold on a lock. */
     private static final class Hold<H extends DistributedLease> {
+        final ThreadOwnedLock<H> lock;
         H handle;
         int count = 1;
         boolean wasLost;
 
-        Hold(H handle) {
+        Hold(ThreadOwnedLock<H> lock, H handle) {
+            this.lock = lock;
             this.handle = handle;
         }
 
@@ -60,10 +65,12 @@ abstract class ThreadOwnedLock<H extends DistributedLease> implements Lock {
      * Creates a lock.
      *
      * @param identity a key that is equal for interchangeable locks, which must have the same type of handle
+     * @param queueKeys the {@link AbstractLock#queueKey} of each lock that an acquisition takes
      */
-    ThreadOwnedLock(String path, Object identity) {
+    ThreadOwnedLock(String path, Object identity, List<Object> queueKeys) {
         this.path = path;
         this.identity = identity;
+        this.queueKeys = queueKeys;
     }
 
     abstract Optional<H> tryAcquire(Duration timeout) throws InterruptedException;
@@ -98,10 +105,16 @@ abstract class ThreadOwnedLock<H extends DistributedLease> implements Lock {
     @Override
     public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
         long nanos = unit.toNanos(time);
-        return acquire(() -> tryAcquire(Duration.ofNanos(Math.max(0, nanos))));
+        return acquire(() -> {
+            if (nanos > 0) {
+                checkNotHeldThroughAnotherView();
+            }
+            return tryAcquire(Duration.ofNanos(Math.max(0, nanos)));
+        });
     }
 
     private Optional<H> waitForLock() throws InterruptedException {
+        checkNotHeldThroughAnotherView();
         while (true) {
             Optional<H> acquired = tryAcquire(ATTEMPT_TIMEOUT);
             if (acquired.isPresent()) {
@@ -144,12 +157,27 @@ abstract class ThreadOwnedLock<H extends DistributedLease> implements Lock {
         if (acquired.isEmpty()) {
             forget();
         } else if (hold == null) {
-            HOLDS.get().put(identity, new Hold<>(acquired.get()));
+            HOLDS.get().put(identity, new Hold<>(this, acquired.get()));
         } else {
             hold.handle = acquired.get();
             hold.count++;
         }
         return acquired.isPresent();
+    }
+
+    /**
+     * Rejects a wait behind this thread's own znode. That includes a second read lock, because
+     * a writer may be waiting between the two.
+     */
+    private void checkNotHeldThroughAnotherView() {
+        for (Hold<?> other : HOLDS.get().values()) {
+            if (!other.lock.identity.equals(identity) && !Collections.disjoint(queueKeys, other.lock.queueKeys)) {
+                throw new IllegalStateException("cannot lock " + path + ": this thread already holds " + other.lock.path
+                        + " through a different Lock, and could wait for itself forever. Unlock that one first. To go"
+                        + " from a write lock to a read lock, acquire a handle and pass it to"
+                        + " DistributedReadWriteLock.downgrade()");
+            }
+        }
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.baton.recipes.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -23,6 +24,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.locks.InterProcessLock;
 import org.apache.curator.framework.recipes.locks.InterProcessReadWriteLock;
@@ -346,5 +348,34 @@ class ReadWriteLockIT extends RecipeSuite {
             reader.release();
             get(get(mutex).releaseAsync());
         }
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void aThreadDoesNotWaitForItselfThroughAnotherJavaLock(BackEnd kind) {
+        BatonClient client = client(kind);
+        DistributedReadWriteLock lock = DistributedReadWriteLock.on(client, path + "/a");
+        List<Lock> views = List.of(
+                lock.writeLock().asJavaLock(),
+                DistributedReadWriteLock.on(client, lock.path()).readLock().asJavaLock(),
+                CohortLock.of(lock.writeLock(), 2).asJavaLock(),
+                MultiLock.of(List.of(lock.writeLock(), Mutex.on(client, path + "/b")))
+                        .asJavaLock());
+        Lock unrelated = Mutex.on(client, path + "/c").asJavaLock();
+
+        unrelated.lock();
+        for (Lock held : views) {
+            held.lock();
+            views.stream().filter(other -> other != held).forEach(ReadWriteLockIT::assertRefused);
+            held.unlock();
+        }
+        unrelated.unlock();
+    }
+
+    private static void assertRefused(Lock lock) {
+        assertThat(lock.tryLock()).isFalse();
+        assertThatIllegalStateException().isThrownBy(() -> lock.tryLock(5, TimeUnit.SECONDS));
+        assertThatIllegalStateException().isThrownBy(lock::lockInterruptibly);
+        assertThatIllegalStateException().isThrownBy(lock::lock).withMessageContaining("downgrade()");
     }
 }
