@@ -199,6 +199,11 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
         return viewWith(requests.until(abandoned, receipts));
     }
 
+    /** Returns a view for {@linkplain RequestSender#forCleanup cleanup}, which is exempt from the in-flight limit. */
+    BatonClient forCleanup() {
+        return viewWith(requests.forCleanup()).view(Caller.LIBRARY);
+    }
+
     BatonClient withoutLockCheck() {
         return new BatonClient(options, driver, owner, requests, noLockCheck()).view(requests.caller());
     }
@@ -371,11 +376,15 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
      * Asynchronous version of {@link #removeWatcher(String, WatcherType, Watcher)}: removes one watcher from a path.
      */
     public CompletableFuture<Void> removeWatcherAsync(String path, WatcherType type, Watcher watcher) {
-        Objects.requireNonNull(watcher, "watcher");
+        return removeScopedWatcher(path, type, requests.scoped(Objects.requireNonNull(watcher, "watcher")));
+    }
+
+    /** Removes a watcher that this or another view has {@linkplain RequestSender#scoped scoped}. */
+    CompletableFuture<Void> removeScopedWatcher(String path, WatcherType type, Watcher scoped) {
         return requests.call(
                 path,
                 at -> new RemoveWatches.Request(at, type.code()),
-                WatchUpdate.removeOne(type, requests.scoped(watcher)),
+                WatchUpdate.removeOne(type, scoped),
                 (body, zxid) -> NOTHING);
     }
 
@@ -610,7 +619,7 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
         try {
             closed.get(limitMillis + options.closeTimeout().toMillis(), TimeUnit.MILLISECONDS);
             driver.awaitThreads(Duration.ofMillis(limitMillis));
-            driver.eventsDelivered().get(limitMillis, TimeUnit.MILLISECONDS);
+            closeAsync().get(limitMillis, TimeUnit.MILLISECONDS); // completes after all earlier callbacks
         } catch (InterruptedException e) {
             interrupted = true;
         } catch (ExecutionException | TimeoutException e) {

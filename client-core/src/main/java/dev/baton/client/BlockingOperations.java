@@ -1,7 +1,6 @@
 package dev.baton.client;
 
 import dev.baton.client.error.Applied;
-import dev.baton.client.error.BatonException;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.error.OverloadedException;
 import dev.baton.client.event.ListenerRegistration;
@@ -18,28 +17,19 @@ import dev.baton.data.WatcherType;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The blocking methods of {@link BatonClient}. Each one waits for the future of its {@code Async} counterpart and
- * throws the exception that the future fails with.
+ * throws the exception that the future fails with. It does not wait for the callback thread, so it may return before a
+ * watcher has received the event for a change that the result reflects.
  *
  * <p>An interrupt aborts the call with a {@link RequestInterruptedException} and leaves the interrupt flag set. If the
  * flag was set before the call, nothing is sent; otherwise the server may still execute the request. A call that has
  * already succeeded returns its result and leaves the interrupt flag set.
  */
 abstract sealed class BlockingOperations extends ClientAccess.Source<BatonClient, ClientOptions> permits BatonClient {
-    /**
-     * How long a blocking call must have waited for pending watchers to run before it reports the callback thread as
-     * blocked. A shorter wait proves nothing: the callback thread may merely be busy, and the request may have left
-     * little of the timeout for waiting.
-     */
-    private static final long BLOCKED_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(500);
-
     final SessionDriver driver;
 
     /** Shared by all views of a client. */
@@ -261,7 +251,7 @@ abstract sealed class BlockingOperations extends ClientAccess.Source<BatonClient
         }
         try {
             // This view's futures complete on the event loop, so a busy callback thread cannot hold up the result.
-            return await(request.apply(client.view(Caller.WAITING_USER)));
+            return Futures.await(request.apply(client.view(Caller.WAITING_USER)));
         } catch (InterruptedException e) {
             throw Futures.interrupted(new ErrorContext(operation, path, client.lastZxid()), ifInterrupted);
         } catch (OverloadedException e) {
@@ -270,72 +260,5 @@ abstract sealed class BlockingOperations extends ClientAccess.Source<BatonClient
                     ? Futures.interrupted(new ErrorContext(operation, path, client.lastZxid()), Applied.NO)
                     : e;
         }
-    }
-
-    /**
-     * Waits for a future that completes on the event loop, and then until the watchers have received the events that
-     * the result reflects. The wait for the watchers is bounded by the call's timeout. It is skipped if the caller is
-     * a callback itself, or if another call has already found the current callback blocked.
-     */
-    private <T> T await(CompletableFuture<T> future) throws InterruptedException {
-        long deadlineNanos =
-                System.nanoTime() + ((BatonClient) this).operationTimeout().toNanos();
-        T result;
-        try {
-            result = future.get();
-        } catch (ExecutionException e) {
-            awaitEvents(deadlineNanos);
-            throw thrown(e.getCause());
-        } catch (InterruptedException e) {
-            // Cancellation tells the request that nobody will receive its result, so it can clean up (remove a watch,
-            // say).
-            if (future.cancel(false) || future.isCompletedExceptionally()) {
-                throw e;
-            }
-            Thread.currentThread().interrupt();
-            return future.join();
-        }
-        try {
-            awaitEvents(deadlineNanos);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        return result;
-    }
-
-    private void awaitEvents(long deadlineNanos) throws InterruptedException {
-        if (blocking.isClientThread()) {
-            return;
-        }
-        CompletableFuture<@Nullable Void> delivered = driver.eventsDelivered();
-        long waitedNanos = 0;
-        while (!delivered.isDone()) {
-            long leftNanos = Math.max(0, deadlineNanos - System.nanoTime());
-            long sliceNanos = Math.min(leftNanos, BLOCKED_NANOS_MIN);
-            try {
-                delivered.get(sliceNanos, TimeUnit.NANOSECONDS);
-            } catch (TimeoutException e) {
-                waitedNanos += sliceNanos;
-                // A synchronized watcher may be waiting for the caller's monitor, a common pattern with ZooKeeper.
-                if (sliceNanos == leftNanos || driver.isCallbackStuck()) {
-                    if (waitedNanos >= BLOCKED_NANOS_MIN) {
-                        delivered.cancel(false); // mark the callback as blocked, so that later calls do not wait for it
-                    }
-                    delivered.complete(null);
-                }
-            } catch (ExecutionException e) {
-                throw new IllegalStateException(e.getCause());
-            }
-        }
-    }
-
-    private static RuntimeException thrown(@Nullable Throwable cause) {
-        if (cause instanceof BatonException failure) {
-            failure.fillInStackTrace();
-            return failure;
-        }
-        return cause instanceof IllegalArgumentException wrong
-                ? wrong
-                : new IllegalStateException("the client failed with an unexpected error", cause);
     }
 }

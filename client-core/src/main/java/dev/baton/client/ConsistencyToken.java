@@ -1,12 +1,7 @@
 package dev.baton.client;
 
 import com.google.errorprone.annotations.CheckReturnValue;
-import dev.baton.client.error.Applied;
-import dev.baton.client.error.DeadlineExceededException;
-import dev.baton.client.error.ErrorContext;
-import dev.baton.client.internal.Futures;
 import dev.baton.client.session.QuorumCheck;
-import dev.baton.client.transport.BackgroundThreads;
 import dev.baton.wire.op.Sync;
 import dev.baton.wire.path.ZnodePath;
 import java.util.Objects;
@@ -48,16 +43,15 @@ public record ConsistencyToken(long zxid) {
     /**
      * Reads data that is at least as recent as this token. If the client has not yet seen the token's transaction, it
      * sends a {@code sync} ahead of the read. If the server is still behind after that, as a deposed Apache ZooKeeper
-     * leader can be, the client retries the read once a quorum has answered.
+     * leader can be, the client reads once a quorum has answered.
      *
-     * @param read makes one asynchronous request with {@code client}, for example {@code () ->
-     *     client.getDataAsync("/x")}
+     * @param read makes one blocking request with {@code client}, for example {@code () -> client.getData("/x")}
      */
-    public <T> T readAtLeast(BatonClient client, Supplier<CompletableFuture<T>> read) {
-        return await(client, () -> readAtLeastAsync(client, read));
+    public <T> T readAtLeast(BatonClient client, Supplier<T> read) {
+        return client.lastZxid() >= zxid ? read.get() : afterSync(client, read, zxid);
     }
 
-    /** Asynchronous version of {@link #readAtLeast}. */
+    /** Asynchronous version of {@link #readAtLeast}, for a read such as {@code () -> client.getDataAsync("/x")}. */
     @CheckReturnValue
     public <T> CompletableFuture<T> readAtLeastAsync(BatonClient client, Supplier<CompletableFuture<T>> read) {
         Objects.requireNonNull(read, "read");
@@ -71,33 +65,24 @@ public record ConsistencyToken(long zxid) {
      * <p>Baton servers confirm the {@code sync} with a quorum. Apache ZooKeeper servers can return stale data during a
      * leader change.
      *
-     * @param read makes one asynchronous request with {@code client}, for example {@code () ->
-     *     client.getDataAsync("/x")}
+     * @param read makes one blocking request with {@code client}, for example {@code () -> client.getData("/x")}
      */
-    public static <T> T readLinearizable(BatonClient client, Supplier<CompletableFuture<T>> read) {
-        return await(client, () -> readLinearizableAsync(client, read));
+    public static <T> T readLinearizable(BatonClient client, Supplier<T> read) {
+        return afterSync(client, read, 0);
     }
 
-    private static <T> T await(BatonClient client, Supplier<CompletableFuture<T>> read) {
-        client.blocking.checkMayWait(); // the user's read completes on the callback thread
-        return client.read("read", null, view -> inTime(client, read.get()));
-    }
-
-    /**
-     * Applies the operation timeout to the future of a read. That future completes on the callback thread, so without a
-     * timeout a blocked callback could delay it indefinitely.
-     */
-    private static <T> CompletableFuture<T> inTime(BatonClient client, CompletableFuture<T> answer) {
-        CompletableFuture<T> result = Futures.unwrapFailures(answer);
-        Runnable fail = () -> result.completeExceptionally(new DeadlineExceededException(
-                new ErrorContext("read", null, client.lastZxid()),
-                Applied.NO,
-                true,
-                "the server has not replied, or a callback is blocking the callback thread of " + client));
-        var timer =
-                BackgroundThreads.afterNanos(client.operationTimeout().toNanos(), () -> client.driver.execute(fail));
-        result.whenComplete((value, error) -> timer.cancel(false));
-        return result;
+    /** Blocking version of {@link #behindSync}. */
+    private static <T> T afterSync(BatonClient client, Supplier<T> read, long atLeast) {
+        while (true) {
+            long session = client.sessionId();
+            if (!client.read("sync", ZnodePath.ROOT, view -> sync(view, atLeast, /* quorum= */ false))) {
+                client.read("sync", ZnodePath.ROOT, view -> sync(view, atLeast, /* quorum= */ true));
+            }
+            T result = read.get();
+            if (client.sessionId() == session || session == 0) {
+                return result;
+            }
+        }
     }
 
     /** Asynchronous version of {@link #readLinearizable}. */
@@ -117,9 +102,7 @@ public record ConsistencyToken(long zxid) {
      */
     private static <T> CompletableFuture<T> behindSync(
             BatonClient client, Supplier<CompletableFuture<T>> read, long atLeast, boolean quorum) {
-        CompletableFuture<Boolean> synced = quorum
-                ? client.requests.call(ZnodePath.ROOT, at -> QuorumCheck.REQUEST, (body, seen) -> true)
-                : client.requests.call(ZnodePath.ROOT, Sync.Request::new, (body, seen) -> seen >= atLeast);
+        CompletableFuture<Boolean> synced = sync(client, atLeast, quorum);
         // A session's requests take effect in order, so the read can be sent without waiting for the sync. If the
         // client retries the read on another connection, the result is still recent enough, because a server that is
         // behind the session refuses the connection. The sync does not carry over to a new session, however.
@@ -144,6 +127,13 @@ public record ConsistencyToken(long zxid) {
             }
         }));
         return result;
+    }
+
+    /** Sends a sync, and returns whether the server has caught up. */
+    private static CompletableFuture<Boolean> sync(BatonClient client, long atLeast, boolean quorum) {
+        return quorum
+                ? client.requests.call(ZnodePath.ROOT, at -> QuorumCheck.REQUEST, (body, seen) -> true)
+                : client.requests.call(ZnodePath.ROOT, Sync.Request::new, (body, seen) -> seen >= atLeast);
     }
 
     /** Returns the token as text, suitable for a header. */

@@ -36,6 +36,9 @@ import org.jspecify.annotations.Nullable;
 final class RequestSender implements ParentCreator.Requests {
     private static final SafeLogger LOG = SafeLogger.of(RequestSender.class);
 
+    /** Long enough to outlast any disconnection that the session survives. */
+    private static final Duration CLEANUP_TIMEOUT = Duration.ofDays(1);
+
     private final SessionDriver driver;
     private final Chroot chroot;
     /**
@@ -106,6 +109,14 @@ final class RequestSender implements ParentCreator.Requests {
                 timeout,
                 () -> abandoned.getAsBoolean() || condition.getAsBoolean(),
                 receipts || addReceipts);
+    }
+
+    /**
+     * Returns a sender for removing what an earlier request has left on the server. Nobody would repeat such a request,
+     * so neither the caller's timeout nor its cancellation applies.
+     */
+    RequestSender forCleanup() {
+        return new RequestSender(this, Caller.USER, CLEANUP_TIMEOUT, () -> false, /* receipts= */ false);
     }
 
     Chroot chroot() {

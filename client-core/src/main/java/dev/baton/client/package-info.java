@@ -12,12 +12,13 @@
  * <ul>
  *   <li><b>Blocking and asynchronous calls.</b> Every request comes in both forms: {@code getData} blocks, and
  *       {@code getDataAsync} returns a future.
- *   <li><b>Ordering.</b> The ensemble executes a client's requests in the order in which they were made. Results, watch
- *       events and state changes are delivered in the order in which the server sent them, one at a time, on a single
- *       callback thread. A watcher receives an event before any result that reflects the change.
- *   <li><b>Blocking in callbacks.</b> A callback may make blocking requests, whose results can be ahead of the events
- *       that wait behind it. It must not wait for a future. Methods that wait for other clients, such as a lock's
- *       {@code acquire}, could deadlock there and throw an {@link java.lang.IllegalStateException}.
+ *   <li><b>Ordering.</b> The ensemble executes a client's requests in the order in which they were made.
+ *       Asynchronous results, watch events and state changes are delivered in the order in which the server sent them,
+ *       one at a time, on a single callback thread. A watcher receives an event before any asynchronous result that
+ *       reflects the change. A blocking call does not wait for that thread, so its result may precede the event.
+ *   <li><b>Blocking in callbacks.</b> A callback may make blocking requests, but must not wait for a future. Methods
+ *       that wait for other clients, such as a lock's {@code acquire}, could deadlock there and throw an
+ *       {@link java.lang.IllegalStateException}.
  *   <li><b>Class loaders.</b> Callbacks run with the context class loader of the thread that created the client, and
  *       inherit no thread-locals. In an application server, close an application's clients when you undeploy it.
  *   <li><b>Timeouts.</b> No request hangs forever: it gets a reply, times out, or fails because the session expires or

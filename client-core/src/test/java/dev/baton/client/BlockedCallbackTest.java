@@ -8,7 +8,6 @@ import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.recipe.RecipeContext;
-import dev.baton.data.AddWatchMode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +18,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -57,38 +55,12 @@ class BlockedCallbackTest {
     void blockingCallsReturnAtOnce() throws InterruptedException {
         try (FakeServer server = new FakeServer(FakeServer::wellBehaved);
                 BatonClient client = connect(server)) {
-            client.getData("/x"); // connect first, so that no state change is queued behind the callback
             client.addConnectionStateListener(state -> block());
             blocked.await();
             long start = System.nanoTime();
             assertThat(client.getData("/x").data()).hasSize(3);
             assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(SECONDS_30.dividedBy(2));
             release.countDown();
-        }
-    }
-
-    @Test
-    void aSynchronizedWatcherDoesNotHoldUpTheOwnerOfItsMonitor() {
-        FakeServer.Script withEvent = connection -> {
-            connection.handshake();
-            connection.serveOne();
-            connection.sendRaw(FakeServer.Connection.event("/x"));
-            connection.serveReads();
-        };
-        Object monitor = new Object();
-        try (FakeServer server = new FakeServer(withEvent);
-                BatonClient client = connect(server)) {
-            long start = System.nanoTime();
-            synchronized (monitor) {
-                client.getData("/x", event -> {
-                    synchronized (monitor) {
-                        asked.complete(null);
-                    }
-                });
-                client.getData("/y");
-            }
-            assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(SECONDS_30.dividedBy(2));
-            asked.join();
         }
     }
 
@@ -155,40 +127,6 @@ class BlockedCallbackTest {
                 BatonClient client = connect(server)) {
             client.addConnectionStateListener(change -> asked.complete(null), stopped);
             asked.join();
-        }
-    }
-
-    /**
-     * If a watcher blocks, only the first blocking call waits for it until the call's timeout. That call has to wait,
-     * because its result may reflect the change that the watcher is still handling.
-     */
-    @Test
-    void onlyOneBlockingCallWaitsUntilItsTimeoutForAWatcherThatBlocks() throws InterruptedException {
-        FakeServer.Script withEvent = connection -> {
-            connection.handshake();
-            connection.serveOne();
-            connection.sendRaw(FakeServer.Connection.event("/x"));
-            connection.serveReads();
-        };
-        try (FakeServer server = new FakeServer(withEvent);
-                BatonClient client = connect(server)) {
-            var unused = client.addWatchAsync("/x", AddWatchMode.PERSISTENT, event -> block());
-            blocked.await();
-            AtomicLong start = new AtomicLong();
-            await("a reply within the timeout")
-                    .atMost(SECONDS_30)
-                    .ignoreException(DeadlineExceededException.class)
-                    .until(() -> {
-                        start.set(System.nanoTime());
-                        // A reply just before the timeout would leave no time to find the watcher blocked.
-                        return client.withTimeout(Duration.ofSeconds(5)).getData("/y") != null;
-                    });
-            assertThat(Duration.ofNanos(System.nanoTime() - start.get()))
-                    .isBetween(Duration.ofMillis(4_900), SECONDS_30.dividedBy(2));
-            start.set(System.nanoTime());
-            client.getData("/y");
-            assertThat(Duration.ofNanos(System.nanoTime() - start.get())).isLessThan(SECONDS_30.dividedBy(2));
-            release.countDown();
         }
     }
 

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Checks that the event loop directly wakes a thread that waits for a reply, provided that no callbacks are queued.
- * Otherwise replies and events are delivered in the order in which the server sent them.
+ * Checks that the event loop directly wakes a thread that waits for a reply, while asynchronous results and events are
+ * delivered in the order in which the server sent them.
  */
 @Timeout(120)
 class BlockingPathTest {
@@ -60,7 +60,7 @@ class BlockingPathTest {
     }
 
     @Test
-    void anEventIsDeliveredBeforeTheBlockingResultBehindIt() throws Exception {
+    void aWatcherDelaysTheAsynchronousResultBehindItsEventButNoBlockingCall() throws Exception {
         FakeServer.Script eventThenAnswer = connection -> {
             connection.handshake();
             connection.serveOne();
@@ -81,12 +81,9 @@ class BlockingPathTest {
                 await().atMost(SECONDS_30).until(() -> release.getCount() == 0);
                 watcherDone.set(true);
             });
-            Future<Boolean> read = caller.submit(() -> {
-                client.getData("/x");
-                return watcherDone.get();
-            });
+            Future<Boolean> read = client.getDataAsync("/x").thenApply(data -> watcherDone.get());
             assertThat(inWatcher.await(30, TimeUnit.SECONDS)).isTrue();
-            await("the answer").atMost(SECONDS_30).until(() -> client.lastZxid() == 2);
+            assertThat(caller.submit(() -> client.getData("/y"))).succeedsWithin(SECONDS_30.dividedBy(2));
             assertThat(read.isDone()).isFalse();
             release.countDown();
             assertThat(read.get(30, TimeUnit.SECONDS))

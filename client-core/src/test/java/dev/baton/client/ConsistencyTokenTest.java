@@ -75,4 +75,14 @@ class ConsistencyTokenTest {
             assertThat(asked).containsExactly(OpCode.SYNC.code(), OpCode.GET_DATA.code());
         }
     }
+
+    @Test
+    void aBlockingReadAsksAQuorumIfTheServerIsStillBehind() {
+        try (FakeServer server = new FakeServer(this::serve);
+                BatonClient client = BatonClient.connect(server.address())) {
+            ConsistencyToken.parse("baton1-7").readAtLeast(client, () -> client.getData("/x"));
+
+            assertThat(asked).containsExactly(OpCode.SYNC.code(), OpCode.MULTI.code(), OpCode.GET_DATA.code());
+        }
+    }
 }

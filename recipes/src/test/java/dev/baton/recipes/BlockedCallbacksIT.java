@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
+import dev.baton.client.cache.StreamIterator;
+import dev.baton.client.cache.WatchStream;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.recipes.atomic.DistributedCounter;
 import dev.baton.recipes.discovery.ServiceDiscovery;
@@ -38,9 +40,6 @@ class BlockedCallbacksIT extends RecipeSuite {
 
     /** Blocks the callback thread until the end of the test. */
     private void blockCallbacks(BatonClient client) throws InterruptedException {
-        // Make a blocking call first, which returns only after all pending events have been delivered. Otherwise those
-        // events would be stuck behind the blocked callback, and later calls would wait for them.
-        client.exists("/");
         CountDownLatch blocked = new CountDownLatch(1);
         closing(release::countDown);
         runOnCallbackThread(client, () -> {
@@ -159,5 +158,16 @@ class BlockedCallbacksIT extends RecipeSuite {
         });
         await("the end of the call").atMost(PROMPT).until(blocked::isDone);
         assertThat(blocked).isCompletedExceptionally();
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void delayNoStream(BackEnd kind) throws Exception {
+        BatonClient client = client(kind);
+        blockCallbacks(client);
+
+        StreamIterator items = closing(closing(WatchStream.on(client, path)).iterator());
+
+        assertThat(items.next(PROMPT)).isPresent();
     }
 }

@@ -222,7 +222,6 @@ class CallbackThreadIT extends RecipeSuite {
         calls.put(
                 "election",
                 () -> closing(LeaderLatch.on(client, path + "/leader")).await(LIMIT));
-        calls.put("token", () -> ConsistencyToken.readLinearizable(client, () -> client.existsAsync(path)));
         return calls;
     }
 
@@ -247,6 +246,7 @@ class CallbackThreadIT extends RecipeSuite {
                 () -> assertThat(closing(TreeCache.on(client, path + "/tree")).awaitReady(LIMIT))
                         .isTrue());
         calls.put("delete", () -> client.delete(path + "/tree", DeleteOptions.DEFAULT.withChildren()));
+        calls.put("token", () -> ConsistencyToken.readLinearizable(client, () -> client.exists(path)));
         calls.put("queue", () -> queue.put(item));
         calls.put("poll", () -> queue.poll().orElseThrow());
         calls.put("work", () -> work.put(item));

@@ -3,6 +3,7 @@ package dev.baton.bindings.jdbc;
 import dev.baton.client.DataCodec;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.FailureLog;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.recipes.queue.WorkQueue;
@@ -182,7 +183,7 @@ public final class OutboxRelay implements AutoCloseable {
         Set<String> accepting = new HashSet<>();
         for (int i = 0; i < rows.size(); i++) {
             try {
-                puts.get(i).join(); // ends with the client's operation timeout
+                CallbackFuture.awaited(puts.get(i)).join(); // ends with the client's operation timeout
                 relayed.add(new Object[] {rows.get(i).id()});
                 accepting.add(rows.get(i).queue());
             } catch (CompletionException e) {

@@ -1,5 +1,6 @@
 package dev.baton.bindings.metrics;
 
+import dev.baton.client.internal.CallbackFuture;
 import dev.baton.recipes.queue.QueueStatus;
 import dev.baton.recipes.queue.WorkQueue;
 import io.micrometer.core.instrument.Gauge;
@@ -77,7 +78,7 @@ public final class QueueMetrics implements MeterBinder {
         Reading reading = latest.get();
         if (reading == null
                 || (reading.status().isDone() && System.nanoTime() - reading.startNanos() > MAX_AGE_NANOS)) {
-            reading = new Reading(System.nanoTime(), queue.statusAsync());
+            reading = new Reading(System.nanoTime(), CallbackFuture.awaited(queue.statusAsync()));
             latest.set(reading);
         }
         try {

@@ -35,7 +35,7 @@ public final class StreamIterator implements AutoCloseable {
      */
     public Optional<StreamItem> next(Duration timeout) throws InterruptedException {
         Arguments.notNegative("timeout", timeout);
-        RecipeContext.of(client).blocking().checkMayWait(); // the callback thread delivers the items
+        RecipeContext.of(client).blocking().checkMayWait();
         StreamItem item = items.poll(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
         if (item == END) {
             items.add(END);

@@ -53,7 +53,8 @@ final class StreamSubscription implements Flow.Subscription, TreeMirrorDriver.Li
 
     /** Receives the driver's items until the subscription is cancelled or fails. */
     void listenTo(TreeMirrorDriver driver) {
-        registration.complete(driver.addListener(this));
+        // Receive them on a worker thread, so that a busy callback thread cannot hold up the subscriber.
+        registration.complete(driver.addListener(this, Runnable::run));
     }
 
     @Override

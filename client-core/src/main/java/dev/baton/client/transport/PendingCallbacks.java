@@ -14,7 +14,6 @@ import java.util.List;
 final class PendingCallbacks {
     private final List<SessionOutput> onEventLoop = new ArrayList<>();
     private final List<SessionOutput> forCallbackThread;
-    private int events;
 
     PendingCallbacks(int sizeMax) {
         forCallbackThread = new ArrayList<>(sizeMax);
@@ -52,21 +51,14 @@ final class PendingCallbacks {
             onEventLoop.add(new SessionOutput.Deliver(onLoop, event.event()));
         }
         if (!others.isEmpty()) {
-            events++;
             forCallbackThread.add(new SessionOutput.Deliver(others, event.event()));
         }
     }
 
     /** Adds a state change, which listeners on both threads receive. */
     void add(SessionOutput.StateChanged change) {
-        events++;
         onEventLoop.add(change);
         forCallbackThread.add(change);
-    }
-
-    /** Returns the number of events and state changes for the callback thread. */
-    int events() {
-        return events;
     }
 
     List<SessionOutput> onEventLoop() {

@@ -11,11 +11,9 @@ import dev.baton.client.session.SessionOutput;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 import org.jspecify.annotations.Nullable;
@@ -40,26 +38,12 @@ final class SerialCallbackExecutor {
     private final Queue<Batch> batches = new ConcurrentLinkedQueue<>();
     private final AtomicInteger batchCount = new AtomicInteger();
     private final AtomicInteger itemCount = new AtomicInteger();
-    /**
-     * The number of watch events and state changes that have been queued for the callback thread so far;
-     * {@code delivered} counts how many of them have been delivered.
-     */
-    private final AtomicLong announced = new AtomicLong();
-
-    private final AtomicLong delivered = new AtomicLong();
-    private final Queue<EventWaiter> waiters = new ConcurrentLinkedQueue<>();
-
-    /** The value of {@code delivered} when a caller last reported a blocked callback, or -1. */
-    private final AtomicLong blockedAt = new AtomicLong(-1);
 
     /** The thread that is currently submitting a task to the executor. */
     private final AtomicReference<@Nullable Thread> starter = new AtomicReference<>();
 
     private volatile @Nullable Thread runner;
     private volatile boolean rejectionTold;
-
-    /** A thread that is waiting until the given number of events has been delivered. */
-    private record EventWaiter(long events, CompletableFuture<@Nullable Void> done) {}
 
     /** A queue entry: either a list of outputs or a single callback. */
     private record Batch(
@@ -151,74 +135,6 @@ final class SerialCallbackExecutor {
         }
     }
 
-    /**
-     * Records how many watch events and state changes are about to be queued, so that blocking calls can wait for their
-     * delivery. Must be called on the event loop.
-     */
-    void announce(int events) {
-        if (events > 0) {
-            announced.addAndGet(events);
-        }
-    }
-
-    /**
-     * Returns a future that completes when all watch events and state changes queued so far have been delivered. A
-     * caller cancels the future to report that a callback is blocked. The executor then logs where the callback is
-     * stuck. Until the next event is delivered, this method returns completed futures, so that other callers do not
-     * wait too.
-     */
-    CompletableFuture<@Nullable Void> eventsDelivered() {
-        CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
-        long target = announced.get();
-        long now = delivered.get();
-        if (now >= target || now == blockedAt.get()) {
-            done.complete(null);
-        } else {
-            done.whenComplete((events, cancellation) -> {
-                if (cancellation != null) {
-                    reportBlocked();
-                }
-            });
-            waiters.add(new EventWaiter(target, done));
-            wakeWaiters(); // the events may have been delivered in the meantime
-        }
-        return done;
-    }
-
-    /** Logs what the callback thread is doing, once per blocked callback. */
-    private void reportBlocked() {
-        long now = delivered.get();
-        if (blockedAt.getAndSet(now) == now) {
-            return;
-        }
-        Thread thread = runner;
-        Throwable position = new Throwable("stack trace of the blocked callback thread");
-        position.setStackTrace(thread == null ? new StackTraceElement[0] : thread.getStackTrace());
-        LOG.warn(
-                "a callback is blocking the callback thread, so blocking calls now return without waiting for"
-                        + " watchers: thread={}",
-                thread == null ? "none, the executor has not started the task" : thread.getName(),
-                position);
-    }
-
-    private void eventDelivered() {
-        delivered.incrementAndGet();
-        if (!waiters.isEmpty()) {
-            wakeWaiters();
-        }
-    }
-
-    private void wakeWaiters() {
-        long now = delivered.get();
-        waiters.removeIf(waiter -> {
-            boolean over = waiter.done().isDone() || waiter.events() <= now;
-            if (over) {
-                waiter.done().complete(null);
-            }
-            return over;
-        });
-    }
-
     /** Returns the number of items that have not been delivered yet. */
     int size() {
         return itemCount.get();
@@ -227,11 +143,6 @@ final class SerialCallbackExecutor {
     /** Returns whether the calling thread is currently delivering callbacks. */
     boolean isCurrent() {
         return runner == Thread.currentThread();
-    }
-
-    boolean isBlockedOnMonitor() {
-        Thread thread = runner;
-        return thread != null && thread.getState() == Thread.State.BLOCKED;
     }
 
     private void start() {
@@ -266,12 +177,8 @@ final class SerialCallbackExecutor {
         do {
             Batch batch = batches.remove();
             for (int i = 0; i < batch.outputs().size(); i++) {
-                SessionOutput output = batch.outputs().get(i);
-                deliver(output);
+                deliver(batch.outputs().get(i));
                 Thread.interrupted(); // a callback that restores its interrupt flag must not disturb the next one
-                if (output.kind() == SessionOutput.Kind.DELIVER || output.kind() == SessionOutput.Kind.STATE_CHANGED) {
-                    eventDelivered();
-                }
             }
             if (batch.callback() != null) {
                 run(batch.callback());

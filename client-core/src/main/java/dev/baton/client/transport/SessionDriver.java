@@ -240,19 +240,6 @@ public final class SessionDriver {
         return callbackExecutor.handOverTo(executor);
     }
 
-    /** Returns whether a callback is waiting to enter a monitor. */
-    public boolean isCallbackStuck() {
-        return callbackExecutor.isBlockedOnMonitor();
-    }
-
-    /**
-     * Returns a future that completes once all events and state changes received so far have been delivered to the
-     * application.
-     */
-    public CompletableFuture<@Nullable Void> eventsDelivered() {
-        return callbackExecutor.eventsDelivered();
-    }
-
     /**
      * Runs a task on the event loop, after all tasks and operations that the calling thread has submitted before. Tasks
      * also run after the client is closed, so that every call on a recipe gets an answer.
@@ -541,8 +528,6 @@ public final class SessionDriver {
     }
 
     private void deliver(PendingCallbacks callbacks) {
-        // Count the watch events first: a thread woken by a reply must know how many earlier events to wait for.
-        callbackExecutor.announce(callbacks.events());
         // Run the event loop's callbacks first. They may queue work for the callback thread, such as a recipe's
         // reaction to a state change, and that work must run before the application's own callbacks.
         callbackExecutor.deliverOnEventLoop(callbacks.onEventLoop());

@@ -160,6 +160,18 @@ abstract class OutboxSuite {
         final List<Integer> uncommitted = new ArrayList<>();
     }
 
+    @Test
+    void aBlockedCallbackDoesNotHoldUpTheRelay() throws Exception {
+        CompletableFuture<Void> release = new CompletableFuture<>();
+        closeAfterTest(outbox.startRelay());
+        closeAfterTest(client.addConnectionStateListener(change -> release.join()));
+        closeAfterTest(() -> release.complete(null));
+
+        commit(outbox, queue, List.of("item"));
+
+        awaitRows(0);
+    }
+
     /** Places an order again and again, with a crash at the next point each time, until a run has no more points. */
     private Crashes crashAtEachPoint(boolean withOutbox, boolean rollBack) throws Exception {
         Crashes crashes = new Crashes();

@@ -162,7 +162,7 @@ class NamespacesIT {
         view.exists("/n", watcher);
         calls.create(root + "/n", null);
         await().atMost(SECONDS_30).until(() -> !events.isEmpty());
-        client.sync("/");
+        client.syncAsync("/").join(); // completes after all earlier events
         assertThat(events).hasSize(1);
         assertThat(events.get(0).path()).isEqualTo("/n");
 

@@ -113,7 +113,7 @@ final class VirtualThreadsProgram {
         waitsForTheServer("getData", () -> client.getData("/c"));
         waitsForTheServer("transaction", () -> client.transaction().delete("/c").commit());
         waitsForTheServer(
-                "linearizable read", () -> ConsistencyToken.readLinearizable(client, () -> client.getDataAsync("/a")));
+                "linearizable read", () -> ConsistencyToken.readLinearizable(client, () -> client.getData("/a")));
         waitsForTheServer("tree cache", () -> TreeCache.on(client, "/a").start().awaitReady(LIMIT));
         waitsForTheServer("near cache", () -> NearCache.on(client, "/a").start().get("/a/b"));
         waitsForTheServer(
