@@ -1,6 +1,8 @@
 package dev.baton.client;
 
 import dev.baton.client.error.DeadlineExceededException;
+import dev.baton.client.error.NoWatcherException;
+import dev.baton.client.error.ServerErrorException;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.event.WatchedEvent;
 import dev.baton.client.event.Watcher;
@@ -11,7 +13,6 @@ import dev.baton.data.AddWatchMode;
 import dev.baton.data.WatchEventType;
 import dev.baton.data.WatcherType;
 import dev.baton.wire.op.AddWatch;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -20,12 +21,6 @@ import org.jspecify.annotations.Nullable;
 /** A watch added by {@code addWatch}. Forwards events to the watcher until it is closed. */
 final class PersistentWatch implements LossyWatcher, ListenerRegistration {
     private static final SafeLogger LOG = SafeLogger.of(PersistentWatch.class);
-
-    /**
-     * The timeout for removing the watch, long enough to outlast any disconnection that the session survives. If the
-     * removal timed out, the client would restore the watch after every reconnection.
-     */
-    private static final Duration REMOVAL_TIMEOUT = Duration.ofDays(1);
 
     /** The number of events that may always wait for the callback thread, so that only busy watches drop any. */
     private static final int QUEUED_EVENTS_MIN = 1_024;
@@ -113,17 +108,19 @@ final class PersistentWatch implements LossyWatcher, ListenerRegistration {
         }
     }
 
-    /**
-     * Removes the watch from the server in the background. A failure is harmless: it means that the watch is already
-     * gone along with its session or client.
-     */
+    /** Removes the watch from the server in the background. */
     @Override
     public void close() {
         if (!closed) {
             closed = true;
-            var unused = client.withTimeout(REMOVAL_TIMEOUT)
-                    .removeWatcherAsync(
-                            path, recursive ? WatcherType.PERSISTENT_RECURSIVE : WatcherType.PERSISTENT, this);
+            WatcherType type = recursive ? WatcherType.PERSISTENT_RECURSIVE : WatcherType.PERSISTENT;
+            Watcher registered = client.requests().scoped(this);
+            client.forCleanup().removeScopedWatcher(path, type, registered).whenComplete((removed, error) -> {
+                // Any other failure means that the watch is already gone, for example with its session.
+                if (error instanceof ServerErrorException && !(error instanceof NoWatcherException)) {
+                    LOG.warn("cannot remove a closed watch from the server path={}", path, error);
+                }
+            });
         }
     }
 

@@ -9,7 +9,6 @@ import dev.baton.client.error.SessionExpiredException;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.wire.path.ZnodePath;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
@@ -19,9 +18,6 @@ import java.util.concurrent.CompletableFuture;
  */
 final class ProtectedEphemeral {
     private static final SafeLogger LOG = SafeLogger.of(ProtectedEphemeral.class);
-
-    /** The timeout for deleting the znode, long enough to outlast any disconnection that the session survives. */
-    private static final Duration DELETION_TIMEOUT = Duration.ofDays(1);
 
     private final BatonClient client;
     private final String path;
@@ -56,7 +52,7 @@ final class ProtectedEphemeral {
 
     /** Deletes the znode in the background, if it exists. */
     void delete() {
-        BatonClient patient = client.view(Caller.LIBRARY).withTimeout(DELETION_TIMEOUT);
+        BatonClient patient = client.forCleanup();
         // The path of a sequential create may end with a slash. Append a digit in place of the sequence number, so that
         // it is a complete path whose parent can be determined.
         String parent = ZnodePath.parent(path + "0");

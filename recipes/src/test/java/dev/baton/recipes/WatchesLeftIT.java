@@ -8,6 +8,10 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
 import dev.baton.client.RequestListener;
 import dev.baton.client.event.ConnectionState;
+import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.data.AddWatchMode;
+import dev.baton.data.WatcherType;
 import dev.baton.recipes.leader.LeaderView;
 import dev.baton.recipes.lock.DistributedSemaphore;
 import dev.baton.recipes.lock.LockHandle;
@@ -22,6 +26,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /**
@@ -72,6 +77,58 @@ class WatchesLeftIT extends RecipeSuite {
         awaitNoWatches(kind, waiter);
         reconnect(link, waiter);
         awaitNoWatches(kind, waiter);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void aWatchIsRemovedAtTheLimitOfRequestsInFlight(BackEnd kind) throws Exception {
+        FaultProxy link = link(kind);
+        BatonClient client = closing(
+                BatonClient.connect(ClientOptions.of(link.connectString()).withMaxInFlight(1)));
+        ListenerRegistration watch = client.addWatch(path, AddWatchMode.PERSISTENT, event -> {});
+        link.hold();
+        var inFlight = client.existsAsync(path);
+
+        watch.close();
+
+        link.heal();
+        get(inFlight);
+        assertThat(client.checkWatches(path, WatcherType.ANY)).isFalse();
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void aWatchIsRemovedAfterItsCallWasAbandoned(BackEnd kind) throws Exception {
+        BatonClient client = client(kind);
+        AtomicBoolean abandoned = new AtomicBoolean();
+        BatonClient call = RecipeContext.of(client).clientUntil(abandoned::get);
+        ListenerRegistration watch = get(call.addWatchAsync(path, AddWatchMode.PERSISTENT, event -> {}));
+        abandoned.set(true);
+
+        watch.close();
+
+        assertThat(client.checkWatches(path, WatcherType.ANY)).isFalse();
+    }
+
+    /** A participant sends one removal for each of its watchers, which shows how many it had. */
+    @ParameterizedTest
+    @OnBackEnds
+    void reconnectionsAddNoWatchers(BackEnd kind) throws Exception {
+        closing(Mutex.on(client(kind), path).acquire(LIMIT));
+        Queue<String> asked = new ConcurrentLinkedQueue<>();
+        FaultProxy link = link(kind);
+        BatonClient client = client(link, LONG_SESSION, (operation, at, nanos, error) -> asked.add(operation));
+        CompletableFuture<LockHandle> waiting = Mutex.on(client, path).acquireAsync(LIMIT);
+        await("the watch on the holder").atMost(LIMIT).until(() -> asked.contains("getData"));
+        for (int i = 0; i < 2; i++) {
+            reconnect(link, client);
+        }
+
+        waiting.cancel(false);
+
+        awaitNoWatches(kind, client);
+        awaitAnswer(client);
+        assertThat(asked).containsOnlyOnce("removeWatches");
     }
 
     /**

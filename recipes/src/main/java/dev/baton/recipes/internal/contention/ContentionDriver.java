@@ -91,7 +91,7 @@ public final class ContentionDriver {
 
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
-    /** This participant's watches that have not fired yet. */
+    /** This participant's watches, at most one for each znode. */
     private final List<Watch> watches = new ArrayList<>();
 
     private final ContentionMachine machine;
@@ -472,8 +472,8 @@ public final class ContentionDriver {
 
         @Override
         public void watchChildren(int ticket) {
-            Watch watch = new Watch(ContentionDriver.this, ticket, parent, WatcherType.CHILDREN);
-            var request = watch.setBy(client.getChildrenAsync(parent, watch));
+            Watch watch = watchOn(parent, WatcherType.CHILDREN);
+            var request = watch.setBy(ticket, client.getChildrenAsync(parent, watch));
             onReply(ticket, request, children -> {
                 List<String> names = AdmissionRule.participants(children.names());
                 saw(names);
@@ -505,9 +505,9 @@ public final class ContentionDriver {
         }
 
         private CompletableFuture<NodeData> readAndWatch(int ticket, String path) {
-            Watch watch = new Watch(ContentionDriver.this, ticket, path, WatcherType.DATA);
+            Watch watch = watchOn(path, WatcherType.DATA);
             // Use getData rather than exists, which would leave a watch on a missing znode.
-            return watch.setBy(client.getDataAsync(path, watch));
+            return watch.setBy(ticket, client.getDataAsync(path, watch));
         }
 
         private void onNodeRead(int ticket, String name, CompletableFuture<NodeData> request) {
@@ -694,43 +694,68 @@ public final class ContentionDriver {
         });
     }
 
+    /**
+     * Returns the watcher for a read. The client restores watches after a reconnection, and registers a watcher only
+     * once, so reusing it keeps repeated reads from piling up watchers.
+     */
+    private Watch watchOn(String path, WatcherType type) {
+        watches.removeIf(watch -> !watch.mayFire(client));
+        for (Watch watch : watches) {
+            if (watch.path.equals(path) && watch.type == type) {
+                return watch;
+            }
+        }
+        Watch watch = new Watch(this, path, type);
+        watches.add(watch);
+        return watch;
+    }
+
     /** A one-shot watch that is removed if the participant finishes before it fires. */
     private static final class Watch implements Watcher {
-        private final int ticket;
         private final String path;
         private final WatcherType type;
 
         /** Cleared when the participant finishes, so that a lingering watch does not keep it in memory. */
         private @Nullable ContentionDriver driver;
 
-        /** The session in which the watch was set, or 0 until the read has been answered. */
+        /** The session in which the watch was set, or 0 if it has not been set yet or has fired. */
         private long session;
 
-        Watch(ContentionDriver driver, int ticket, String path, WatcherType type) {
+        /** The newest ticket among the reads that have set the watch. The state machine has dropped the older ones. */
+        private int ticket;
+
+        private int readsInFlight;
+
+        Watch(ContentionDriver driver, String path, WatcherType type) {
             this.driver = driver;
-            this.ticket = ticket;
             this.path = path;
             this.type = type;
-            driver.watches.add(this);
         }
 
-        /** Tracks the read that sets this watch, and returns its result. If the read fails, the watch is discarded. */
-        <T> CompletableFuture<T> setBy(CompletableFuture<T> read) {
+        /** Tracks a read that sets this watch, and returns its result. */
+        <T> CompletableFuture<T> setBy(int readTicket, CompletableFuture<T> read) {
+            readsInFlight++;
             return read.whenComplete((value, error) -> {
+                readsInFlight--;
                 ContentionDriver owner = driver;
                 if (owner != null && error == null) {
                     session = owner.client.sessionId();
-                } else if (owner != null) {
-                    owner.watches.remove(this);
+                    // Take over the ticket only now, because an event ahead of the reply belongs to an earlier read.
+                    ticket = Math.max(ticket, readTicket);
                 }
             });
+        }
+
+        boolean mayFire(BatonClient client) {
+            // A watch from an earlier session has disappeared with that session.
+            return readsInFlight > 0 || (session != 0 && session == client.sessionId());
         }
 
         @Override
         public void onEvent(WatchedEvent event) {
             ContentionDriver owner = driver;
             if (owner != null) {
-                owner.watches.remove(this);
+                session = 0;
                 boolean deleted = type == WatcherType.DATA && event.type() == WatchEventType.NODE_DELETED;
                 if (deleted) {
                     owner.participants.gone(ZnodePath.name(path));
@@ -745,8 +770,7 @@ public final class ContentionDriver {
          */
         void remove(BatonClient client) {
             driver = null;
-            // A watch from an earlier session has already disappeared with that session.
-            if (session == 0 || session == client.sessionId()) {
+            if (mayFire(client)) {
                 Requests.unwatch(client, path, type, this);
             }
         }
