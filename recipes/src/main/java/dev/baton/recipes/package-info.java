@@ -12,6 +12,10 @@
  *   <li>Cleanup, such as {@code ack} or {@code close}, finishes in the background. So does a change to data that a
  *       recipe keeps up to date, such as that of a registration.
  * </ul>
+ *
+ * <p>Methods that return a future for an event, such as {@code lost()}, {@code elected()} and {@code ready()}, do not
+ * leak memory if you call them in a loop. While 256 of a method's futures are pending, further calls return a shared
+ * future that you cannot cancel or complete.
  */
 @NullMarked
 package dev.baton.recipes;

@@ -56,7 +56,7 @@ public final class CallbackFuture<T> extends CompletableFuture<T> {
 
     /** Unwraps a {@code CallbackFuture} to its source. Any other future is returned unchanged. */
     public static <T> CompletableFuture<T> sourceOf(CompletableFuture<T> future) {
-        return future instanceof CallbackFuture<T> result ? result.source : future;
+        return EventFutures.unshared(future) instanceof CallbackFuture<T> result ? result.source : future;
     }
 
     /**
@@ -65,10 +65,11 @@ public final class CallbackFuture<T> extends CompletableFuture<T> {
      * call.
      */
     public static <T> CompletableFuture<T> awaited(CompletableFuture<T> future) {
-        if (future instanceof CallbackFuture<T> result) {
+        CompletableFuture<T> own = EventFutures.unshared(future);
+        if (own instanceof CallbackFuture<T> result) {
             result.awaited = true;
         }
-        return sourceOf(future);
+        return sourceOf(own);
     }
 
     /** Returns the cause of a {@link CompletionException}, or the error itself. */

@@ -2,6 +2,7 @@ package dev.baton.recipes.config;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.Incubating;
+import dev.baton.client.internal.EventFutures;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.recipes.internal.node.EphemeralNode;
 import dev.baton.recipes.internal.node.MaintainedNode;
@@ -39,6 +40,7 @@ public final class ConfigSubscriber implements AutoCloseable {
     private final EphemeralNode node;
     private final ConfigView view;
     private final Executor worker;
+    private final EventFutures<Void> joinFutures = new EventFutures<>(this::observeJoin);
     private volatile ConfigVersion applied = ConfigVersion.NONE;
     private volatile boolean closed;
 
@@ -92,6 +94,10 @@ public final class ConfigSubscriber implements AutoCloseable {
      */
     @CheckReturnValue
     public CompletableFuture<Void> joined() {
+        return joinFutures.get();
+    }
+
+    private CompletableFuture<Void> observeJoin() {
         return view.context().observe(node.established());
     }
 

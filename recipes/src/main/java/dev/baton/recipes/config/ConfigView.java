@@ -3,6 +3,7 @@ package dev.baton.recipes.config;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.EventFutures;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.internal.node.LastKnownFile;
@@ -38,6 +39,7 @@ public final class ConfigView implements AutoCloseable {
     private final CompletableFuture<ConfigVersion> ready = new CompletableFuture<>();
     private final Listeners<ConfigVersion> listeners = new Listeners<>();
     private final ListenerRegistration watch;
+    private final EventFutures<ConfigVersion> readyFutures = new EventFutures<>(this::observeReady);
     private volatile ConfigVersion version = ConfigVersion.NONE;
 
     /**
@@ -72,6 +74,10 @@ public final class ConfigView implements AutoCloseable {
      */
     @CheckReturnValue
     public CompletableFuture<ConfigVersion> ready() {
+        return readyFutures.get();
+    }
+
+    private CompletableFuture<ConfigVersion> observeReady() {
         return context.observe(ready);
     }
 

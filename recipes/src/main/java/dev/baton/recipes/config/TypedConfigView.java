@@ -3,6 +3,7 @@ package dev.baton.recipes.config;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.EventFutures;
 import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
@@ -30,6 +31,7 @@ public final class TypedConfigView<T> implements AutoCloseable {
 
     private final ConfigType<T> type;
     private final ConfigView view;
+    private final EventFutures<Optional<T>> readyFutures = new EventFutures<>(this::observeReady);
 
     /** The worker that converts versions to values, since that calls user code. */
     private final Executor worker;
@@ -82,6 +84,10 @@ public final class TypedConfigView<T> implements AutoCloseable {
      */
     @CheckReturnValue
     public CompletableFuture<Optional<T>> ready() {
+        return readyFutures.get();
+    }
+
+    private CompletableFuture<Optional<T>> observeReady() {
         RecipeContext context = view.context();
         // Complete the future on the worker thread that converts versions, so that it completes only after the first
         // version has been converted.

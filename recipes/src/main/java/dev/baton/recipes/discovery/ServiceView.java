@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.error.Applied;
 import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.EventFutures;
 import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
@@ -56,6 +57,7 @@ public final class ServiceView implements AutoCloseable {
     private final String path;
     private final MassExpiryGuard guard;
     private final @Nullable LastKnownFile file;
+    private final EventFutures<ServiceSnapshot> readyFutures = new EventFutures<>(this::observeReady);
 
     /**
      * The view's state is confined to this worker rather than the event loop, because parsing thousands of instances is
@@ -109,6 +111,10 @@ public final class ServiceView implements AutoCloseable {
      */
     @CheckReturnValue
     public CompletableFuture<ServiceSnapshot> ready() {
+        return readyFutures.get();
+    }
+
+    private CompletableFuture<ServiceSnapshot> observeReady() {
         // Complete the future on the view's worker, behind the task that processes the snapshot.
         return context.callNow(() -> Futures.composed(
                 children.ready(),

@@ -3,6 +3,7 @@ package dev.baton.recipes.group;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.EventFutures;
 import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.client.internal.recipe.RecipeContext.Timer;
@@ -24,6 +25,7 @@ public final class GroupView implements AutoCloseable {
     private final Listeners<GroupSnapshot> listeners = new Listeners<>();
     private final ChildrenSnapshots children;
     private final boolean immediate;
+    private final EventFutures<GroupSnapshot> readyFutures = new EventFutures<>(this::observeReady);
 
     private final Debouncer debouncer;
     private GroupSnapshot published = UNKNOWN;
@@ -49,6 +51,10 @@ public final class GroupView implements AutoCloseable {
      */
     @CheckReturnValue
     public CompletableFuture<GroupSnapshot> ready() {
+        return readyFutures.get();
+    }
+
+    private CompletableFuture<GroupSnapshot> observeReady() {
         return context.callNow(() -> Futures.mapped(children.ready(), first -> latest));
     }
 

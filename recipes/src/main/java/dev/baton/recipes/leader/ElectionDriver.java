@@ -7,6 +7,7 @@ import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.EventFutures;
 import dev.baton.client.internal.ExponentialBackoff;
 import dev.baton.client.internal.FailureLog;
 import dev.baton.client.internal.Futures;
@@ -50,6 +51,7 @@ final class ElectionDriver implements ElectionMachine.Commands {
     private final SessionMonitor monitor;
     private final ElectionMachine machine;
     private final FailureLog failures;
+    private final EventFutures<Leadership> electionFutures = new EventFutures<>(this::observeElection);
     private volatile boolean begun;
     private volatile boolean closed;
     private final LeaderEvents events = new LeaderEvents();
@@ -136,6 +138,10 @@ final class ElectionDriver implements ElectionMachine.Commands {
     }
 
     CompletableFuture<Leadership> elected() {
+        return electionFutures.get();
+    }
+
+    private CompletableFuture<Leadership> observeElection() {
         // If the leadership is currently held, return it immediately. Otherwise ask the event loop, which alone can
         // tell whether a leadership with an expired lease has ended.
         return leadership()

@@ -7,6 +7,7 @@ import dev.baton.client.error.Applied;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.EventFutures;
 import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.FencedLease;
 import dev.baton.recipes.LockLostException;
@@ -34,6 +35,7 @@ public final class Leadership implements FencedLease {
     private final CompletableFuture<EndReason> ended = new CompletableFuture<>();
     private final CompletableFuture<Void> taskReturned = new CompletableFuture<>();
     private final CompletableFuture<Void> nodeRemovable = new CompletableFuture<>();
+    private final EventFutures<EndReason> endFutures = new EventFutures<>(this::observeEnd);
 
     /** The value most recently passed to {@link #publishAsync}. */
     private @Nullable LeaderMetadata metadata;
@@ -100,6 +102,10 @@ public final class Leadership implements FencedLease {
      */
     @CheckReturnValue
     public CompletableFuture<EndReason> ended() {
+        return endFutures.get();
+    }
+
+    private CompletableFuture<EndReason> observeEnd() {
         return held.context().observe(ended, callbacks);
     }
 

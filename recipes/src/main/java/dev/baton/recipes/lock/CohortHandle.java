@@ -4,6 +4,7 @@ import dev.baton.client.Transaction;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.LockLostException;
@@ -28,8 +29,11 @@ final class CohortHandle extends DerivedHandle implements LockHandle {
         this.shared = shared;
         this.leave = leave;
         this.sharedStates = follow(shared, Runnable::run, this::publish);
-        this.sharedLoss = shared.lost();
-        CallbackFuture.awaited(sharedLoss).thenAccept(reason -> {
+        CompletableFuture<LostReason> loss = shared.lost();
+        CompletableFuture<LostReason> source = CallbackFuture.awaited(loss);
+        // A release cancels this future. One without a source may belong to the application, so copy it.
+        this.sharedLoss = source.equals(loss) ? Futures.copyOf(loss) : source;
+        sharedLoss.thenAccept(reason -> {
             if (!released.get()) {
                 lost.complete(reason);
             }
@@ -101,10 +105,7 @@ final class CohortHandle extends DerivedHandle implements LockHandle {
     public void release() {
         if (state() != LockState.LOST && released.compareAndSet(false, true)) {
             sharedStates.close();
-            // Detach this handle from the shared one, but leave the future of an application's own lock alone.
-            if (sharedLoss instanceof CallbackFuture) {
-                sharedLoss.cancel(false);
-            }
+            sharedLoss.cancel(false); // detaches this handle from the shared one
             publish(LockState.RELEASED);
         }
         leave.run();

@@ -2,6 +2,7 @@ package dev.baton.recipes.lock;
 
 import dev.baton.client.Transaction;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.EventFutures;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.LockState;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** A handle that is held as long as all of its parts are. */
 abstract class CompositeHandle extends DerivedHandle {
     private final CompletableFuture<Void> revocation = new CompletableFuture<>();
+    private final EventFutures<Void> revocationFutures = new EventFutures<>(this::observeRevocation);
 
     /** The states that the parts have reported; guarded by this. */
     private final List<LockState> reported;
@@ -108,6 +110,10 @@ abstract class CompositeHandle extends DerivedHandle {
     }
 
     public CompletableFuture<Void> revocationRequested() {
+        return revocationFutures.get();
+    }
+
+    private CompletableFuture<Void> observeRevocation() {
         return context.observe(revocation, callbacks);
     }
 

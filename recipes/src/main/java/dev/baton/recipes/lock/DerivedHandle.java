@@ -1,6 +1,7 @@
 package dev.baton.recipes.lock;
 
 import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.EventFutures;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.LostReason;
@@ -14,6 +15,7 @@ import java.util.function.Consumer;
 abstract class DerivedHandle extends AbstractHandle {
     final CompletableFuture<LostReason> lost = new CompletableFuture<>();
     private final Listeners<LockState> states = new Listeners<>(LockState.HELD);
+    private final EventFutures<LostReason> lossFutures = new EventFutures<>(this::observeLoss);
 
     /** The underlying handles, in acquisition order. */
     final List<LockHandle> parts;
@@ -43,6 +45,10 @@ abstract class DerivedHandle extends AbstractHandle {
 
     @Override
     public final CompletableFuture<LostReason> lost() {
+        return lossFutures.get();
+    }
+
+    private CompletableFuture<LostReason> observeLoss() {
         return context.observe(lost, callbacks);
     }
 

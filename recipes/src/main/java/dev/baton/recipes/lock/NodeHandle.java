@@ -2,6 +2,7 @@ package dev.baton.recipes.lock;
 
 import dev.baton.client.Transaction;
 import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.EventFutures;
 import dev.baton.client.internal.recipe.RecipeContext.Timer;
 import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.HealthCheck;
@@ -20,6 +21,8 @@ import java.util.function.Consumer;
 /** The handle of a lock or permit that is backed by a single znode. */
 final class NodeHandle extends AbstractHandle implements LockHandle {
     final HeldNode held;
+    private final EventFutures<LostReason> lossFutures = new EventFutures<>(this::observeLoss);
+    private final EventFutures<Void> revocationFutures = new EventFutures<>(this::observeRevocation);
 
     private NodeHandle(HeldNode held) {
         super(ZnodePath.parent(held.path()), held.context());
@@ -118,11 +121,19 @@ final class NodeHandle extends AbstractHandle implements LockHandle {
 
     @Override
     public CompletableFuture<LostReason> lost() {
+        return lossFutures.get();
+    }
+
+    private CompletableFuture<LostReason> observeLoss() {
         return context.observe(held.lost(), callbacks);
     }
 
     @Override
     public CompletableFuture<Void> revocationRequested() {
+        return revocationFutures.get();
+    }
+
+    private CompletableFuture<Void> observeRevocation() {
         return context.observe(held.revocation(), callbacks);
     }
 

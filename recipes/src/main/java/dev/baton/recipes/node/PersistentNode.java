@@ -6,6 +6,7 @@ import dev.baton.client.CreateOptions;
 import dev.baton.client.error.UnimplementedException;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.Arguments;
+import dev.baton.client.internal.EventFutures;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.data.CreateMode;
@@ -54,6 +55,7 @@ public final class PersistentNode implements AutoCloseable {
     private final BatonClient client;
     private final MaintainedNode node;
     private final Listeners<Consumer<PersistentNodeListener>> listeners = new Listeners<>();
+    private final EventFutures<Void> creationFutures = new EventFutures<>(this::observeCreation);
 
     private boolean reportedPresent;
     private long reportedToken;
@@ -136,6 +138,10 @@ public final class PersistentNode implements AutoCloseable {
      */
     @CheckReturnValue
     public CompletableFuture<Void> created() {
+        return creationFutures.get();
+    }
+
+    private CompletableFuture<Void> observeCreation() {
         return context.observe(node.start().established());
     }
 

@@ -13,6 +13,7 @@ import dev.baton.client.event.ConnectionStateChange;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.event.WatchedEvent;
 import dev.baton.client.internal.Arguments;
+import dev.baton.client.internal.EventFutures;
 import dev.baton.client.internal.ExponentialBackoff;
 import dev.baton.client.internal.FailureLog;
 import dev.baton.client.internal.SafeLogger;
@@ -61,6 +62,7 @@ public final class TreeMirrorDriver implements AutoCloseable {
     private final List<Subscription> subscriptions = new ArrayList<>();
     private final ReentrantLock lock = new ReentrantLock();
     private final Deque<TreeMirrorOutput.Ask> pendingReads = new ArrayDeque<>();
+    private final EventFutures<Void> readyFutures = new EventFutures<>(this::observeReady);
     /**
      * Completes after the initial load. If it fails with a permission error, it is replaced by a new future, so that
      * callers can wait again after adding credentials.
@@ -195,6 +197,10 @@ public final class TreeMirrorDriver implements AutoCloseable {
     }
 
     public CompletableFuture<Void> ready() {
+        return readyFutures.get();
+    }
+
+    private CompletableFuture<Void> observeReady() {
         start();
         return context.observe(ready);
     }

@@ -403,7 +403,10 @@ public final class RecipeContext {
         return "client " + client().state() + "; the call waited behind too many other recipe requests";
     }
 
-    /** Returns a future for the user that mirrors a long-lived future. Cancelling it does not affect the original. */
+    /**
+     * Returns a future for the user that mirrors a long-lived future. Cancelling it does not affect the original. A
+     * method that users may poll must go through {@link dev.baton.client.internal.EventFutures}.
+     */
     public <T> CompletableFuture<T> observe(CompletableFuture<T> shared) {
         return observe(shared, callbackThread);
     }
