@@ -93,7 +93,8 @@ final class ServerFeatures {
 
     /** Records an {@code UNIMPLEMENTED} reply. */
     void refused(OpCode op, SessionOutbox out) {
-        // A server knows these operations, and keeps the connection open. It has TTL znodes disabled, or is standalone.
+        // For these, the reply means that TTL znodes are disabled or the server is standalone. The connection stays
+        // open.
         if (op == OpCode.CREATE_TTL || op == OpCode.MULTI || op == OpCode.RECONFIG) {
             return;
         }

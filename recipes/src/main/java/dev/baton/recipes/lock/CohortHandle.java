@@ -32,7 +32,7 @@ final class CohortHandle extends DerivedHandle implements LockHandle {
         CompletableFuture<LostReason> loss = shared.lost();
         CompletableFuture<LostReason> source = CallbackFuture.awaited(loss);
         // A release cancels this future. One without a source may belong to the application, so copy it.
-        this.sharedLoss = source.equals(loss) ? Futures.copyOf(loss) : source;
+        this.sharedLoss = source == loss ? Futures.copyOf(loss) : source;
         sharedLoss.thenAccept(reason -> {
             if (!released.get()) {
                 lost.complete(reason);

@@ -239,7 +239,7 @@ public final class CohortLock extends AbstractLock {
         // Try to complete the source, which fails if revocation has already completed it. Completing it also detaches
         // it from the handle, which would otherwise retain one future per hand-over. A future without a source may
         // belong to the application.
-        return source.equals(requested) ? requested.isDone() : !source.complete(null);
+        return source == requested ? requested.isDone() : !source.complete(null);
     }
 
     private void acquired(@Nullable LockHandle handle, @Nullable Throwable error) {

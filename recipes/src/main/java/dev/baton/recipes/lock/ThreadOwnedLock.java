@@ -166,8 +166,8 @@ abstract class ThreadOwnedLock<H extends DistributedLease> implements Lock {
     }
 
     /**
-     * Rejects a wait behind this thread's own znode. That includes a second read lock, because
-     * a writer may be waiting between the two.
+     * Rejects a wait behind this thread's own znode. That includes a second read lock, because a writer may be waiting
+     * between the two.
      */
     private void checkNotHeldThroughAnotherView() {
         for (Hold<?> other : HOLDS.get().values()) {
