@@ -119,7 +119,8 @@ abstract class TaskContext implements DistributedLease {
     /** Returns the time left until the client cancels the task, unless the lease is renewed first. */
     @Override
     public Duration remainingLease() {
-        return Duration.ofNanos(Math.max(0, handle.remainingLease().toNanos() - watchdog.marginNanos()));
+        long nanos = isCancelled() ? 0 : handle.remainingLease().toNanos() - watchdog.marginNanos();
+        return Duration.ofNanos(Math.max(0, nanos));
     }
 
     @Override
@@ -193,5 +194,10 @@ abstract class TaskContext implements DistributedLease {
             throw Failures.withStackTrace(new LockLostException(
                     new ErrorContext("lock", handle.lockPath, 0), "the task was cancelled: " + why, failure));
         }
+    }
+
+    @Override
+    public String toString() {
+        return handle.toString();
     }
 }

@@ -20,6 +20,16 @@ public final class MalformedValueException extends RecipeException {
                 cause);
     }
 
+    /** Creates the exception for data that the application's codec has rejected. Intended for use by recipes. */
+    public MalformedValueException(ErrorContext context, Throwable codecFailure) {
+        super(
+                "cannot decode the value: " + codecFailure
+                        + "; if its class has changed, deploy a version that can read the stored format",
+                context,
+                Applied.NO,
+                codecFailure);
+    }
+
     @Override
     public boolean retryable() {
         return false;

@@ -306,10 +306,7 @@ public final class NodeValue<T> implements AutoCloseable {
         try {
             return codec.decode(data);
         } catch (Throwable e) {
-            throw new MalformedValueException(
-                    Failures.context("decode", path(), updater.client()),
-                    "the codec cannot decode " + data.length + " bytes",
-                    e);
+            throw new MalformedValueException(Failures.context("decode", path(), updater.client()), e);
         }
     }
 

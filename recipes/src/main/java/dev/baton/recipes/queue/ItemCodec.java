@@ -46,8 +46,7 @@ final class ItemCodec {
         try {
             return codec.decode(item);
         } catch (RuntimeException e) {
-            throw Failures.withStackTrace(
-                    new MalformedValueException(context, "the codec cannot decode " + item.length + " bytes", e));
+            throw Failures.withStackTrace(new MalformedValueException(context, e));
         }
     }
 

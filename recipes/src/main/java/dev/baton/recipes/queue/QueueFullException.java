@@ -13,8 +13,8 @@ public final class QueueFullException extends RecipeException {
     QueueFullException(ErrorContext context, int items, int maxItems) {
         super(
                 "the queue is full with " + items + " items (the limit is " + maxItems
-                        + "); wait for consumers, requeue any dead letters with 'baton queues --requeue',"
-                        + " or raise the limit",
+                        + "); wait for the consumers or add more, and requeue any dead letters with"
+                        + " 'baton queues --requeue'",
                 context,
                 Applied.NO,
                 null);

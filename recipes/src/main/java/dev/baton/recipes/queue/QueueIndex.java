@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * the order stays exact without listing a long queue again. Not thread-safe.
  */
 final class QueueIndex {
-    private record Scheduled(long dueMillis, String item) {}
+    record Scheduled(long dueMillis, String item) {}
 
     private final long incarnation;
     private final Set<String> items = new HashSet<>();
@@ -31,6 +31,12 @@ final class QueueIndex {
 
     /** The items that wait for this client's {@link CrashRetrySlot}. A new listing forgets them. */
     private final Set<String> setAside = new HashSet<>();
+
+    /** The items whose latest attempt has failed on this client, each with the time until which others go first. */
+    private final Map<String, Long> yieldUntil = new HashMap<>();
+
+    /** Those of them that other consumers can take now, but this client cannot yet. */
+    private final Set<String> yielding = new HashSet<>();
 
     /** The items that are due and available: not claimed, reserved, deferred or set aside. */
     private final NavigableSet<String> free;
@@ -73,10 +79,11 @@ final class QueueIndex {
         return new QueueIndex(Comparator.naturalOrder(), 0, listedItems, List.of(), List.of(), Long.MAX_VALUE);
     }
 
-    /** Copies the items that this client has reserved or deferred from the index being replaced. */
+    /** Copies the items that this client has reserved, deferred or yielded from the index being replaced. */
     void inherit(QueueIndex former) {
         former.reserved.forEach(name -> setReserved(name, true));
         former.deferred.forEach(this::defer);
+        former.yieldUntil.forEach(this::yieldUntil);
     }
 
     long incarnation() {
@@ -86,6 +93,7 @@ final class QueueIndex {
     void setItem(String name, boolean exists) {
         if (!exists) {
             deferred.remove(name);
+            yieldUntil.remove(name);
             setAside.remove(name);
         }
         set(items, name, exists);
@@ -94,6 +102,7 @@ final class QueueIndex {
     void setClaim(String name, boolean exists) {
         if (exists) {
             setAside.remove(name); // another client is making an attempt, which may end without a crash
+            yieldUntil.remove(name);
         }
         set(claims, name, exists);
     }
@@ -118,6 +127,19 @@ final class QueueIndex {
 
     void restoreSetAside() {
         List.copyOf(setAside).forEach(name -> set(setAside, name, false));
+    }
+
+    /** Hides an item until the given time, unless another client claims it first. */
+    void yieldUntil(String name, long millis) {
+        if (items.contains(name)) {
+            yieldUntil.put(name, millis);
+            update(name);
+        }
+    }
+
+    /** Returns whether an item is free for other consumers, but hidden by {@link #yieldUntil}. */
+    boolean isYielding() {
+        return !yielding.isEmpty();
     }
 
     boolean isFree(String name) {
@@ -173,8 +195,8 @@ final class QueueIndex {
 
     /** Returns the item that becomes due next. */
     @Nullable
-    String firstScheduled() {
-        return scheduled.isEmpty() ? null : scheduled.first().item();
+    Scheduled firstScheduled() {
+        return scheduled.isEmpty() ? null : scheduled.first();
     }
 
     long dueMillis(String name) {
@@ -235,6 +257,7 @@ final class QueueIndex {
     }
 
     private void update(String name) {
+        yielding.remove(name);
         Scheduled former = scheduledByItem.remove(name);
         if (former != null) {
             scheduled.remove(former);
@@ -248,6 +271,11 @@ final class QueueIndex {
             return;
         }
         long due = dueMillis(name);
+        Long until = yieldUntil.get(name);
+        if (until != null && due <= nowMillis && nowMillis < until) {
+            yielding.add(name);
+            due = until;
+        }
         if (due <= nowMillis) {
             free.add(name);
         } else {

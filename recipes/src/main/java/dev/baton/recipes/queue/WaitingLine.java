@@ -79,6 +79,10 @@ final class WaitingLine {
             return own && item == null && !ignored;
         }
 
+        boolean isRival() {
+            return !own && !ignored;
+        }
+
         String owner() {
             return name.substring(0, name.indexOf('-') + 1);
         }
@@ -173,6 +177,11 @@ final class WaitingLine {
         }
     }
 
+    /** Returns whether another client is waiting in line, or has recently claimed an item. */
+    boolean hasOtherConsumers() {
+        return isInFuture(contendedUntil) || tickets.values().stream().anyMatch(Ticket::isRival);
+    }
+
     // ---- offers ----
 
     /** Returns the index, among the free items, of the one that this client may claim next, or {@link #NOT_YET}. */
@@ -187,7 +196,7 @@ final class WaitingLine {
             }
             // Do not count our own tickets that are already being used to claim an item, because those items no longer
             // count as free.
-            ahead += ticket.own || ticket.ignored ? 0 : 1;
+            ahead += ticket.isRival() ? 1 : 0;
         }
         // We have no unused ticket znode, and so no place in the waiting line. Take the first item anyway if no other
         // consumer is competing for it, or if tickets cannot be created at the moment.
@@ -265,6 +274,15 @@ final class WaitingLine {
         }
     }
 
+    /** Deletes the unused tickets that are ahead of another client's. {@link #adjust} replaces them at the end. */
+    void letOthersPass() {
+        List<Ticket> ahead = tickets.descendingMap().values().stream()
+                .dropWhile(ticket -> !ticket.isRival())
+                .filter(Ticket::isIdle)
+                .toList();
+        ahead.forEach(this::delete);
+    }
+
     private void deleteSurplus(List<Ticket> surplus) {
         if (!lingering) {
             lingerUntil = System.nanoTime() + LINGER_NANOS;
@@ -280,10 +298,7 @@ final class WaitingLine {
     private void watchTurn(@Nullable String firstFree) {
         Ticket first = firstFree == null
                 ? null
-                : tickets.values().stream()
-                        .filter(ticket -> !ticket.own && !ticket.ignored)
-                        .findFirst()
-                        .orElse(null);
+                : tickets.values().stream().filter(Ticket::isRival).findFirst().orElse(null);
         if (first != awaited || (firstFree != null && !firstFree.equals(awaitedItem))) {
             awaited = first;
             awaitedItem = firstFree;

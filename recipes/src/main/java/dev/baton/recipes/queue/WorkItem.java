@@ -60,6 +60,9 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
 
     private final AtomicBoolean ended = new AtomicBoolean();
 
+    /** Whether a shutdown has stopped the handler. The item will be redelivered, so its work must not commit. */
+    private volatile boolean stopped;
+
     /** Whether a transaction that removes the claim may have been applied. Confined to the event loop. */
     private boolean outcomeUnknown;
 
@@ -142,13 +145,25 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
     /**
      * Returns whether this client can currently prove that it holds the item. The result becomes false before the
      * session can expire and another consumer can get the item, {@linkplain dev.baton.recipes.DistributedLease except
-     * behind an observer master}. The client does not notice if someone deletes the claim manually.
+     * behind an observer master}. The client does not notice if someone deletes the claim manually. The result also
+     * becomes false when {@linkplain WorkQueueConsumer#close(Duration) a shutdown} interrupts the item's handler.
      *
      * <p>The queue starts renewing the session lease on the first call to {@code take}.
      */
     @Override
     public boolean isHeld() {
-        return !ended.get() && lease.isProven();
+        return !remainingLease().isZero();
+    }
+
+    /** Ends the handler's lease. The claim stays until the handler returns, so that no other consumer overlaps it. */
+    void stop() {
+        stopped = true;
+    }
+
+    private void requireNotStopped() {
+        if (stopped) {
+            throw Failures.withStackTrace(lost("the handler was interrupted by a shutdown"));
+        }
     }
 
     /** Returns whether enough of the lease remains to start a handler. */
@@ -158,6 +173,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
 
     @Override
     public void requireHeld() {
+        requireNotStopped();
         if (!isHeld()) {
             throw Failures.withStackTrace(lost(
                     ended.get()
@@ -168,11 +184,17 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
 
     @Override
     public Duration remainingLease() {
-        return ended.get() ? Duration.ZERO : Duration.ofNanos(lease.remainingNanos());
+        return ended.get() || stopped ? Duration.ZERO : Duration.ofNanos(lease.remainingNanos());
     }
 
+    /**
+     * {@inheritDoc}
+     *
+     * @throws LockLostException if a shutdown has interrupted the item's handler
+     */
     @Override
     public Transaction fence(Transaction transaction) {
+        requireNotStopped();
         return transaction.prepend(client.transaction().check(claim.holderPath()));
     }
 
@@ -223,7 +245,8 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
 
     /**
      * Reports that this attempt has failed. The item is retried after the {@linkplain WorkQueueOptions#withBackoff
-     * backoff}, or becomes a dead letter if this was its last attempt. Interrupts are handled as in {@link #ack}.
+     * backoff}, or becomes a dead letter if this was its last attempt. If the queue has other consumers, they get a head
+     * start of 250 ms for the retry. Interrupts are handled as in {@link #ack}.
      *
      * @param error the failure, whose description is stored in the dead letter
      * @throws LockLostException if this client no longer holds the item; the attempt still counts
@@ -284,10 +307,12 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
 
     private CompletableFuture<Void> retryAfter(Duration delay, Attempts last) {
         Transaction delaying = client.transaction();
+        long dueMillis = queue.dueMillisAfter(delay);
         if (!delay.isZero()) {
-            ItemNote note = new ItemNote(id(), claim.incarnation(), queue.dueMillisAfter(delay));
+            ItemNote note = new ItemNote(id(), claim.incarnation(), dueMillis);
             delaying = delaying.create(queue.layout.pathOf(note), new byte[0]);
         }
+        queue.reader.yieldRetry(id(), dueMillis);
         return keeping(delaying, last).start();
     }
 

@@ -10,6 +10,7 @@ import dev.baton.client.internal.FailureLog;
 import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.recipes.internal.node.RetryBackoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,6 +81,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
 
     private void abortHandlers() {
         aborted = true;
+        activeItems.forEach(WorkItem::stop);
         // Interrupt the handlers from a worker thread. Thread.interrupt() can block while it closes a channel, and the
         // caller may be the event loop.
         queue.context.newWorker().execute(() -> threads.forEach(Thread::interrupt));
@@ -133,6 +135,9 @@ public final class WorkQueueConsumer implements AutoCloseable {
             return;
         }
         activeItems.add(item);
+        if (aborted) {
+            item.stop(); // abortHandlers() may have run before it could see this item
+        }
         Throwable failure = null;
         try {
             handler.handle(item);
@@ -145,7 +150,10 @@ public final class WorkQueueConsumer implements AutoCloseable {
         boolean unused = Thread.interrupted(); // the flag must not disturb a log appender, or the next item
         activeItems.remove(item);
         if (cutShort && !item.hasEnded()) {
-            LOG.info("a handler was interrupted by the shutdown; its attempt does not count item={}", item, failure);
+            LOG.info(
+                    "a handler was interrupted by the shutdown; its item will be redelivered, and the attempt does not count item={}",
+                    item,
+                    failure);
             release(item);
         } else {
             settle(item, failure);
@@ -203,7 +211,8 @@ public final class WorkQueueConsumer implements AutoCloseable {
     /** Acknowledges or fails an item whose handler has run its course, and waits for the reply. */
     private void settle(WorkItem<?> item, @Nullable Throwable failure) {
         if (failure != null) {
-            LOG.warn("a queue handler failed item={} attempt={}", item, item.attempt(), failure);
+            String attempt = RetryBackoff.describeAttempt(item.attempt(), queue.options.maxAttempts());
+            LOG.warn("a queue handler failed on {}; {} item={}", attempt, consequenceOfFailure(item), item, failure);
         }
         if (item.hasEnded()) {
             return; // the handler has already acknowledged, failed, postponed or released the item
@@ -219,6 +228,15 @@ public final class WorkQueueConsumer implements AutoCloseable {
                     return null;
                 })
                 .join();
+    }
+
+    private String consequenceOfFailure(WorkItem<?> item) {
+        if (item.hasEnded()) {
+            return "it had already settled the item";
+        }
+        return item.attempt() < queue.options.maxAttempts()
+                ? "the item will be retried in " + Durations.format(queue.options.backoff(item.attempt()))
+                : "the item will not be retried";
     }
 
     /**
@@ -255,9 +273,9 @@ public final class WorkQueueConsumer implements AutoCloseable {
 
     /**
      * Shuts the consumer down gracefully: it stops taking items and waits for running handlers. When the timeout
-     * expires, it interrupts the remaining handlers and returns. Whether they then return or throw, their items
-     * are released and the attempt does not count. If a handler is still running when the session is closed or expires, its
-     * attempt counts as a crash.
+     * expires, it ends the leases of the remaining handlers, interrupts them and returns. Whether they then return or
+     * throw, their items are released and the attempt does not count. If a handler is still running when the session is
+     * closed or expires, its attempt counts as a crash.
      *
      * <p>If this method is called from a handler or on the client's callback thread, or if the calling thread is
      * interrupted while it waits, it returns immediately and the shutdown continues in the background. If the interrupt

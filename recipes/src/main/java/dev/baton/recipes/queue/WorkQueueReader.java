@@ -6,6 +6,7 @@ import dev.baton.client.internal.ExponentialBackoff;
 import dev.baton.client.internal.FailureLog;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext.Timer;
+import dev.baton.recipes.internal.node.RetryBackoff;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
 import java.util.Comparator;
@@ -94,6 +95,13 @@ final class WorkQueueReader extends QueueReader {
         }));
     }
 
+    /** Lets the other consumers, if there are any, go first when an item that has failed here is due again. */
+    void yieldRetry(String name, long dueMillis) {
+        if (line.hasOtherConsumers()) {
+            index().yieldUntil(name, dueMillis + RetryBackoff.YIELD_MILLIS);
+        }
+    }
+
     /** Reports that an offered znode is not an item. The reader ignores it until the next listing. */
     void skip(String name) {
         context.execute(() -> {
@@ -113,6 +121,11 @@ final class WorkQueueReader extends QueueReader {
         boolean offering = releasing == 0 && mayClaim(index());
         if (offering && waitingCalls() > 0) {
             wakeWhenNextItemIsDue();
+        }
+        // The others would pair a yielded item with one of our tickets, and wait for us. But stay in line while there
+        // is an item for us, or two clients that both yield would keep passing each other.
+        if (offering && index().isYielding() && index().freeAt(0) == null) {
+            line.letOthersPass();
         }
         line.adjust(waitingCalls(), offering, index().freeAt(0));
     }
@@ -135,11 +148,11 @@ final class WorkQueueReader extends QueueReader {
     }
 
     private void wakeWhenNextItemIsDue() {
-        String first = index().firstScheduled();
-        if (first != null && index().dueMillis(first) != timerDueMillis) {
+        QueueIndex.Scheduled first = index().firstScheduled();
+        if (first != null && first.dueMillis() != timerDueMillis) {
             // The next item is not due yet by our clock, so check that clock against the server's.
-            dueTimeCheck.compareWith(ZnodePath.child(path, first), 0);
-            timerDueMillis = index().dueMillis(first);
+            dueTimeCheck.compareWith(ZnodePath.child(path, first.item()), 0);
+            timerDueMillis = first.dueMillis();
             long wait = Math.min(RECHECK.toMillis(), Math.max(1, timerDueMillis - dueTimeCheck.nowMillis()));
             dueTimer.cancel();
             dueTimer = context.schedule(Duration.ofMillis(wait), () -> {

@@ -1,7 +1,6 @@
 package dev.baton.recipes.scheduler;
 
 import dev.baton.client.error.ErrorContext;
-import dev.baton.client.error.RequestInterruptedException;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.Durations;
 import dev.baton.client.internal.Futures;
@@ -36,6 +35,9 @@ final class JobAttempt {
     /** Completes with the first reason why the task was told to stop. */
     private final CompletableFuture<String> stopped = new CompletableFuture<>();
 
+    /** Completes on a worker just before the task is interrupted, and thereby runs its cancellation actions. */
+    private final CompletableFuture<Void> cancelling = new CompletableFuture<>();
+
     private final RecipeContext context;
     private final String path;
     private final JobSpec spec;
@@ -50,13 +52,6 @@ final class JobAttempt {
     }
 
     void start() {
-        LOG.info(
-                "starting a job path={} due={} attempt={} token={} manual={}",
-                path,
-                run.due().toEpochMilli(),
-                run.attempt(),
-                run.fencingToken(),
-                run.manual());
         Duration timeout = spec.timeout();
         if (timeout != null) {
             context.onTimeout(ended, timeout, () -> abort("the run timed out after " + Durations.format(timeout)));
@@ -85,7 +80,7 @@ final class JobAttempt {
     void interruptForClose() {
         if (!ended.isDone() && stopped.complete("the run was interrupted because its job was closed")) {
             LOG.info("interrupting a run because its job was closed path={}", path);
-            context.newWorker().execute(thread::interrupt); // on a worker of its own, because an interrupt can block
+            context.newWorker().execute(this::interrupt);
         }
     }
 
@@ -96,13 +91,29 @@ final class JobAttempt {
                 Throwable position = new Throwable("the task is here");
                 position.setStackTrace(thread.getStackTrace());
                 LOG.warn("interrupting a job because {} path={}", reason, path, position);
-                thread.interrupt();
+                interrupt();
             });
         }
         context.onTimeout(ended, spec.gracePeriod(), () -> {
             String failure = reason + ", and ignored the interrupt for " + Durations.format(spec.gracePeriod());
             if (ended.complete(failure)) {
                 LOG.warn("a job continues without its task, which is still running: {} path={}", failure, path);
+            }
+        });
+    }
+
+    /** Needs a worker of its own, because both the cancellation actions and the interrupt can block. */
+    private void interrupt() {
+        cancelling.complete(null);
+        thread.interrupt();
+    }
+
+    void onCancel(AutoCloseable action) {
+        cancelling.thenRun(() -> {
+            try {
+                action.close();
+            } catch (Throwable e) {
+                LOG.warn("a job's cancellation action threw an exception path={}", path, e);
             }
         });
     }
@@ -115,9 +126,16 @@ final class JobAttempt {
         return stopped.isDone();
     }
 
-    /** Throws if the attempt has ended. Its lock is released only later, once the outcome is recorded. */
-    void requireNotEnded() {
-        if (ended.isDone()) {
+    /**
+     * Returns whether the task may still commit its work. The lock lasts longer, until the outcome is recorded, but a
+     * stopped attempt is going to be recorded as failed.
+     */
+    boolean isActive() {
+        return !stopped.isDone() && !ended.isDone();
+    }
+
+    void requireActive() {
+        if (!isActive()) {
             String why = stopped.getNow("the run has ended");
             throw Failures.withStackTrace(new LockLostException(new ErrorContext("job", path, 0), why));
         }
@@ -131,22 +149,23 @@ final class JobAttempt {
                     awaitEndOfSuspension(lock);
                 }
                 lock.run(lease -> {
+                    lease.onCancel(() -> cancelling.complete(null));
                     task.run(new JobContext(this, lease));
                     return true;
                 });
             }
             failure = "";
-        } catch (LockLostException e) {
-            failure = String.valueOf(e.getMessage());
-            LOG.warn("a job stopped because it lost its lock path={}", path, e);
-        } catch (InterruptedException | RequestInterruptedException e) {
-            failure = "the task was interrupted";
-            if (!isStopped()) {
-                LOG.warn("a job failed because its thread was interrupted path={}", path, e);
-            }
         } catch (Throwable e) {
-            failure = ErrorText.describe(e, JobJson.MESSAGE_CHARS_MAX);
-            LOG.warn("a job failed path={} attempt={}", path, run.attempt(), e);
+            // The cause of a LockLostException is only the task's reaction to the loss.
+            failure = e instanceof LockLostException lost
+                    ? lost.getMessage()
+                    : ErrorText.describe(e, JobJson.MESSAGE_CHARS_MAX);
+            // Log it now, because recording the outcome can take long or fail.
+            if (isStopped()) {
+                LOG.info("a job's task threw an exception after it was told to stop path={} error={}", path, failure);
+            } else {
+                LOG.warn("a job's task ended with an exception path={}", path, e);
+            }
         } finally {
             // A task that was told to stop has failed even if it returns normally, since it may have left work undone.
             finish(stopped.getNow(failure));
@@ -171,5 +190,10 @@ final class JobAttempt {
         } finally {
             states.close();
         }
+    }
+
+    @Override
+    public String toString() {
+        return path + ", due=" + run.due() + ", attempt=" + run.attempt() + ", token=" + run.fencingToken();
     }
 }

@@ -7,6 +7,7 @@ import dev.baton.recipes.lock.LockContext;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 
 /** The current run of a job, as passed to its {@link JobTask}. Thread-safe, but only valid until the task returns. */
 public final class JobContext implements FencedLease {
@@ -45,21 +46,22 @@ public final class JobContext implements FencedLease {
     }
 
     /**
-     * Returns whether this instance can currently prove that no other instance is running the job. Sends no request.
+     * Returns whether this instance can currently prove that no other instance is running the job. Always false once
+     * the task {@linkplain #isCancelled() is cancelled}, so that a failed attempt does not commit. Sends no request.
      */
     @Override
     public boolean isHeld() {
-        return !attempt.ended.isDone() && lock.isHeld();
+        return attempt.isActive() && lock.isHeld();
     }
 
     /**
      * Throws an exception unless {@link #isHeld()}.
      *
-     * @throws dev.baton.recipes.LockLostException if another instance could run the job now
+     * @throws dev.baton.recipes.LockLostException if the task is cancelled, or another instance could run the job now
      */
     @Override
     public void requireHeld() {
-        attempt.requireNotEnded();
+        attempt.requireActive();
         lock.requireHeld();
     }
 
@@ -69,7 +71,7 @@ public final class JobContext implements FencedLease {
      */
     @Override
     public Duration remainingLease() {
-        return attempt.ended.isDone() ? Duration.ZERO : lock.remainingLease();
+        return attempt.isActive() ? lock.remainingLease() : Duration.ZERO;
     }
 
     /**
@@ -82,11 +84,30 @@ public final class JobContext implements FencedLease {
     }
 
     /**
+     * Adds a cancellation action, such as a socket to close or {@code statement::cancel}, for a call that an interrupt
+     * does not stop. The scheduler runs it once when it {@linkplain #isCancelled() cancels} the task, before
+     * interrupting the thread, so an action that blocks delays the interrupt. If that has already happened, the action
+     * runs immediately. Any exception it throws is logged.
+     */
+    public void onCancel(AutoCloseable action) {
+        attempt.onCancel(Objects.requireNonNull(action, "action"));
+    }
+
+    /**
      * Fences a transaction, so that it fails as a whole unless this instance holds the job's lock when the ensemble
      * executes it.
+     *
+     * @throws dev.baton.recipes.LockLostException if the attempt has ended, or a timeout, a cancellation or a shutdown
+     *     has stopped it
      */
     @Override
     public Transaction fence(Transaction transaction) {
+        attempt.requireActive();
         return lock.fence(transaction);
+    }
+
+    @Override
+    public String toString() {
+        return "JobContext[" + attempt + "]";
     }
 }

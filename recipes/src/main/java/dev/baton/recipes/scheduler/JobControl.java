@@ -54,8 +54,9 @@ public sealed class JobControl permits ScheduledJob {
 
     /**
      * Requests a manual run, and returns once the request is stored. One of the instances then runs the job once, as
-     * soon as no other run is in progress, even if the job is paused. If no instance is up, the request waits for the
-     * first one. {@link #status()} shows the request, the run and its outcome.
+     * soon as no other run is in progress, even if the job is paused. The request waits while no instance is up,
+     * or all have {@linkplain JobSpec#withGracePeriod too many hung tasks}.
+     * {@link #status()} shows the request, the run and its outcome.
      *
      * <p>A manual run holds the same lock as a scheduled one, so scheduled times that pass in the meantime are subject
      * to the {@link MisfirePolicy}. It has the same attempts and timeout, and replaces any pending retry.

@@ -1,10 +1,12 @@
 package dev.baton.recipes.scheduler;
 
+import dev.baton.recipes.internal.node.RetryBackoff;
 import dev.baton.recipes.scheduler.JobState.Mode;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +60,9 @@ final class JobMachine {
 
         /** Runs the task. The driver calls {@link JobMachine#ran} when it has returned or has been given up on. */
         void runTask(JobRun run);
+
+        /** Reports that this instance has recorded an outcome, which is the first in the history of the given state. */
+        void recorded(JobState state);
 
         /** Releases the lock. */
         void unlock();
@@ -152,6 +157,12 @@ final class JobMachine {
     /** This instance's finished run, kept until its outcome has been recorded. */
     private @Nullable JobRun ended;
 
+    /** The latest attempt that ran on this instance. */
+    private @Nullable JobRun lastOwnAttempt;
+
+    /** A state that records an outcome, kept until it is known whether its write has succeeded. */
+    private @Nullable JobState recording;
+
     /**
      * Creates a state machine that knows nothing about the job yet. The first {@link #tick} starts it.
      *
@@ -200,6 +211,8 @@ final class JobMachine {
      * @param inUse whether a live instance has the state's schedule; relevant only if this instance has a different one
      */
     void seen(@Nullable JobState state, boolean inUse, long nowMillis) {
+        // If the reply to the last write was lost, the history shows whether it has succeeded.
+        reportOutcomeIf(run -> state != null && state.hasOutcomeOf(run));
         scheduleInUse = inUse;
         if (state != null && hasOwnSchedule(state)) {
             joined |= registered && !delayed;
@@ -362,18 +375,34 @@ final class JobMachine {
                 && hasOwnSchedule(state)
                 && (isScheduling(state) || state.history().get(0).manual())
                 && !isRetryTooLate(state, nowMillis);
-        return allowed ? retry - nowMillis : Long.MAX_VALUE;
+        return allowed ? retry + yieldMillis(state) - nowMillis : Long.MAX_VALUE;
     }
 
-    /** Returns whether the next run is due before the pending retry can start. */
+    /** Returns how long this instance leaves the pending retry to the others. */
+    private long yieldMillis(JobState state) {
+        JobRun failed = state.history().get(0);
+        JobRun own = lastOwnAttempt;
+        if (own == null || !own.isSameRunAs(failed)) {
+            return 0;
+        }
+        // Among the instances on which the run has failed, the one that tried longest ago goes first.
+        long millis = RetryBackoff.YIELD_MILLIS / Math.max(1, failed.attempt() - own.attempt() + 1);
+        // This may be the only instance, so leave time to start the retry.
+        return Math.min(millis, (retryDeadline(state) - state.control().retryMillis()) / 2);
+    }
+
     private boolean isRetryTooLate(JobState state, long nowMillis) {
+        return retryDeadline(state) <= Math.max(nowMillis, state.control().retryMillis());
+    }
+
+    /** Returns when the next run takes the place of the pending retry. */
+    private long retryDeadline(JobState state) {
         JobRun failed = state.history().get(0);
         if (failed.manual() && !isScheduling(state)) {
-            return false; // no scheduled run would take its place
+            return Long.MAX_VALUE;
         }
         // Count from the failed run rather than from the cursor, which a resume or a new schedule moves forward.
-        long next = spec.nextAfter((spec.hasFixedDelay() ? failed.ended() : failed.due()).toEpochMilli());
-        return next <= Math.max(nowMillis, state.control().retryMillis());
+        return spec.nextAfter((spec.hasFixedDelay() ? failed.ended() : failed.due()).toEpochMilli());
     }
 
     /** Records the end of an attempt, and plans the next one if the run has any left. */
@@ -383,7 +412,14 @@ final class JobMachine {
                 && !state.control().cancelRequested();
         long retry =
                 run.ended().toEpochMilli() + spec.backoff().after(run.attempt()).toMillis();
-        write(next, state.ended(run).withRetry(retries ? retry : 0), nowMillis);
+        recording = write(next, state.ended(run).withRetry(retries ? retry : 0), nowMillis);
+    }
+
+    private void reportOutcomeIf(Predicate<JobRun> isRecorded) {
+        if (recording != null && isRecorded.test(recording.history().get(0))) {
+            commands.recorded(recording);
+        }
+        recording = null;
     }
 
     private void review(JobState state, long nowMillis) {
@@ -467,7 +503,7 @@ final class JobMachine {
         JobState handled = state.handled(next, latest);
         JobRun run = newRun(latest, /* manual= */ false, 1, nowMillis);
         if (spec.misfire() == MisfirePolicy.SKIP && nowMillis - latest > lateMillis) {
-            write(Phase.SKIPPING, handled.ended(run.endedAt(nowMillis, JobOutcome.MISSED, "")), nowMillis);
+            recording = write(Phase.SKIPPING, handled.ended(run.endedAt(nowMillis, JobOutcome.MISSED, "")), nowMillis);
         } else {
             begin(handled, run);
         }
@@ -555,6 +591,7 @@ final class JobMachine {
         // Once we have stored the next scheduled time ourselves, stop comparing our schedule with the stored time.
         // Otherwise a nondeterministic schedule function would look like an endless series of schedule changes.
         verified |= writesNextTime;
+        reportOutcomeIf(run -> true);
         switch (phase) {
             case BEGINNING -> run(Objects.requireNonNull(currentRun));
             case SKIPPING -> read(Phase.REVIEWING);
@@ -616,6 +653,7 @@ final class JobMachine {
 
     private void run(JobRun run) {
         currentRun = run;
+        lastOwnAttempt = run;
         phase = Phase.RUNNING;
         commands.runTask(run);
     }
@@ -626,7 +664,8 @@ final class JobMachine {
         commands.read();
     }
 
-    private void write(Phase next, JobState state, long nowMillis) {
+    /** Brings the plan of a state up to date, writes the result, and returns it. */
+    private JobState write(Phase next, JobState state, long nowMillis) {
         phase = next;
         // Do not overwrite the stored next scheduled time until we have compared it with the time that our schedule
         // yields, because a mismatch is the only sign that a schedule function has changed.
@@ -636,6 +675,7 @@ final class JobMachine {
             planned = planned.withRetry(0); // do not announce a retry that will never start
         }
         commands.write(planned.createdBy(nowMillis));
+        return planned;
     }
 
     private JobState withNextTime(JobState state) {

@@ -31,4 +31,9 @@ public record JobRun(
         return new JobRun(
                 due, started, Instant.ofEpochMilli(millis), how, instance, fencingToken, why, manual, attempt);
     }
+
+    /** Returns whether both are attempts at the same run. */
+    boolean isSameRunAs(JobRun other) {
+        return due.equals(other.due) && manual == other.manual;
+    }
 }

@@ -154,6 +154,8 @@ public final class JobSpec {
      * {@linkplain JobOutcome#ABANDONED abandoned} is retried for the same {@linkplain JobContext#due() due time}, on
      * any instance. An abandoned attempt may have finished its work, so a job with several attempts must be idempotent.
      *
+     * <p>An instance on which the run has failed waits up to 250 ms longer than the backoff, so that others go first.
+     *
      * <p>Retries end when the next run is due or requested, and when the run is {@linkplain JobControl#cancel()
      * cancelled}. A fixed delay counts from the end of the last attempt, so it must be longer than the backoff.
      */
@@ -174,8 +176,8 @@ public final class JobSpec {
     }
 
     /**
-     * Sets how long each attempt may take. By default there is no limit. An attempt that takes longer is interrupted
-     * and recorded as {@link JobOutcome#FAILED}; see also {@link #withGracePeriod}.
+     * Sets how long each attempt may take. By default there is no limit. An attempt that takes longer loses its lease,
+     * is interrupted, and is recorded as {@link JobOutcome#FAILED}; see also {@link #withGracePeriod}.
      */
     public JobSpec withTimeout(Duration newTimeout) {
         Arguments.positive("timeout", newTimeout);
@@ -184,8 +186,9 @@ public final class JobSpec {
 
     /**
      * Sets how long a task has to return after its timeout or a {@linkplain JobControl#cancel() cancellation}. The
-     * default is ten seconds. It then loses its lease, and the job continues without it. Only a fence keeps such a task
-     * from interfering with later runs.
+     * default is ten seconds. The job then continues without it, and only a fence keeps it from interfering with later
+     * runs. While three such tasks are still running on an instance, it leaves the job to the others. Use
+     * {@link JobContext#onCancel} to stop a call that ignores interrupts.
      */
     public JobSpec withGracePeriod(Duration newGracePeriod) {
         Arguments.notNegative("grace period", newGracePeriod);

@@ -117,10 +117,18 @@ record JobState(
         return control.retryMillis() == 0 ? running : history.get(0);
     }
 
+    /** Returns whether the history has the given attempt, with the same outcome. */
+    boolean hasOutcomeOf(JobRun run) {
+        return history.stream()
+                .anyMatch(other -> other.isSameRunAs(run)
+                        && other.fencingToken() == run.fencingToken()
+                        && other.outcome() == run.outcome());
+    }
+
     /** Returns a copy in which the given run is cancelled, whichever attempt it has reached, unless it is over. */
     JobState cancelled(JobRun run) {
         JobRun current = unfinished();
-        return current != null && current.due().equals(run.due()) && current.manual() == run.manual()
+        return current != null && current.isSameRunAs(run)
                 ? with(new Control(control.mode(), control.runRequested(), running != null, 0))
                 : this;
     }

@@ -64,6 +64,7 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
     /** Tells other instances that this one is alive, and which schedule it has. */
     private final PersistentNode registration;
 
+    private final JobLog log;
     private final FailureLog failures;
     private final ClockCheck clockCheck;
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
@@ -100,6 +101,7 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
         this.clock = clock;
         this.spec = spec;
         this.task = task;
+        this.log = new JobLog(path, spec.maxAttempts());
         this.failures = new FailureLog(LOG, path);
         this.clockCheck = new ClockCheck(LOG, path, "a job may run late");
         LockOptions owner = LockOptions.DEFAULT.withOwner(LockOwner.of("scheduler", instance));
@@ -172,6 +174,9 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
             now = null; // the state machine takes care of a missing or malformed state
         }
         observed = now;
+        if (before != null && now != null) {
+            log.changed(before, now);
+        }
         abortIfCancelled();
         // Wake the state machine only if an operator has acted, a retry is pending or the schedule has changed.
         // Otherwise every run would make all instances try the lock again.
@@ -381,7 +386,8 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
         public void tryLock() {
             if (tasks >= HUNG_TASKS_MAX) {
                 failures.warn(tasks + " runs of a job have ignored their interrupt and are still running; this instance"
-                        + " leaves the job to others until one of them returns");
+                        + " leaves the job to others until one of them returns. Give the task's network calls"
+                        + " timeouts, or stop them with JobContext.onCancel");
                 steps.execute(machine::busy);
                 return;
             }
@@ -473,6 +479,7 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
                 steps.execute(() -> machine.ran(JobOutcome.FAILED, "the lock was lost", nowMillis()));
                 return;
             }
+            log.starting(run);
             JobAttempt started = new JobAttempt(context, path, spec, run, held, task);
             attempt = started;
             tasks++;
@@ -486,6 +493,11 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
             }
             abortIfCancelled(); // the watch may have reported a cancellation before the reply to our write arrived
             started.start();
+        }
+
+        @Override
+        public void recorded(JobState written) {
+            log.recorded(written);
         }
 
         @Override

@@ -78,7 +78,9 @@ class QueueAttemptsIT extends RecipeSuite {
         DeadLetter<String> letter = queue.deadLetters().get(0);
         assertThat(letter.value()).isEqualTo("a");
         assertThat(letter.attempts()).isEqualTo(2);
-        assertThat(letter.lastError()).contains("broken", "ArithmeticException: cause");
+        assertThat(letter.lastError())
+                .startsWith("java.lang.ArithmeticException: cause")
+                .contains("broken");
         assertThat(queue.size()).isZero();
         assertThat(notes(kind)).isEmpty();
 

@@ -100,6 +100,28 @@ class WorkQueueConsumerIT extends RecipeSuite {
         assertThat(Duration.between(times.get(1), times.get(2))).isGreaterThanOrEqualTo(Duration.ofMillis(950));
     }
 
+    /** The failing consumer has more places at the front of the waiting line than the item has attempts. */
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void aFailingConsumerLeavesTheRetryToAnother(BackEnd kind) throws Exception {
+        Duration backoff = Duration.ofMillis(20);
+        WorkQueueOptions<Object> options =
+                WorkQueueOptions.DEFAULT.withMaxAttempts(7).withBackoff(backoff, backoff);
+        WorkQueue<byte[]> failing = closing(WorkQueue.on(client(kind), path, DataCodec.bytes(), options));
+        closing(failing.consume(8, item -> {
+            throw new IllegalStateException("thrown by the test");
+        }));
+        awaitChildren(kind, failing.layout.waitersPath, 8);
+        closing(closing(WorkQueue.on(client(kind), path, DataCodec.bytes(), options))
+                .consume(1, item -> {}));
+        awaitChildren(kind, failing.layout.waitersPath, 9);
+
+        failing.put(bytes("mail"));
+
+        await().atMost(LIMIT).until(() -> failing.size() == 0);
+        assertThat(failing.deadLetters()).isEmpty();
+    }
+
     @ParameterizedTest
     @OnBackEnds
     void aHandlerCanPostponeItsItem(BackEnd kind) throws Exception {
@@ -192,19 +214,19 @@ class WorkQueueConsumerIT extends RecipeSuite {
         WorkQueue<byte[]> queue = closing(WorkQueue.on(client(kind), path, DataCodec.bytes()));
         queue.put(bytes("long"));
         CompletableFuture<Void> started = new CompletableFuture<>();
-        CompletableFuture<Void> interrupted = new CompletableFuture<>();
+        CompletableFuture<Boolean> heldWhenInterrupted = new CompletableFuture<>();
         WorkQueueConsumer consumer = queue.consume(2, item -> {
             started.complete(null);
             try {
                 new CountDownLatch(1).await();
             } catch (InterruptedException e) {
-                interrupted.complete(null);
+                heldWhenInterrupted.complete(item.isHeld());
                 throw e;
             }
         });
         get(started);
         consumer.close(Duration.ofMillis(100));
-        get(interrupted);
+        assertThat(get(heldWhenInterrupted)).isFalse();
         WorkItem<byte[]> again = queue.take(LIMIT);
         assertThat(text(again.value())).isEqualTo("long");
         again.ack();

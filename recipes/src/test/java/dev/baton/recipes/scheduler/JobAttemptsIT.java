@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
+import dev.baton.client.Transaction;
 import dev.baton.client.error.BatonException;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.RecipeSuite;
@@ -18,6 +19,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -138,6 +141,7 @@ class JobAttemptsIT extends RecipeSuite {
         });
         job.runNow();
         JobContext hung = nextAttempt();
+        Transaction late = hung.fence(client.transaction().create(path + "/late", null));
         job.runNow();
 
         assertThat(job.cancel()).isTrue();
@@ -147,8 +151,7 @@ class JobAttemptsIT extends RecipeSuite {
         assertThat(hung.isHeld()).isFalse();
         assertThatThrownBy(hung::requireHeld).isInstanceOf(LockLostException.class);
         assertThat(hung.exclusiveHolds().get(0).confirm()).isFalse();
-        assertThatThrownBy(hung.fence(client.transaction().create(path + "/late", null))::commit)
-                .isInstanceOf(BatonException.class);
+        assertThatThrownBy(late::commit).isInstanceOf(BatonException.class);
 
         released.complete(null);
         get(hungThread).join();
@@ -193,5 +196,68 @@ class JobAttemptsIT extends RecipeSuite {
                 .containsExactly(tuple(JobOutcome.FAILED, "the run was cancelled"));
         assertThat(job.status().nextAttempt()).isEmpty();
         assertThat(operator.job(job.path()).cancel()).isFalse();
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void aStoppedAttemptLosesItsLeaseImmediatelyAndRunsItsCancellationActions(BackEnd kind) throws Exception {
+        BatonClient client = client(kind);
+        List<ThrowingConsumer<ScheduledJob>> stops = List.of(
+                ScheduledJob::cancel,
+                ScheduledJob::close,
+                job -> client.delete(job.path() + "/lock/"
+                        + children(kind, job.path() + "/lock").get(0)));
+        for (ThrowingConsumer<ScheduledJob> stop : stops) {
+            Duration forever = Duration.ofDays(1_000);
+            JobSpec spec =
+                    JobSpec.ofFixedDelay("job" + stops.indexOf(stop), forever).withGracePeriod(forever);
+            ScheduledJob job = schedule(client, "a", spec, this::ignoreInterrupts);
+            job.runNow();
+            JobContext run = nextAttempt();
+            CompletableFuture<Boolean> heldWhenCancelled = new CompletableFuture<>();
+            run.onCancel(() -> {
+                throw new IllegalStateException("thrown by the test");
+            });
+            run.onCancel(() -> heldWhenCancelled.complete(run.isHeld()));
+
+            stop.accept(job);
+
+            assertThat(get(heldWhenCancelled)).isFalse();
+            assertThat(run.remainingLease()).isZero();
+            assertThatThrownBy(run::requireHeld).isInstanceOf(LockLostException.class);
+            assertThatThrownBy(() -> run.fence(client.transaction().create(path + "/late", null))
+                            .commit())
+                    .isInstanceOf(BatonException.class);
+            AtomicInteger lateActions = new AtomicInteger();
+            run.onCancel(lateActions::incrementAndGet);
+            assertThat(lateActions).hasValue(1);
+        }
+        releaseHungTasks();
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void theLogSaysHowEachAttemptEndedAndWhatFollows(BackEnd kind) throws Exception {
+        CapturedLog log = closing(new CapturedLog(ScheduledJob.class));
+        BatonClient client = client(kind);
+        ScheduledJob job = schedule(client, "a", THRICE.withMaxAttempts(2), run -> {
+            onFirstAttempt(this::stopWhenInterrupted).run(run);
+            throw new IllegalStateException("the mail server is down");
+        });
+        job.runNow();
+        JobContext first = nextAttempt();
+
+        client.delete(path + "/job/lock/" + children(kind, path + "/job/lock").get(0));
+
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(log.warningsWith(job.path() + " due=" + first.due()))
+                        .satisfiesExactly(
+                                line -> assertThat(line)
+                                        .contains("abandoned on attempt 1 of 2 and will be retried at 2"),
+                                line -> assertThat(line)
+                                        .contains(
+                                                "failed on attempt 2 of 2 and will not be retried",
+                                                "the next run is due",
+                                                "the mail server is down")));
     }
 }

@@ -155,6 +155,9 @@ class JobClocksTest {
         }
 
         @Override
+        public void recorded(JobState written) {}
+
+        @Override
         public void rewinding(Instant from, Instant to) {
             rewinds++;
         }

@@ -190,6 +190,9 @@ class JobMachineSimTest {
             }
 
             @Override
+            public void recorded(JobState written) {}
+
+            @Override
             public void rewinding(Instant from, Instant to) {
                 require(false, "rewinds although all clocks are nearly right", from);
             }

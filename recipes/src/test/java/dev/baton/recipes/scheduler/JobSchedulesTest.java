@@ -42,6 +42,7 @@ class JobSchedulesTest {
     private @Nullable JobState state;
     private JobOutcome outcome = JobOutcome.DONE;
     private boolean hanging;
+    private boolean losingReplies;
     private boolean locked;
     private long token;
 
@@ -236,7 +237,7 @@ class JobSchedulesTest {
         Instance first = new Instance(retrying(AT_3.withMisfire(misfire), 4));
         runUntil("01T05:00");
         first.close();
-        assertThat(status().nextAttempt()).contains(time("01T06:00"));
+        assertThat(status().nextAttempt()).contains(time("01T06:00:00.250"));
         new Instance(first.spec);
         runUntil("02T03:30");
 
@@ -247,6 +248,39 @@ class JobSchedulesTest {
                         "01T03:00 #3 at 01T06:00",
                         "01T03:00 #4 at 01T09:00",
                         "02T03:00");
+    }
+
+    @Test
+    void instancesTakeTurnsAtTheAttemptsOfARun() {
+        outcome = JobOutcome.FAILED;
+        Instance nearest = new Instance(retrying(AT_3, 5));
+        Instance second = new Instance(nearest.spec);
+        Instance third = new Instance(nearest.spec);
+        runUntil("02T00:00");
+
+        assertThat(nearest.reported).extracting(JobRun::attempt).containsExactly(1, 4);
+        assertThat(second.reported).extracting(JobRun::attempt).containsExactly(2, 5);
+        assertThat(third.reported).extracting(JobRun::attempt).containsExactly(3);
+    }
+
+    @Test
+    void theOnlyInstanceStartsARetryThatIsDueJustBeforeTheNextRun() {
+        outcome = JobOutcome.FAILED;
+        Duration backoff = Duration.ofDays(1).minusMillis(100);
+        new Instance(AT_3.withMaxAttempts(2).withBackoff(backoff, backoff));
+        runUntil("02T04:00");
+
+        assertThat(runs).containsExactly("01T03:00", "01T03:00 #2 at 02T02:59", "02T03:00");
+    }
+
+    @Test
+    void eachOutcomeIsReportedOnceAlthoughRepliesAreLost() {
+        outcome = JobOutcome.FAILED;
+        losingReplies = true;
+        Instance only = new Instance(retrying(AT_3, 2));
+        runUntil("02T00:00");
+
+        assertThat(only.reported).extracting(JobRun::attempt).containsExactly(1, 2);
     }
 
     @Test
@@ -396,6 +430,7 @@ class JobSchedulesTest {
     private final class Instance implements JobMachine.Commands {
         final JobSpec spec;
         final JobMachine machine;
+        final List<JobRun> reported = new ArrayList<>();
         long wakeAt = Long.MAX_VALUE;
 
         Instance(JobSpec spec) {
@@ -431,7 +466,7 @@ class JobSchedulesTest {
         @Override
         public void write(JobState next) {
             state = next;
-            replies.add(machine::committed);
+            replies.add(losingReplies ? machine::uncertain : machine::committed);
         }
 
         @Override
@@ -457,7 +492,13 @@ class JobSchedulesTest {
 
         @Override
         public void backOff() {
-            throw new AssertionError("no request fails");
+            assertThat(losingReplies).as("a request has failed").isTrue();
+            waitFor(250);
+        }
+
+        @Override
+        public void recorded(JobState written) {
+            reported.add(written.history().get(0));
         }
 
         @Override

@@ -1,30 +1,34 @@
 package dev.baton.recipes.internal.node;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Deque;
 
 /** Turns the failure of a job or a queue handler into text that fits into a znode. */
 public final class ErrorText {
-    private static final int CAUSES_MAX = 5;
+    private static final int CAUSES_MAX = 20;
 
     private ErrorText() {}
 
-    /** Describes an error and its causes. This runs user code, so the event loop must not call it. */
+    /**
+     * Describes an error, starting with its root cause, because a znode or a table may have room only for the beginning.
+     * This runs user code, so the event loop must not call it.
+     */
     public static String describe(Throwable error, int maxBytes) {
-        StringBuilder text = new StringBuilder();
+        Deque<String> chain = new ArrayDeque<>();
         try {
-            Throwable next = error;
-            for (int depth = 0; next != null && depth <= CAUSES_MAX; depth++, next = next.getCause()) {
-                // One long message must not crowd out the causes.
-                int limit = next.getCause() == null ? maxBytes : maxBytes / 3;
-                text.append(depth == 0 ? "" : "; caused by ").append(truncate(next.toString(), limit));
+            // One long message must not crowd out the others.
+            int limit = error.getCause() == null ? maxBytes : maxBytes / 2;
+            for (Throwable next = error; next != null && chain.size() <= CAUSES_MAX; next = next.getCause()) {
+                chain.addFirst(truncate(next.toString(), limit));
             }
         } catch (RuntimeException | Error e) {
             // Building the message can fail, for example with a stack overflow on cyclic objects. The failure of the
             // attempt must still be recorded.
             return error.getClass().getName();
         }
-        return truncate(text.toString(), maxBytes);
+        return truncate(String.join("; wrapped by ", chain), maxBytes);
     }
 
     /** Returns the longest prefix of a string that fits into the given number of UTF-8 bytes. */

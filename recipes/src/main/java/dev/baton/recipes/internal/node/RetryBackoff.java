@@ -10,6 +10,12 @@ public record RetryBackoff(Duration initial, Duration max) {
     /** From one second to one minute. */
     public static final RetryBackoff DEFAULT = new RetryBackoff(Duration.ofSeconds(1), Duration.ofMinutes(1));
 
+    /**
+     * How much longer than the backoff the instance waits on which an attempt has failed. The cause may be local, such as
+     * an exhausted pool, and the instance nearest to the servers would otherwise win the race for every attempt.
+     */
+    public static final long YIELD_MILLIS = 250;
+
     /** Validates the bounds. */
     public RetryBackoff {
         Arguments.notNegative("the initial backoff", initial);
@@ -24,6 +30,11 @@ public record RetryBackoff(Duration initial, Duration max) {
         long nanos = RecipeContext.nanos(initial);
         int doublings = Math.max(0, Math.min(failures - 1, Long.numberOfLeadingZeros(nanos) - 1));
         return Duration.ofNanos(Math.min(nanos << doublings, RecipeContext.nanos(max)));
+    }
+
+    /** Returns text such as "attempt 2 of 3". A maximum of {@link Integer#MAX_VALUE} means that there is no limit. */
+    public static String describeAttempt(int attempt, int maxAttempts) {
+        return "attempt " + attempt + (maxAttempts == Integer.MAX_VALUE ? "" : " of " + maxAttempts);
     }
 
     @Override

@@ -58,7 +58,8 @@ class ShopRestartsIT {
             await("the sales report").atMost(Instance.PATIENCE).until(() -> sum(shop, "orders", "sales") == orders);
             // Jobs, listeners and scheduled methods have no caller, so their failures appear only in the log.
             assertThat(shop.logs())
-                    .doesNotContain("LockLostException", "OutcomeUnknownException", "a job failed", "a job stopped");
+                    .doesNotContain(
+                            "LockLostException", "OutcomeUnknownException", "a job failed", "a job was abandoned");
         }
     }
 

@@ -187,7 +187,7 @@ final class JobAttemptChecker {
     }
 
     /** Returns whether an attempt's grace period is over too. */
-    boolean mayLoseLease(long token) {
+    boolean mayLoseLock(long token) {
         return SimulatedJdk.nanoTime() >= abortNanos.getOrDefault(token, NEVER) + graceNanos;
     }
 

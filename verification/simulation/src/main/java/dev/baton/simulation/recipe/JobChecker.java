@@ -283,7 +283,7 @@ final class JobChecker implements RecipeChecker {
                 && client.sessionId() == task.sessionId()
                 && !RecipeContext.of(client).isClosing();
         ViolationError.unless(
-                !keepsSession || ownerOfLock(token) != 0 || attempts.mayLoseLease(token),
+                !keepsSession || ownerOfLock(token) != 0 || attempts.mayLoseLock(token),
                 "RECIPE",
                 "%s released the lock while still running the job",
                 task.program());

@@ -1,5 +1,6 @@
 package dev.baton.simulation.recipe;
 
+import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.scheduler.DistributedScheduler;
 import dev.baton.recipes.scheduler.JobContext;
 import dev.baton.recipes.scheduler.JobInspector;
@@ -105,7 +106,7 @@ final class JobWorkload extends RecipeProgram {
                 }
             }
         }
-        if (!from.isClosing() && !run.isHeld() && !attempts.mayLoseLease(run.fencingToken())) {
+        if (!from.isClosing() && !run.isHeld() && !attempts.mayInterrupt(run.fencingToken())) {
             recipeWorkloads.noticed(this, "its run does not hold the lock");
         }
         if (from.isClosing() && !run.isCancelled()) {
@@ -115,7 +116,7 @@ final class JobWorkload extends RecipeProgram {
 
     private void interrupted(Deployment from, JobContext run) {
         recipeWorkloads.reached(CoveragePoint.RECIPE_JOB_INTERRUPTED);
-        if (attempts.mayLoseLease(run.fencingToken()) && !run.isHeld()) {
+        if (attempts.mayLoseLock(run.fencingToken()) && !run.isHeld()) {
             recipeWorkloads.reached(CoveragePoint.RECIPE_JOB_OUTLIVED_LEASE);
         }
         boolean aborted = attempts.mayInterrupt(run.fencingToken());
@@ -123,11 +124,22 @@ final class JobWorkload extends RecipeProgram {
             recipeWorkloads.noticed(this, "its run was interrupted");
         }
         ViolationError.unless(
-                !run.isHeld() || aborted || System.nanoTime() >= from.deadlineNanos,
+                !isStoppedByScheduler(run) || aborted || System.nanoTime() >= from.deadlineNanos,
                 "RECIPE",
                 "%s was interrupted although it holds the lock and has time to finish",
                 this);
         ViolationError.unless(run.isCancelled(), "RECIPE", "%s was interrupted, but its run was not cancelled", this);
+        ViolationError.unless(!run.isHeld(), "RECIPE", "%s was interrupted, but can still commit", this);
+    }
+
+    /** Returns whether an interrupt has another reason than the state of the job's lock. */
+    private static boolean isStoppedByScheduler(JobContext run) {
+        try {
+            run.requireHeld();
+            return true;
+        } catch (LockLostException e) {
+            return e.operation().equals("job");
+        }
     }
 
     @Override

@@ -1,0 +1,74 @@
+package dev.baton.recipes.scheduler;
+
+import dev.baton.client.internal.Durations;
+import dev.baton.client.internal.SafeLogger;
+import dev.baton.recipes.internal.node.RetryBackoff;
+import java.time.Duration;
+
+/** Logs the attempts of a job, so that the log alone says how each one ended and what follows. */
+record JobLog(String path, int maxAttempts) {
+    private static final SafeLogger LOG = SafeLogger.of(ScheduledJob.class);
+
+    void starting(JobRun run) {
+        LOG.info("starting {} of a job {} token={}", attempt(run), fields(run), run.fencingToken());
+    }
+
+    /** Logs the outcome that is first in the history of a state. */
+    void recorded(JobState state) {
+        JobStatus status = state.toStatus(path);
+        JobRun run = state.history().get(0);
+        if (run.outcome() == JobOutcome.DONE) {
+            String took = Durations.format(Duration.between(run.started(), run.ended()));
+            LOG.info("a job succeeded on {} after {}; {} {}", attempt(run), took, nextRun(status), fields(run));
+        } else if (run.outcome() == JobOutcome.MISSED) {
+            LOG.warn("a job skipped a run that was too late; {} {}", nextRun(status), fields(run));
+        } else {
+            String outcome = run.outcome() == JobOutcome.FAILED ? "failed" : "was abandoned";
+            LOG.warn(
+                    "a job {} on {} and {} {} reason={}",
+                    outcome,
+                    attempt(run),
+                    retry(run, status),
+                    fields(run),
+                    run.message());
+        }
+    }
+
+    /** Logs if a change of the state drops a pending retry, which an earlier line has announced. */
+    void changed(JobState before, JobState now) {
+        if (before.control().retryMillis() != 0
+                && now.unfinished() == null
+                && now.history().equals(before.history())) {
+            LOG.info(
+                    "the pending retry of a job was cancelled; {} {}",
+                    nextRun(now.toStatus(path)),
+                    fields(now.history().get(0)));
+        }
+    }
+
+    private static String retry(JobRun run, JobStatus status) {
+        if (status.nextAttempt().isEmpty() || status.runRequested()) {
+            return "will not be retried; " + nextRun(status);
+        }
+        return status.paused() && !run.manual()
+                ? "will not be retried while it is paused"
+                : "will be retried at " + status.nextAttempt().get();
+    }
+
+    private static String nextRun(JobStatus status) {
+        if (status.runRequested()) {
+            return "a manual run follows";
+        }
+        return status.nextRun()
+                .map(time -> "the next run is due at " + time)
+                .orElse(status.paused() ? "the job is paused" : "no further run is scheduled yet");
+    }
+
+    private String attempt(JobRun run) {
+        return RetryBackoff.describeAttempt(run.attempt(), maxAttempts);
+    }
+
+    private String fields(JobRun run) {
+        return "path=" + path + " due=" + run.due() + (run.manual() ? " manual=true" : "");
+    }
+}
