@@ -5,6 +5,7 @@ import dev.baton.recipes.FencedLease;
 import dev.baton.spring.intercept.LeaseScope;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -140,15 +141,29 @@ final class TransactionFence implements TransactionExecutionListener {
             try {
                 step.run(lease);
             } catch (SQLException e) {
-                throw new CannotCreateTransactionException(
-                        "cannot raise the fence of " + lease + " in the table " + table.schema + ": "
-                                + e.getMessage() + ". If a statement timed out, look for another open transaction"
-                                + " under this lock: a paused holder's, another thread's, or an outer one on another"
-                                + " connection pool",
-                        e);
+                throw new CannotCreateTransactionException(describe(e, lease), e);
             } catch (RequestInterruptedException e) {
                 throw new CannotCreateTransactionException("interrupted while raising the fence of " + lease, e);
             }
         }
+    }
+
+    private String describe(SQLException failure, FencedLease lease) {
+        if (!isStatementTimeout(failure)) {
+            // The fence is merely the first to use the database, so it meets an exhausted pool or a restart first.
+            return "cannot begin a database transaction under " + lease + ": " + failure.getMessage();
+        }
+        return "cannot raise the fence of " + lease + " in the table " + table.schema + ": " + failure.getMessage()
+                + ". Look for another open transaction under this lock: a paused holder's, another thread's, or an"
+                + " outer one on another connection pool";
+    }
+
+    private static boolean isStatementTimeout(SQLException failure) {
+        String state = String.valueOf(failure.getSQLState());
+        // Class 08 is for connection errors, which include a login timeout.
+        return (failure instanceof SQLTimeoutException && !state.startsWith("08"))
+                || state.equals("57014") // PostgreSQL's query_canceled
+                || state.equals("55P03") // PostgreSQL's lock_not_available
+                || failure.getErrorCode() == 1205; // MySQL's ER_LOCK_WAIT_TIMEOUT
     }
 }

@@ -1,10 +1,13 @@
 package dev.baton.spring.intercept;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -26,21 +29,37 @@ final class TransactionGuard implements BeanPostProcessor, TransactionExecutionL
         if (failure != null || !TransactionSynchronizationManager.isSynchronizationActive()) {
             return;
         }
+        List<LeaseScope> scopes = new ArrayList<>();
         for (LeaseScope scope = LeaseScope.current(); scope != null; scope = scope.outer()) {
-            TransactionSynchronizationManager.registerSynchronization(new CommitCheck(scope));
+            scopes.add(scope);
+        }
+        if (!scopes.isEmpty()) {
+            TransactionSynchronizationManager.registerSynchronization(new CommitCheck(transaction, scopes));
         }
     }
 
-    private record CommitCheck(LeaseScope scope) implements TransactionSynchronization {
+    private record CommitCheck(TransactionExecution transaction, List<LeaseScope> scopes)
+            implements TransactionSynchronization {
         @Override
         public void beforeCommit(boolean readOnly) {
-            scope.lease().requireHeld();
+            requireHeld();
+            if (!readOnly && transaction.isNewTransaction() && transaction instanceof TransactionStatus status) {
+                // JPA would send its updates only after this check, and they can take longer than the whole method.
+                status.flush();
+                requireHeld();
+            }
+        }
+
+        private void requireHeld() {
+            scopes.forEach(scope -> scope.lease().requireHeld());
         }
 
         @Override
         public void afterCommit() {
-            if (scope.holder() != null) {
-                scope.holder().committed();
+            for (LeaseScope scope : scopes) {
+                if (scope.holder() != null) {
+                    scope.holder().committed();
+                }
             }
         }
     }

@@ -123,7 +123,13 @@ abstract class FenceSuite {
     }
 
     private Instance start(boolean fenced) {
+        return start(fenced, List.of());
+    }
+
+    Instance start(boolean fenced, List<Class<?>> moreBeans, String... properties) {
         return new Instance(closeAtEnd(new SpringApplicationBuilder(Shop.class)
+                .sources(moreBeans.toArray(Class<?>[]::new))
+                .properties(properties)
                 .web(WebApplicationType.NONE)
                 .bannerMode(Banner.Mode.OFF)
                 .initializers(context -> {
@@ -132,6 +138,7 @@ abstract class FenceSuite {
                 })
                 .run(
                         "--baton.connect-string=" + server.connectString(),
+                        "--baton.scope=shop",
                         "--baton.startup=wait",
                         "--baton.startup-timeout=60s",
                         "--baton.fence.enabled=" + fenced,
@@ -185,6 +192,18 @@ abstract class FenceSuite {
     void noUpdateIsLostIfTheTableIsCleanedUpAllTheTime() throws Exception {
         assertThat(pointsThatLoseAnUpdate(first, second, Style.READ_ONLY_THEN_WRITE, true))
                 .isEmpty();
+    }
+
+    @Test
+    void anExhaustedPoolIsNotBlamedOnTheFence() {
+        PausableDataSource.EXHAUSTED.set(true);
+        try {
+            assertThatThrownBy(() -> first.stock().sellWithJdbc(() -> {}))
+                    .hasMessageContainingAll("/locks/stock", "the pool is exhausted")
+                    .hasMessageNotContainingAny("fence", "paused");
+        } finally {
+            PausableDataSource.EXHAUSTED.remove();
+        }
     }
 
     @Test

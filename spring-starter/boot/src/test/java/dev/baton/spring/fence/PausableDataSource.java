@@ -4,6 +4,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLTransientConnectionException;
 import java.sql.Statement;
 import javax.sql.DataSource;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
@@ -15,12 +16,18 @@ final class PausableDataSource extends DelegatingDataSource {
     /** How many connections the calling thread has requested. */
     static final ThreadLocal<Integer> CONNECTIONS = ThreadLocal.withInitial(() -> 0);
 
+    /** Whether the calling thread gets no connection. */
+    static final ThreadLocal<Boolean> EXHAUSTED = ThreadLocal.withInitial(() -> false);
+
     PausableDataSource(DataSource target) {
         super(target);
     }
 
     @Override
     public Connection getConnection() throws SQLException {
+        if (EXHAUSTED.get()) {
+            throw new SQLTransientConnectionException("the pool is exhausted");
+        }
         CONNECTIONS.set(CONNECTIONS.get() + 1);
         return (Connection) wrap(Connection.class, super.getConnection());
     }

@@ -4,10 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.baton.bindings.jdbc.JdbcFence;
-import dev.baton.recipes.lock.LockHandle;
-import dev.baton.recipes.lock.Mutex;
-import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -41,17 +37,14 @@ abstract class ServerFenceSuite extends FenceSuite {
 
     @Test
     void theTimeoutOfTheFenceLimitsTheWaitForAPausedHolder() {
-        JdbcFence impatient = JdbcFence.DEFAULT.withTimeout(Duration.ofSeconds(1));
+        Instance impatient = start(true, List.of(), "baton.fence.timeout=1s");
         assertThatThrownBy(() -> first.stock()
                         .sellWithJdbc(() -> inAnotherThread(() -> {
                             revokeLock();
-                            try (LockHandle lock =
-                                    Mutex.on(second.client(), "/locks/stock").acquire(Duration.ofSeconds(60))) {
-                                impatient.takeOver(database.getDataSource(), lock);
-                            }
+                            impatient.stock().sellWithJdbc(() -> {});
                             return null;
                         })))
-                .hasCauseInstanceOf(SQLException.class);
+                .hasMessageContaining("a paused holder");
     }
 
     @Test
