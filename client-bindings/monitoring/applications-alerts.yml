@@ -1,5 +1,5 @@
-# Alert rules for Prometheus, for applications that have JobMetrics or OutboxMetrics. The Spring Boot starter
-# registers them.
+# Alert rules for Prometheus, for applications that have JobMetrics, QueueMetrics or OutboxMetrics. The Spring Boot
+# starter registers them.
 #
 # All instances report the same value for a job. The rules take the smallest one, because an instance that has lost
 # its connection does not learn of new runs. If all instances are down there is no value, so also alert on "up".
@@ -23,6 +23,13 @@ groups:
         annotations:
           summary: No instance can read the state of the job {{ $labels.path }}. Check their connections and permissions.
           runbook_url: docs/how-to/monitor.md#jobs
+      - alert: QueueHasDeadLetters
+        expr: max by (job, queue) (baton_queue_dead_letters) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: Items of the queue {{ $labels.queue }} have used up their attempts. baton queues --dead shows why.
+          runbook_url: docs/recipes/work-queue.md#inspect-and-repair-queues
       - alert: OutboxStuck
         expr: max by (job, table) (baton_outbox_oldest_age_seconds) > 300
         for: 1m

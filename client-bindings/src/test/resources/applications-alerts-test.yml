@@ -36,6 +36,15 @@ tests:
     promql_expr_test:
       - {expr: *firing, eval_time: 14m, exp_samples: []}
       - {expr: *firing, eval_time: 17m, exp_samples: [{labels: '{alertname="JobStateUnknown"}', value: 1}]}
+  - name: a dead letter arrives and is requeued, and one instance cannot read the queue
+    interval: 1m
+    input_series:
+      - {series: 'baton_queue_dead_letters{job="shop",instance="1",queue="orders"}', values: 0x5 1x5 0x5}
+      - {series: 'baton_queue_dead_letters{job="shop",instance="2",queue="orders"}', values: NaN+0x17}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 5m, exp_samples: []}
+      - {expr: *firing, eval_time: 9m, exp_samples: [{labels: '{alertname="QueueHasDeadLetters"}', value: 1}]}
+      - {expr: *firing, eval_time: 14m, exp_samples: []}
   - name: a row waits in the outbox, and one instance cannot read the table
     interval: 1m
     input_series:

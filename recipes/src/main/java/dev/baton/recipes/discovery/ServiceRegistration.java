@@ -71,8 +71,8 @@ public final class ServiceRegistration implements AutoCloseable {
         byte[] json = InstanceJson.write(instance);
         this.node = instance.type() == ServiceType.DYNAMIC_SEQUENTIAL
                 ? EphemeralNode.sequential(client, path, json, new NodeListener())
-                        .start()
-                : EphemeralNode.of(client, path, json, true, new NodeListener()).start();
+                : EphemeralNode.of(client, path, json, true, new NodeListener());
+        node.start(); // only now, because the listener reads the field on another thread
     }
 
     /**

@@ -113,7 +113,8 @@ public @interface ClusterScheduled {
 
     /**
      * How long each attempt may take before it is interrupted and fails, such as {@code 10m}. By default there is no
-     * limit.
+     * limit. An interrupt does not stop a JDBC statement, but the attempt's transaction can no longer commit. To limit
+     * the statement too, set the timeout of {@code @Transactional}.
      */
     String timeout() default "";
 

@@ -80,8 +80,7 @@ final class RegistrationLifecycle implements AutoServiceRegistration, SmartLifec
             Integer port = webServerPort();
             awaitingPort = port == null;
             if (port == null) {
-                LOG.debug("not registering this instance, because it has no web server and baton.discovery.port is"
-                        + " not set");
+                logMissingPort();
                 return;
             }
             registration.setPort(port);
@@ -94,6 +93,16 @@ final class RegistrationLifecycle implements AutoServiceRegistration, SmartLifec
         // Always publish the event, as Spring Cloud Zookeeper does, because the discovery health indicators wait for
         // it.
         context.publishEvent(new InstanceRegisteredEvent<>(this, registration));
+    }
+
+    private void logMissingPort() {
+        if (register && context.containsBean("servletContext")) {
+            LOG.warn("not registering this instance for discovery, because its web server is not embedded and its port"
+                    + " is unknown. In a WAR, set baton.discovery.port; otherwise set baton.discovery.register=false");
+        } else if (register) {
+            LOG.info("not registering this instance for discovery, because it has no web server and"
+                    + " baton.discovery.port is not set");
+        }
     }
 
     private @Nullable Integer webServerPort() {

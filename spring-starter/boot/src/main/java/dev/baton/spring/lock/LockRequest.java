@@ -49,7 +49,9 @@ record LockRequest(GuardedCall call, BatonClient client, List<String> paths, Dur
             throw new IllegalStateException(call.describe()
                     + " is called in a transaction, which would commit after the lock " + path
                     + " is released. Call it outside the transaction, or put @ClusterLock on the method that begins"
-                    + " the transaction. If that method needs several locks, list them: keys = {\"#from\", \"#to\"}.");
+                    + " the transaction. If that method needs several locks, list them: keys = {\"#from\", \"#to\"}."
+                    + " The keys share one name, and exclude only methods with the same name and key. To lock two kinds"
+                    + " of thing, give all their methods one name, and prefix each key, as in \"'event-' + #id\".");
         }
     }
 }

@@ -77,7 +77,10 @@ final class PayloadCodecs {
         try {
             return Objects.requireNonNull(method.invoke(mapper, arguments), "the payload is null");
         } catch (InvocationTargetException e) {
-            throw new IllegalArgumentException("the JSON mapper rejected the payload", e.getCause());
+            throw new IllegalArgumentException(
+                    "the JSON mapper rejected the payload: "
+                            + e.getTargetException().getMessage(),
+                    e.getCause());
         } catch (IllegalAccessException e) {
             throw new IllegalStateException(e);
         }

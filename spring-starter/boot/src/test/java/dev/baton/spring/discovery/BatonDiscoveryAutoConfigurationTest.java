@@ -9,11 +9,14 @@ import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.cloud.client.serviceregistry.Registration;
@@ -94,6 +97,13 @@ class BatonDiscoveryAutoConfigurationTest {
                     assertThat(context.getBean(BatonServiceRegistry.class).recipes())
                             .isEmpty();
                 });
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void aWarWithoutAPortWarnsThatItDoesNotRegister(CapturedOutput log) {
+        runner.withBean("servletContext", Object.class)
+                .run(context -> assertThat(log).contains("In a WAR, set baton.discovery.port"));
     }
 
     @Test

@@ -72,7 +72,7 @@ class PublishedVersionTest {
                                     .size()
                             == 2);
             assertThat(publish(deployment, "10", "USD")).isEqualTo(ExitCode.OK);
-            assertThat(output.toString()).contains("Applied by 2 of 2 instances.");
+            assertThat(output.toString()).contains("Accepted by 2 of 2 instances.");
 
             Set<String> seen = ConcurrentHashMap.newKeySet();
             AtomicBoolean done = new AtomicBoolean();

@@ -13,7 +13,10 @@ import java.util.function.Predicate;
 
 /** The dead letters of one queue, for {@code baton queues} and the console. */
 public final class DeadLetters implements AutoCloseable {
-    private static final int CELL_CHARS_MAX = 100;
+    private static final int VALUE_CHARS_MAX = 100;
+
+    /** Enough for the root cause, which comes first. The column is the last one, so it can be wide. */
+    private static final int ERROR_CHARS_MAX = 512;
 
     private final WorkQueue<String> queue;
 
@@ -75,8 +78,12 @@ public final class DeadLetters implements AutoCloseable {
                         "failedAt",
                         letter -> letter.failedAt().toString(),
                         letter -> Printer.age(letter.failedAt()))
-                .column("VALUE", "value", DeadLetters::valueOf, letter -> cell(valueOf(letter)))
-                .column("LAST ERROR", "lastError", DeadLetter::lastError, letter -> cell(letter.lastError()));
+                .column("VALUE", "value", DeadLetters::valueOf, letter -> cell(valueOf(letter), VALUE_CHARS_MAX))
+                .column(
+                        "LAST ERROR",
+                        "lastError",
+                        DeadLetter::lastError,
+                        letter -> cell(letter.lastError(), ERROR_CHARS_MAX));
     }
 
     private static String valueOf(DeadLetter<String> letter) {
@@ -87,7 +94,7 @@ public final class DeadLetters implements AutoCloseable {
         }
     }
 
-    private static String cell(String text) {
-        return text.length() > CELL_CHARS_MAX ? text.substring(0, CELL_CHARS_MAX) + "..." : text;
+    private static String cell(String text, int maxChars) {
+        return text.length() > maxChars ? text.substring(0, maxChars) + "..." : text;
     }
 }

@@ -69,26 +69,26 @@ final class Publication {
                     ExitCode.FAILED, refused + "\n" + restore(Objects.requireNonNull(previous.get()), number, refused));
         }
         int running = answers.get().all().size();
-        int applied = answers.get().applied().size();
+        int accepted = answers.get().applied().size();
         String outcome = running == 0
                 ? " No instance is running, or none watches this path."
-                : " Applied by " + applied + " of " + running + (running == 1 ? " instance" : " instances")
-                        + (applied < running ? "; no answer from the rest yet." : ".");
+                : " Accepted by " + accepted + " of " + running + (running == 1 ? " instance" : " instances")
+                        + (accepted < running ? "; no answer from the rest yet." : ".");
         baton.printer()
                 .print(
                         published + outcome,
-                        new TreeMap<>(Map.of("version", number, "instances", running, "applied", applied)));
+                        new TreeMap<>(Map.of("version", number, "instances", running, "accepted", accepted)));
         return ExitCode.OK;
     }
 
     /**
-     * Waits until all instances have applied a version, one has refused it, or the time is up. Returns empty, after
+     * Waits until all instances have accepted a version, one has refused it, or the time is up. Returns empty, after
      * saying why, if their answers cannot be read.
      */
     private Optional<Acknowledgements> await(long number) throws InterruptedException {
         Duration timeout = baton.timeout(WAIT);
         long begun = System.nanoTime();
-        baton.progress().begin("Waiting for the instances to apply version " + number);
+        baton.progress().begin("Waiting for the instances to accept version " + number);
         try {
             while (true) {
                 Acknowledgements answers = store.awaitApplied(number, 1, POLL_INTERVAL);
@@ -105,7 +105,7 @@ final class Publication {
         } catch (ConfigRefusedException superseded) {
             baton.printNote("Another version became active before all instances had answered.");
         } catch (BatonException e) {
-            baton.printNote("Cannot tell whether the instances have applied the version: " + e.getMessage());
+            baton.printNote("Cannot tell whether the instances have accepted the version: " + e.getMessage());
         }
         return Optional.empty();
     }

@@ -48,7 +48,7 @@ import picocli.CommandLine.Parameters;
 public final class SettingsCommand {
     private static final String PATH_HELP = "The path of the configuration.";
     private static final String AUTHOR_HELP = "The author to record in the history. Default: the current user.";
-    private static final String NO_WAIT_HELP = "Do not wait for the running instances to apply the version.";
+    private static final String NO_WAIT_HELP = "Do not wait for the running instances to accept the version.";
     private static final Set<String> CHILDREN_OF_A_STORE = Set.of("current", "versions", "acks");
 
     private final BatonCommand baton;

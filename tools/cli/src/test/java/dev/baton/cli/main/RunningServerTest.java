@@ -121,7 +121,9 @@ class RunningServerTest {
         try (WorkQueue<String> queue = WorkQueue.on(client.namespace("/mailer"), "/mails", DataCodec.utf8(), options)) {
             List<String> ids = queue.putAll(List.of("one", "two", "held"));
             queue.put("later", Duration.ofHours(1));
-            queue.take(Duration.ofSeconds(60)).fail(new IllegalStateException("first\nline"));
+            queue.take(Duration.ofSeconds(60))
+                    .fail(new IllegalStateException(
+                            "wrapper ".repeat(100), new IllegalStateException("detail ".repeat(20) + "first\nline")));
             queue.take(Duration.ofSeconds(60)).fail(new IllegalStateException());
             assertThat(queue.take(Duration.ofSeconds(60)).value()).isEqualTo("held");
 
@@ -304,7 +306,7 @@ class RunningServerTest {
         assertThat(store.current().values()).isEqualTo(Map.of("shop.name", "Grüße"));
 
         assertThat(run(0, "settings rollback /settings/shop 1 -o ndjson"))
-                .isEqualTo("{\"applied\":0,\"instances\":0,\"version\":4}\n");
+                .isEqualTo("{\"accepted\":0,\"instances\":0,\"version\":4}\n");
         assertThat(store.current().values()).isEqualTo(first);
         assertThat(run(0, "settings list /settings/shop"))
                 .containsPattern("1 .* ann +first\n")
@@ -327,7 +329,7 @@ class RunningServerTest {
         try (ConfigSubscriber instance = instance(store, "one")) {
             run(ExitCode.FAILED, "settings publish /refused a=first --reason test");
             assertThat(store.current().values()).isEmpty();
-            assertThat(run(0, "settings publish /refused a=1 --reason test")).contains("Applied by 1 of 1 instance.");
+            assertThat(run(0, "settings publish /refused a=1 --reason test")).contains("Accepted by 1 of 1 instance.");
 
             for (String command : List.of("publish /refused a=x b=2 --reason test", "rollback /refused 1")) {
                 run(ExitCode.FAILED, "settings " + command);
@@ -377,7 +379,7 @@ class RunningServerTest {
         create("/silent/acks/frozen", "{\"number\":0,\"applied\":true}");
 
         assertThat(run(0, "settings publish /silent a=1 --reason test --timeout 1s"))
-                .contains("Applied by 0 of 1 instance; no answer from the rest yet.");
+                .contains("Accepted by 0 of 1 instance; no answer from the rest yet.");
         assertThat(store.current().number()).isEqualTo(1);
     }
 
