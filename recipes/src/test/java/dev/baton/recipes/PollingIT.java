@@ -6,6 +6,7 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.cache.TreeCache;
 import dev.baton.recipes.config.ConfigStore;
 import dev.baton.recipes.discovery.ServiceDiscovery;
+import dev.baton.recipes.discovery.ServiceInstance;
 import dev.baton.recipes.group.ProcessGroup;
 import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.recipes.lock.CohortLock;
@@ -67,6 +68,7 @@ class PollingIT extends RecipeSuite {
                 poll(closing(ConfigStore.on(client, path + "/config").view())::ready),
                 poll(closing(group.view())::ready),
                 poll(closing(group.join("a", bytes("")))::joined),
+                poll(closing(discovery.register(ServiceInstance.of("orders", "a", "host", 1)))::registered),
                 poll(closing(discovery.view("orders"))::ready));
 
         link.heal();

@@ -5,6 +5,7 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.EventFutures;
 import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
@@ -53,6 +54,7 @@ public final class ServiceRegistration implements AutoCloseable {
     private final BatonClient client;
     private final String path;
     private final EphemeralNode node;
+    private final EventFutures<Void> registrationFutures = new EventFutures<>(this::observeRegistration);
 
     // Guarded by this rather than confined to the event loop, because an update runs the user's function on the
     // caller's thread and must be visible when the call returns.
@@ -81,6 +83,10 @@ public final class ServiceRegistration implements AutoCloseable {
      */
     @CheckReturnValue
     public CompletableFuture<Void> registered() {
+        return registrationFutures.get();
+    }
+
+    private CompletableFuture<Void> observeRegistration() {
         return context.observe(node.established());
     }
 

@@ -419,6 +419,14 @@ public final class RecipeContext {
 
     // ---- blocking ----
 
+    /**
+     * Replaces a recipe's future with one that a busy callback thread cannot hold up. It may complete on the event loop,
+     * so its dependent stages must neither block nor run user code.
+     */
+    public static <T> CompletableFuture<T> awaited(CompletableFuture<T> future) {
+        return CallbackFuture.awaited(future);
+    }
+
     /** Returns the rules for blocking on the client's own threads. The methods below apply them. */
     public BlockingPolicy blocking() {
         return blocking;

@@ -2,6 +2,7 @@ package dev.baton.spring.actuator;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.ConnectionDiagnostics;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.FencedLease;
 import dev.baton.recipes.discovery.ServiceRegistration;
 import dev.baton.recipes.leader.LeaderLatch;
@@ -220,7 +221,8 @@ public final class BatonEndpoint {
         Map<String, Object> description = new LinkedHashMap<>();
         description.put("path", path);
         try {
-            description.putAll(describe(status.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)));
+            description.putAll(
+                    describe(RecipeContext.awaited(status).get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)));
         } catch (ExecutionException | TimeoutException e) {
             description.put("lastRun", "unknown: " + e);
         } catch (InterruptedException e) {

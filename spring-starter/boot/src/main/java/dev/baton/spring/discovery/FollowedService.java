@@ -1,5 +1,6 @@
 package dev.baton.spring.discovery;
 
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.discovery.InstanceState;
 import dev.baton.recipes.discovery.ServiceSnapshot;
 import dev.baton.recipes.discovery.ServiceView;
@@ -24,7 +25,7 @@ final class FollowedService implements AutoCloseable {
 
     FollowedService(ServiceView view, Runnable onChange) {
         this.view = view;
-        this.ready = view.ready();
+        this.ready = RecipeContext.awaited(view.ready());
         this.latest = convert(view.snapshot());
         AtomicBoolean hadInstances = new AtomicBoolean(!isUnknown());
         view.addListener(snapshot -> {
@@ -38,7 +39,7 @@ final class FollowedService implements AutoCloseable {
         });
     }
 
-    /** Returns a future that completes when all instances have been read for the first time. */
+    /** Returns a future that completes on an internal thread when all instances have been read for the first time. */
     CompletableFuture<ServiceSnapshot> ready() {
         return ready;
     }

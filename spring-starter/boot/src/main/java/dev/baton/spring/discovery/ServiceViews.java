@@ -106,7 +106,7 @@ final class ServiceViews implements AutoCloseable {
         if (service.ready().isDone() || !service.instances().isEmpty()) {
             return CompletableFuture.completedFuture(service.instances());
         }
-        CompletableFuture<Boolean> over = service.ready().handle((snapshot, error) -> true);
+        CompletableFuture<Boolean> over = service.ready().handleAsync((snapshot, error) -> true, threads::runOffLoop);
         RecipeContext.Timer timer = threads.scheduleOffLoop(readTimeout.toNanos(), () -> over.complete(false));
         over.thenRun(timer::cancel);
         return over.thenApply(inTime -> service.instances());

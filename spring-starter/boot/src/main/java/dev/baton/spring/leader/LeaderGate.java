@@ -144,7 +144,7 @@ final class LeaderGate {
         if (firstResult.getCount() == 0 || client.state().isFinal()) {
             return;
         }
-        var unused = latch.participantsAsync().whenComplete((participants, error) -> {
+        var unused = RecipeContext.awaited(latch.participantsAsync()).whenComplete((participants, error) -> {
             long session = client.sessionId();
             // Ignore a participant list that does not include this instance yet: it is stale, and the leader that it
             // shows may have left since.

@@ -162,7 +162,7 @@ final class LockedCalls implements CallLocks, RecipeSource {
         active.held(path, handle, observation);
         return new Hold(client, path, handle, observation, () -> {
             active.released(handle);
-            CompletableFuture<Void> deletion = handle.releaseAsync();
+            CompletableFuture<Void> deletion = RecipeContext.awaited(handle.releaseAsync());
             deletions.put(path, deletion);
             deletion.thenRun(() -> deletions.remove(path, deletion));
         });
@@ -179,9 +179,9 @@ final class LockedCalls implements CallLocks, RecipeSource {
         if (deletion == null) {
             return CompletableFuture.completedFuture(null);
         }
-        CompletableFuture<Void> result = deletion.copy();
-        RecipeContext.Timer timer =
-                RecipeContext.of(client).scheduleOffLoop(DELETION_WAIT.toNanos(), () -> result.complete(null));
+        RecipeContext threads = RecipeContext.of(client);
+        CompletableFuture<Void> result = deletion.thenRunAsync(() -> {}, threads::runOffLoop);
+        RecipeContext.Timer timer = threads.scheduleOffLoop(DELETION_WAIT.toNanos(), () -> result.complete(null));
         result.thenRun(timer::cancel);
         return result;
     }

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
@@ -430,5 +431,18 @@ class ServiceDiscoveryTest {
 
     private static BatonRegistration stock(String id) {
         return new BatonRegistration("stock", id, "host", 80, false, Map.of("city", "Köln"));
+    }
+
+    @Test
+    void theFirstLookupDoesNotWaitForABlockedCallback() throws Exception {
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        client.exists("/trigger", event -> released.join());
+        client.create("/trigger", new byte[0]);
+        try (ServiceViews views =
+                new ServiceViews(ServiceDiscovery.on(client, "/services"), Duration.ofDays(1), null)) {
+            assertThat(views.instances("orders")).succeedsWithin(PATIENCE);
+        } finally {
+            released.complete(null);
+        }
     }
 }
