@@ -109,7 +109,8 @@ class ApplicationTasksIT extends RecipeSuite {
         job.runNow();
 
         await().atMost(LIMIT)
-                .untilAsserted(() -> assertThat(log.warningsWith(path)).anyMatch(line -> line.contains("interrupted")));
+                .untilAsserted(() -> assertThat(log.warningsWith(path))
+                        .anyMatch(line -> line.contains("InterruptedException: not by the scheduler")));
     }
 
     @ParameterizedTest
