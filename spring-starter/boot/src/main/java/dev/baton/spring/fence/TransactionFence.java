@@ -3,12 +3,12 @@ package dev.baton.spring.fence;
 import dev.baton.client.error.RequestInterruptedException;
 import dev.baton.recipes.FencedLease;
 import dev.baton.spring.intercept.LeaseScope;
+import dev.baton.spring.intercept.Transactions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.ConnectionHolder;
@@ -18,14 +18,9 @@ import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ClassUtils;
 
 /** Fences each new transaction with all leases that the current thread holds. */
 final class TransactionFence implements TransactionExecutionListener {
-    private static final boolean HAS_JPA = Stream.of(
-                    "jakarta.persistence.EntityManager", "org.springframework.orm.jpa.JpaTransactionManager")
-            .allMatch(type -> ClassUtils.isPresent(type, TransactionFence.class.getClassLoader()));
-
     private final AbstractPlatformTransactionManager manager;
     private final FenceTable table;
     private final OpenTransactions transactions;
@@ -47,7 +42,7 @@ final class TransactionFence implements TransactionExecutionListener {
         if (leases.isEmpty() || !transaction.isNewTransaction()) {
             return;
         }
-        OpenEntityManager open = HAS_JPA ? OpenEntityManager.find(manager) : null;
+        OpenEntityManager open = Transactions.hasJpa() ? OpenEntityManager.find(manager) : null;
         try {
             forEachLease(leases, lease -> {
                 DataSource connections = open == null ? table.source : open.connectionOr(table.source);

@@ -12,6 +12,8 @@ import org.springframework.util.ClassUtils;
 public final class Transactions {
     private static final boolean HAS_TRANSACTIONS =
             isPresent("org.springframework.transaction.support.TransactionSynchronizationManager");
+    private static final boolean HAS_JPA = isPresent("jakarta.persistence.EntityManager")
+            && isPresent("org.springframework.orm.jpa.JpaTransactionManager");
     private static final boolean HAS_TESTS = isPresent("org.springframework.test.context.transaction.TestTransaction");
 
     private Transactions() {}
@@ -23,6 +25,11 @@ public final class Transactions {
     /** Returns whether spring-tx is on the class path. */
     public static boolean areAvailable() {
         return HAS_TRANSACTIONS;
+    }
+
+    /** Returns whether JPA and spring-orm are on the class path. */
+    public static boolean hasJpa() {
+        return HAS_JPA;
     }
 
     /** Returns whether an advice is the one that begins the transactions of {@code @Transactional}. */

@@ -352,4 +352,9 @@ final class ClusterJobs
         return CompletableFuture.allOf(
                 open.stream().map(job -> job.closeAsync(timeout)).toArray(CompletableFuture[]::new));
     }
+
+    @Override
+    public String toString() {
+        return "the methods with @ClusterScheduled";
+    }
 }

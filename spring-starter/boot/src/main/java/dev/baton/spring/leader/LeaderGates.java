@@ -248,4 +248,9 @@ final class LeaderGates implements MethodInterceptor, RecipeSource, SmartInitial
                     + " begins the transaction, or call this method outside the transaction.");
         }
     }
+
+    @Override
+    public String toString() {
+        return "the methods with @LeaderOnly";
+    }
 }

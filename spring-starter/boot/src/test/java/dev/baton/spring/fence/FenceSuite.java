@@ -9,6 +9,7 @@ import dev.baton.bindings.jdbc.JdbcFence;
 import dev.baton.bindings.jdbc.TokensRestartedException;
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.LockLostException;
+import dev.baton.recipes.lock.LockHandle;
 import dev.baton.spring.annotation.CurrentLease;
 import dev.baton.testing.ClientPause;
 import dev.baton.testing.EmbeddedBaton;
@@ -28,6 +29,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.hibernate.FlushMode;
+import org.hibernate.Session;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,12 +50,14 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.orm.jpa.EntityManagerFactoryUtils;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -192,6 +197,29 @@ abstract class FenceSuite {
     void noUpdateIsLostIfTheTableIsCleanedUpAllTheTime() throws Exception {
         assertThat(pointsThatLoseAnUpdate(first, second, Style.READ_ONLY_THEN_WRITE, true))
                 .isEmpty();
+    }
+
+    @Test
+    void aLeaseThatEndsInABeforeCommitCallbackRollsBack() {
+        Runnable addCallback =
+                () -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void beforeCommit(boolean readOnly) {
+                        ((LockHandle) CurrentLease.get()).release();
+                    }
+                });
+        assertThatThrownBy(() -> first.stock().sellWithJdbc(addCallback)).isInstanceOf(LockLostException.class);
+        assertThatThrownBy(() -> first.stock().sellWithJpa(addCallback)).isInstanceOf(LockLostException.class);
+        assertThat(quantity()).isEqualTo(INITIAL_STOCK);
+    }
+
+    @Test
+    void aSessionThatIsFlushedManuallyWritesNothing() {
+        first.stock()
+                .sellWithJpa(() -> EntityManagerFactoryUtils.getTransactionalEntityManager(entities)
+                        .unwrap(Session.class)
+                        .setHibernateFlushMode(FlushMode.MANUAL));
+        assertThat(quantity()).isEqualTo(INITIAL_STOCK);
     }
 
     @Test
