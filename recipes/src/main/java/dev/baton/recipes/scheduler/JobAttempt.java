@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class JobAttempt {
     private static final SafeLogger LOG = SafeLogger.of(ScheduledJob.class);
+    private static final String OPERATION = "job";
 
     final JobRun run;
 
@@ -78,8 +79,8 @@ final class JobAttempt {
 
     /** Interrupts the task, and lets it keep the lock until it returns. */
     void interruptForClose() {
-        if (!ended.isDone() && stopped.complete("the run was interrupted because its job was closed")) {
-            LOG.info("interrupting a run because its job was closed path={}", path);
+        if (!ended.isDone() && stopped.complete("the run was interrupted by a shutdown")) {
+            LOG.info("interrupting a job because it is shutting down path={}", path);
             context.newWorker().execute(this::interrupt);
         }
     }
@@ -137,7 +138,7 @@ final class JobAttempt {
     void requireActive() {
         if (!isActive()) {
             String why = stopped.getNow("the run has ended");
-            throw Failures.withStackTrace(new LockLostException(new ErrorContext("job", path, 0), why));
+            throw Failures.withStackTrace(new LockLostException(new ErrorContext(OPERATION, path, 0), why));
         }
     }
 
@@ -161,10 +162,14 @@ final class JobAttempt {
                     ? lost.getMessage()
                     : ErrorText.describe(e, JobJson.MESSAGE_CHARS_MAX);
             // Log it now, because recording the outcome can take long or fail.
-            if (isStopped()) {
-                LOG.info("a job's task threw an exception after it was told to stop path={} error={}", path, failure);
+            if (!isStopped()) {
+                LOG.warn("a job's task ended with an exception path={} attempt={}", path, run.attempt(), e);
+            } else if (e instanceof LockLostException lost && lost.operation().equals(OPERATION)) {
+                // Leave out the message, which would blame the lock.
+                LOG.info(
+                        "a stopped task was not allowed to commit or continue path={} attempt={}", path, run.attempt());
             } else {
-                LOG.warn("a job's task ended with an exception path={}", path, e);
+                LOG.info("a stopped task has ended path={} attempt={} error={}", path, run.attempt(), failure);
             }
         } finally {
             // A task that was told to stop has failed even if it returns normally, since it may have left work undone.

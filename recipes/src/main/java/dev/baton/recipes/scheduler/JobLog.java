@@ -34,14 +34,24 @@ record JobLog(String path, int maxAttempts) {
         }
     }
 
+    void successNotRecorded(JobRun run) {
+        LOG.warn(
+                "a job's task finished on {}, but the lock was lost before that was known to be recorded, so the"
+                        + " attempt may count as abandoned {}",
+                attempt(run),
+                fields(run));
+    }
+
     /** Logs if a change of the state drops a pending retry, which an earlier line has announced. */
     void changed(JobState before, JobState now) {
+        JobRun current = now.running();
         if (before.control().retryMillis() != 0
-                && now.unfinished() == null
+                && now.control().retryMillis() == 0
+                && (current == null || current.attempt() == 1)
                 && now.history().equals(before.history())) {
             LOG.info(
                     "the pending retry of a job was cancelled; {} {}",
-                    nextRun(now.toStatus(path)),
+                    current == null ? nextRun(now.toStatus(path)) : "a new run takes its place",
                     fields(now.history().get(0)));
         }
     }

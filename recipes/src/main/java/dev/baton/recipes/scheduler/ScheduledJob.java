@@ -86,6 +86,9 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
     private long lastMillis;
     private boolean closing;
 
+    /** The attempt that has succeeded under the current lock, until that is recorded. */
+    private @Nullable JobRun unrecordedSuccess;
+
     /** The number of tasks that have not returned. */
     private int tasks;
 
@@ -414,17 +417,22 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
                             return;
                         }
                         lock = held;
-                        held.lost()
-                                .thenRun(() -> steps.execute(() -> {
-                                    if (lock == held) {
-                                        lock = null;
-                                        machine.lost();
-                                    }
-                                }));
+                        held.lost().thenRun(() -> steps.execute(() -> lost(held)));
                         machine.locked(
                                 held.fencingToken(),
                                 clockCheck.serverOffset(node.stat().ctime(), requestedMillis, grantedMillis));
                     }));
+        }
+
+        private void lost(LockHandle held) {
+            if (lock == held) {
+                lock = null;
+                if (unrecordedSuccess != null) {
+                    log.successNotRecorded(unrecordedSuccess);
+                    unrecordedSuccess = null;
+                }
+                machine.lost();
+            }
         }
 
         @Override
@@ -486,6 +494,7 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
             started.returned.thenRun(() -> steps.execute(() -> tasks--));
             started.ended.thenAccept(failure -> steps.execute(() -> {
                 attempt = null;
+                unrecordedSuccess = failure.isEmpty() ? run : null;
                 machine.ran(failure.isEmpty() ? JobOutcome.DONE : JobOutcome.FAILED, failure, nowMillis());
             }));
             if (shutdownTimedOut) {
@@ -497,6 +506,7 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
 
         @Override
         public void recorded(JobState written) {
+            unrecordedSuccess = null;
             log.recorded(written);
         }
 

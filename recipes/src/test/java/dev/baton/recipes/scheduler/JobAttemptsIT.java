@@ -260,4 +260,30 @@ class JobAttemptsIT extends RecipeSuite {
                                                 "the next run is due",
                                                 "the mail server is down")));
     }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void aSuccessThatCannotBeRecordedIsLogged(BackEnd kind) throws Exception {
+        CapturedLog log = closing(new CapturedLog(ScheduledJob.class));
+        var link = link(kind);
+        BatonClient client = client(link, LONG_SESSION);
+        CompletableFuture<Thread> thread = new CompletableFuture<>();
+        ScheduledJob job = schedule(client, "a", ONCE, run -> {
+            thread.complete(Thread.currentThread());
+            released.get();
+        });
+        job.runNow();
+        nextAttempt();
+        cut(link, client);
+        releaseHungTasks();
+        get(thread).join();
+
+        client(kind)
+                .delete(path + "/job/lock/" + children(kind, path + "/job/lock").get(0));
+        link.heal();
+
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(log.warningsWith(job.path()))
+                        .anyMatch(line -> line.contains("task finished on attempt 1")));
+    }
 }
