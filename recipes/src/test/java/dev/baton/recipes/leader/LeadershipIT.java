@@ -417,10 +417,12 @@ class LeadershipIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void aClosedViewLeavesNoWatch(BackEnd kind) throws Exception {
-        latch(client(kind), LeaderOptions.of("one")).start();
+        BatonClient leader = client(kind);
+        latch(leader, LeaderOptions.of("one")).start();
         BatonClient client = client(kind);
         LeaderView view = LeaderView.on(client, path).start();
         await().atMost(LIMIT).until(() -> view.leader().isPresent());
+        leader.close(); // on ZooKeeper 3.6, checkWatches also reports the watches of other sessions
         assertThat(get(client.checkWatchesAsync(path, WatcherType.ANY))).isTrue();
         view.close();
         await().atMost(LIMIT).until(() -> !get(client.checkWatchesAsync(path, WatcherType.ANY)));
