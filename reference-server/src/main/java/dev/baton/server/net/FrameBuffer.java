@@ -104,6 +104,11 @@ public final class FrameBuffer {
         end = 0;
     }
 
+    /** Returns the memory that this buffer keeps between reads. */
+    public int keptBytes() {
+        return kept.length;
+    }
+
     /** Discards all buffered bytes. */
     public void clear() {
         start = end;

@@ -49,15 +49,19 @@ class LimitsPageTest {
                                 .formatted(budget.transactionBytesMax() >> 20));
             case RECENT_ENTRIES ->
                 List.of(
-                        "recent log entries, at most 64 MiB",
-                        "The leader drops the oldest. A learner that needs them reconnects and is synchronized.");
+                        "recent log entries, including those that wait for a slow disk, at most 64 MiB",
+                        "The leader drops the oldest. A learner that needs them reconnects and is synchronized. A member whose disk is this far behind leaves until it has caught up.");
             case PROPOSALS ->
                 List.of(
                         "uncommitted or forwarded writes, at most 16 MiB",
                         "Writes and new sessions [wait](#overload).");
+            case QUEUED_REQUESTS ->
+                List.of(
+                        "requests that wait for their turn",
+                        "Each connection may queue only 2 KiB, and a request counts as large from 1 KiB.");
             case LARGE_REQUESTS ->
                 List.of(
-                        "requests of 64 KiB or more that the server is receiving or holding",
+                        "large requests, normally from 64 KiB",
                         "Further large requests wait, and client addresses take turns. Meanwhile, the server closes connections that take more than 2 s to complete theirs.");
             case SESSIONS ->
                 List.of(

@@ -61,6 +61,23 @@ public class ClientChannel {
         return out;
     }
 
+    /** Returns whether the network layer must hold back further requests until the server resumes this channel. */
+    public final boolean isQueueFull() {
+        return connection != null && (connection.pauseReasons & ClientConnection.PAUSED_IN_FLIGHT) != 0;
+    }
+
+    /** Returns whether the requests of all clients fill their memory, so that the network layer must not read ahead. */
+    public final boolean isBacklogFull() {
+        return connection != null && connection.backlog.isFull();
+    }
+
+    /** Counts the input that the network layer is holding for this channel toward {@link #isBacklogFull}. */
+    public final void setBufferedBytes(int bytes) {
+        if (connection != null) {
+            connection.setBufferedBytes(bytes);
+        }
+    }
+
     /**
      * Returns the number of bytes not yet sent to the client: those in {@link #out()} and, in a subclass, those
      * buffered in the network channel. The network layer calls {@link Server#drained} when this falls below

@@ -29,7 +29,11 @@ final class ClientConnection implements Requester, Watcher.Sink, Proposer.Writer
 
     static final int PAUSED_OUTBOUND = 1 << 1;
 
+    /** The heap that the objects of a queued request take, which for a small one is more than its encoded size. */
+    private static final int REQUEST_OVERHEAD_BYTES = 192;
+
     final ClientChannel channel;
+    final RequestBacklog backlog;
     final long number;
     final long establishedMillis;
     final ArrayDeque<QueuedRequest> queue = new ArrayDeque<>(1);
@@ -79,6 +83,9 @@ final class ClientConnection implements Requester, Watcher.Sink, Proposer.Writer
      */
     long requestBytes;
 
+    /** The memory of the input that the network layer has read, but has not passed on. */
+    private int bufferedBytes;
+
     /**
      * The size of the largest write since the request queue was last empty. It is used to estimate the replies to
      * queued reads, which may return that data.
@@ -109,12 +116,14 @@ final class ClientConnection implements Requester, Watcher.Sink, Proposer.Writer
 
     ClientConnection(
             ClientChannel channel,
+            RequestBacklog backlog,
             long number,
             Identities identities,
             WatchManager watches,
             EventWriter events,
             long establishedMillis) {
         this.channel = channel;
+        this.backlog = backlog;
         this.number = number;
         this.identities = identities;
         this.watches = watches;
@@ -172,7 +181,7 @@ final class ClientConnection implements Requester, Watcher.Sink, Proposer.Writer
 
     void enqueue(QueuedRequest request) {
         queue.add(request);
-        requestBytes += request.heapBytes;
+        addRequestBytes(memoryOf(request));
         enqueuedReadBytes += request.replyBytes;
         request.readBytesUpTo = enqueuedReadBytes;
         if (request.kind == QueuedRequest.Kind.WRITE) {
@@ -183,7 +192,7 @@ final class ClientConnection implements Requester, Watcher.Sink, Proposer.Writer
 
     QueuedRequest dequeue() {
         QueuedRequest first = queue.remove();
-        requestBytes -= first.proposed ? 0 : first.heapBytes;
+        addRequestBytes(first.proposed ? 0 : -memoryOf(first));
         dequeuedReadBytes += first.replyBytes;
         if (queue.isEmpty()) {
             largestWriteBytes = 0;
@@ -196,7 +205,29 @@ final class ClientConnection implements Requester, Watcher.Sink, Proposer.Writer
         QueuedRequest write = unproposed.remove();
         write.proposed = true;
         write.proposedNanos = nowNanos;
-        requestBytes -= write.heapBytes;
+        addRequestBytes(-memoryOf(write));
+    }
+
+    /** Drops the requests of a connection that has ended. */
+    void dropRequests() {
+        queue.clear();
+        unproposed.clear();
+        addRequestBytes(-requestBytes);
+        setBufferedBytes(0);
+    }
+
+    void setBufferedBytes(int bytes) {
+        backlog.add((long) bytes - bufferedBytes);
+        bufferedBytes = bytes;
+    }
+
+    private void addRequestBytes(long change) {
+        requestBytes += change;
+        backlog.add(change);
+    }
+
+    private static long memoryOf(QueuedRequest request) {
+        return (long) request.heapBytes + REQUEST_OVERHEAD_BYTES;
     }
 
     /** Returns the estimated cost of the reads queued ahead of a write. */

@@ -129,8 +129,7 @@ final class ClientConnections {
             session.detach();
         }
         addInFlight(-connection.queue.size());
-        connection.queue.clear();
-        connection.unproposed.clear();
+        connection.dropRequests();
         ended.add(connection);
     }
 }

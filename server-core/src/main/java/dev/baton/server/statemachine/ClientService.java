@@ -203,6 +203,7 @@ final class ClientService {
         counters.connectionCount++;
         context.connections.add(new ClientConnection(
                 channel,
+                context.backlog,
                 counters.connectionCount,
                 authenticator.initial(channel.peer().address(), channel.peer().transportIds()),
                 watches,

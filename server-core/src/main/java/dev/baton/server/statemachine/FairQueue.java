@@ -12,15 +12,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the type of the users
  */
-final class FairQueue<T> {
+public final class FairQueue<T> {
     /** A user's position in the queue, which is retained between its requests. */
-    static final class Ticket<T> {
+    public static final class Ticket<T> {
         private final T user;
         private long finish;
         private long sequence;
         private boolean waiting;
 
-        Ticket(T user) {
+        public Ticket(T user) {
             this.user = user;
         }
 
@@ -41,12 +41,12 @@ final class FairQueue<T> {
         return queue.isEmpty();
     }
 
-    int size() {
+    public int size() {
         return queue.size();
     }
 
     /** Queues the next request of a user that is not already waiting. */
-    void add(Ticket<T> ticket, long cost) {
+    public void add(Ticket<T> ticket, long cost) {
         ticket.finish = Math.max(ticket.finish, clock) + cost;
         ticket.sequence = ++sequence;
         ticket.waiting = true;
@@ -59,8 +59,7 @@ final class FairQueue<T> {
     }
 
     /** Removes and returns the next user to be served, or returns null if the queue is empty. */
-    @Nullable
-    T poll() {
+    public @Nullable T poll() {
         Ticket<T> first = queue.poll();
         if (first == null) {
             return null;
@@ -71,7 +70,7 @@ final class FairQueue<T> {
     }
 
     /** Removes the queued users that match the predicate, because they will not return. */
-    void removeIf(Predicate<T> gone) {
+    public void removeIf(Predicate<T> gone) {
         queue.removeIf(ticket -> gone.test(ticket.user));
     }
 }

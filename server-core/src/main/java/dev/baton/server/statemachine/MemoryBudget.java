@@ -18,12 +18,14 @@ public final class MemoryBudget {
     public enum Share {
         /** The JVM, the garbage collector, connections, and one {@linkplain #transactionBytesMax large transaction}. */
         WORK(13),
-        /** The recent log entries that a member keeps for learners. */
+        /** The recent log entries that a member keeps for learners, or that its own disk has yet to store. */
         RECENT_ENTRIES(7),
         /** Uncommitted proposals, or the writes that a learner has forwarded. */
         PROPOSALS(3),
-        /** Large requests that the server is receiving. */
-        LARGE_REQUESTS(3),
+        /** Requests that the server has read, and that wait for their turn. */
+        QUEUED_REQUESTS(1),
+        /** Requests that reserve their memory before the server reads them. */
+        LARGE_REQUESTS(2),
         /** Sessions. They are not part of the tree's share, because an operator needs one to delete znodes. */
         SESSIONS(4),
         /** The znodes and their ACLs. */

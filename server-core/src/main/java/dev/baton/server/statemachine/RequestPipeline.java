@@ -40,9 +40,6 @@ final class RequestPipeline {
     /** A sync awaiting confirmation by the ZAB core, which confirms syncs in request order. */
     private record PendingSync(PeerMessage.Request message, ClientConnection connection, QueuedRequest request) {}
 
-    /** The total size of a connection's queued requests at which the server stops reading from it. */
-    static final int REQUEST_BYTES_MAX = 256 << 10;
-
     private static final Sync.Request SYNC = new Sync.Request("/");
 
     private final ServerContext context;
@@ -405,7 +402,7 @@ final class RequestPipeline {
             sendReadyReplies(connection);
         }
         if (connection.queue.size() <= context.limits.inFlightLow()
-                && connection.requestBytes <= REQUEST_BYTES_MAX / 2) {
+                && connection.requestBytes <= context.backlog.connectionBytesMax() / 2) {
             resumeReading(connection, ClientConnection.PAUSED_IN_FLIGHT);
         }
     }
@@ -504,7 +501,7 @@ final class RequestPipeline {
     private void pauseIfFull(ClientConnection connection) {
         if (!connection.ended()
                 && (connection.queue.size() >= context.limits.inFlightMax()
-                        || connection.requestBytes >= REQUEST_BYTES_MAX)) {
+                        || connection.requestBytes >= context.backlog.connectionBytesMax())) {
             context.connections.pause(connection, ClientConnection.PAUSED_IN_FLIGHT);
         }
     }

@@ -32,6 +32,7 @@ final class ServerContext implements EnsembleView {
     final ClosedSessions closedSessions = new ClosedSessions(ClosedSessions.COUNT_MAX);
     final ServerOutbox out = new ServerOutbox();
     final ClientConnections connections = new ClientConnections(out);
+    final RequestBacklog backlog;
     final ServerCounters counters = new ServerCounters();
     final MemberCounters memberCounters = new MemberCounters();
     final DiskHealth disks = new DiskHealth();
@@ -68,6 +69,7 @@ final class ServerContext implements EnsembleView {
     ServerContext(ServerConfig config, RecoveredState state) {
         this.config = config;
         limits = config.limits();
+        backlog = new RequestBacklog(limits.memory().max(MemoryBudget.Share.QUEUED_REQUESTS));
         tree = state.tree();
         copiedUpTo = state.ensemble().copiedUpTo();
         sessions = new SessionTracker<>(config.sessions().tickMillis());

@@ -58,9 +58,6 @@ public final class ClientAcceptor {
     private static final int PROBES_MAX = 8;
 
     private static final int PERCENT = 100;
-    private static final int READ_BYTES_MIN = 512;
-    private static final int READ_BYTES_START = 8 << 10;
-    static final int READ_BYTES_MAX = 64 << 10;
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(64 << 10, 256 << 10);
 
     private final ServerDriver driver;
@@ -116,10 +113,6 @@ public final class ClientAcceptor {
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
-                .childOption(
-                        ChannelOption.RECVBUF_ALLOCATOR,
-                        new AdaptiveRecvByteBufAllocator(READ_BYTES_MIN, READ_BYTES_START, READ_BYTES_MAX)
-                                .maxMessagesPerRead(1))
                 .childHandler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
@@ -176,6 +169,7 @@ public final class ClientAcceptor {
         perAddress.merge(address, 1, Integer::sum);
         probeCount += full == null ? 0 : 1;
         PendingConnection connection = new PendingConnection(channel, remote, driver.nanoTime(), full);
+        channel.config().setRecvByteBufAllocator(connection.reads);
         channel.closeFuture().addListener(closed -> forget(connection));
         channel.pipeline().addLast(tlsDetectorFor(connection, secure));
     }
@@ -204,6 +198,7 @@ public final class ClientAcceptor {
         private final SocketChannel channel;
         private final InetSocketAddress remote;
         private final long acceptedNanos;
+        private final LimitedReadAllocator reads = new LimitedReadAllocator();
 
         /** The reason why the connection is restricted to four-letter words, or null if it is not. */
         private final @Nullable RefusalReason probeOnly;
@@ -235,7 +230,9 @@ public final class ClientAcceptor {
         SocketClientChannel channel =
                 new SocketClientChannel(nextChannelId++, peer, connection.channel, limits.stalledMillis());
         long handshakeMillis = Math.max(1, limits.handshakeMillis() - ageMillis(connection));
-        return new ClientHandler(channel, this, handshakeMillis, connection.probeOnly);
+        ClientHandler handler = new ClientHandler(channel, this, handshakeMillis, connection.probeOnly);
+        connection.reads.limitTo(handler::readBytesMax);
+        return handler;
     }
 
     private void refuse(SocketChannel channel, RefusalReason reason, InetSocketAddress remote) {

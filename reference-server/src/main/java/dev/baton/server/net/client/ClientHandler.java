@@ -47,6 +47,9 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Reques
     private static final Logger LOG = LoggerFactory.getLogger(ClientHandler.class);
     private static final byte[] NO_BYTES = new byte[0];
 
+    /** How much the server reads from a connection without a reservation while the request backlog is full. */
+    private static final int UNRESERVED_BYTES = 1 << 10;
+
     private enum State {
         FIRST_BYTES,
         HANDSHAKE,
@@ -70,14 +73,17 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Reques
     private boolean progressWatched;
     private boolean drainScheduled;
 
-    /** Whether the next frame is a large one that is waiting for memory or for its turn to be decoded. */
+    /** Whether the next frame waits for room in the connection's queue, for memory, or for its turn to be decoded. */
     private boolean frameWaits;
 
-    /** Whether the next frame is a large one for which memory has been requested. */
+    /** Whether memory has been requested for the next frame. */
     private boolean frameReserved;
 
     /** The size of the last incomplete frame, including its length field. */
     private int incompleteBytes;
+
+    /** The part of {@link #incompleteBytes} that has yet to be read. */
+    private int missingBytes;
 
     /** The bytes that the current read loop has delivered after the server stopped reading. */
     private int unwantedBytes;
@@ -106,6 +112,9 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Reques
     public void channelActive(ChannelHandlerContext ctx) {
         handshakeTimer = ctx.executor()
                 .schedule(() -> refuse(RefusalReason.HANDSHAKE_TIMEOUT), handshakeMillis, TimeUnit.MILLISECONDS);
+        // Netty reports a closed connection only after it has read all other sockets, which is too late to release the
+        // buffers if many close together.
+        ctx.channel().closeFuture().addListener(closed -> frames.release());
         driver.input(server -> server.opened(channel));
     }
 
@@ -132,7 +141,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Reques
             if (channel.isEnding() || state == State.WORD || state == State.REFUSED) {
                 return;
             }
-            if (unwantedBytes > 2 * ClientAcceptor.READ_BYTES_MAX) {
+            if (unwantedBytes > 2 * LimitedReadAllocator.READ_BYTES_MAX) {
                 // Once the client has closed its socket, epoll delivers all remaining bytes although the server has
                 // stopped reading. They would bypass every memory limit, and nobody is waiting for the replies.
                 state = State.REFUSED;
@@ -147,7 +156,6 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Reques
             read.release();
         }
         takeFrames();
-        frames.keepRest();
     }
 
     @Override
@@ -156,12 +164,37 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Reques
         ctx.fireChannelReadComplete();
     }
 
+    /** Returns the most bytes that the next socket read may deliver. */
+    int readBytesMax() {
+        if (!channel.isBacklogFull()) {
+            return LimitedReadAllocator.READ_BYTES_MAX;
+        }
+        return UNRESERVED_BYTES + (frameReserved && !frameWaits ? missingBytes : 0);
+    }
+
     private void takeFrames() {
-        while (frames.readable() >= FrameLimits.LENGTH_BYTES
-                && !channel.isEnding()
-                && state != State.WORD
-                && checkTimer == null
-                && !frameWaits) {
+        decodeFrames();
+        missingBytes = Math.max(0, incompleteBytes - frames.readable());
+        frames.keepRest();
+        int reservedBytes = frameReserved && !frameWaits ? incompleteBytes : 0;
+        channel.setBufferedBytes(Math.max(0, frames.keptBytes() - reservedBytes));
+        channel.holdInput(frameWaits || checkTimer != null);
+    }
+
+    private void decodeFrames() {
+        while (!channel.isEnding() && state != State.WORD && checkTimer == null && !frameWaits) {
+            if (channel.isQueueFull()) {
+                frameWaits = true;
+                channel.awaitResume(this::continueFrame);
+                return;
+            }
+            if (!frameReserved) {
+                // The previous request is no longer queued, or it fits into the backlog.
+                acceptor.requestMemory().release(this);
+            }
+            if (frames.readable() < FrameLimits.LENGTH_BYTES) {
+                return;
+            }
             int length = frames.peekInt();
             if (state == State.FIRST_BYTES && fourLetterWord(length)) {
                 return;
@@ -178,19 +211,22 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Reques
                 refuse(RefusalReason.BAD_LENGTH);
                 return;
             }
-            if (length >= LargeFrameGate.LARGE_BYTES && !frameReserved) {
+            boolean incomplete = frames.readable() < FrameLimits.LENGTH_BYTES + length;
+            boolean needsMemory = length >= LargeFrameGate.LARGE_BYTES
+                    || incomplete && length > UNRESERVED_BYTES && channel.isBacklogFull();
+            if (needsMemory && !frameReserved) {
                 frameReserved = true;
                 if (!acceptor.requestMemory().reserve(this, length)) {
-                    holdFrame();
+                    frameWaits = true;
                     return;
                 }
             }
-            if (frames.readable() < FrameLimits.LENGTH_BYTES + length) {
+            if (incomplete) {
                 incompleteBytes = FrameLimits.LENGTH_BYTES + length;
                 return;
             }
             if (!acceptor.largeFrames().tryPass(length)) {
-                holdFrame();
+                frameWaits = true;
                 acceptor.largeFrames().await(this::continueFrame);
                 return;
             }
@@ -210,14 +246,8 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Reques
     }
 
     @Override
-    public RequestMemory.Use use() {
-        if (!frameReserved && !channel.isPaused() && checkTimer == null) {
-            return RequestMemory.Use.NONE;
-        }
-        boolean heldByServer = frameWaits
-                || checkTimer != null
-                || channel.isPaused() && channel.channel().isWritable();
-        return heldByServer ? RequestMemory.Use.WAITS_FOR_SERVER : RequestMemory.Use.WAITS_FOR_CLIENT;
+    public boolean waitsForClient() {
+        return channel.isPaused() ? !channel.channel().isWritable() : !frameWaits && checkTimer == null;
     }
 
     @Override
@@ -235,15 +265,9 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Reques
         refuse(RefusalReason.STALLED);
     }
 
-    private void holdFrame() {
-        frameWaits = true;
-        channel.holdInput(true);
-    }
-
     private void continueFrame() {
         frameWaits = false;
         if (!channel.isEnding() && channel.channel().isActive()) {
-            channel.holdInput(false);
             takeKeptFrames();
         }
     }
@@ -251,7 +275,6 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Reques
     private void takeKeptFrames() {
         frames.accept(Unpooled.EMPTY_BUFFER, acceptor.sharedArray());
         takeFrames();
-        frames.keepRest();
     }
 
     private void frame(int length) {
@@ -313,7 +336,6 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Reques
     /** Checks credentials on another thread. The client's later frames wait, since they may depend on its identity. */
     private void check(int xid, Supplier<? extends CheckedProof> proof) {
         EventLoop loop = channel.channel().eventLoop();
-        channel.holdInput(true);
         checkTimer = loop.schedule(
                 () -> refuse(RefusalReason.HANDSHAKE_TIMEOUT),
                 acceptor.limits().handshakeMillis(),
@@ -329,7 +351,6 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Reques
         if (channel.isEnding() || !channel.channel().isActive()) {
             return;
         }
-        channel.holdInput(false);
         driver.input(server -> server.checked(channel, xid, proof));
         takeKeptFrames();
     }

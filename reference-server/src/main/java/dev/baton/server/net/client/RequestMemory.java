@@ -1,5 +1,8 @@
 package dev.baton.server.net.client;
 
+import dev.baton.server.statemachine.FairQueue;
+import org.jspecify.annotations.Nullable;
+import java.util.HashMap;
 import dev.baton.server.auth.IpAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,37 +13,26 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Limits the total memory of large requests across all connections, from their first byte until the state machine has
- * accepted them. A connection that cannot reserve memory stops reading and waits. Meanwhile, connections that hold
- * memory without completing their requests are closed, and waiting connections are served round-robin by client
- * address. Confined to the event loop.
+ * room for them. A connection that cannot reserve memory stops reading and waits in a fair queue, in which each client
+ * address gets an equal share. Meanwhile, connections that hold memory without completing their requests are closed.
+ * Confined to the event loop.
  */
 final class RequestMemory {
-    static final long POLL_MILLIS = 20;
+    static final long POLL_MILLIS = 100;
 
     /**
      * How many times a connection may be polled without having completed its request while other connections are
      * waiting for memory. This amounts to two seconds.
      */
-    static final int PATIENCE_POLLS = 100;
-
-    private static final int POLLS_PER_KEEP_ALIVE = 5;
-
-    /** What a connection is doing with the memory that it has reserved. */
-    enum Use {
-        /** The connection no longer needs the memory. */
-        NONE,
-        /** The connection is waiting for the server, for example for proposal capacity. */
-        WAITS_FOR_SERVER,
-        /** The connection is waiting for the client to send the rest of a request, or to read earlier replies. */
-        WAITS_FOR_CLIENT
-    }
+    static final int PATIENCE_POLLS = 20;
 
     /** A connection that receives large requests. */
     interface Receiver {
         /** Returns the client's address. */
         IpAddress address();
 
-        Use use();
+        /** Returns whether the client has yet to send the rest of the request, or to read earlier replies. */
+        boolean waitsForClient();
 
         /** Called once the memory has been reserved, so that the connection can resume reading. */
         void reserved();
@@ -65,68 +57,68 @@ final class RequestMemory {
     private final long bytesMax;
     private final Map<Receiver, Reservation> holders = new LinkedHashMap<>();
     private final Map<Receiver, Reservation> waiting = new LinkedHashMap<>();
+    private final Map<IpAddress, Integer> waitingByAddress = new HashMap<>();
+
+    /** The order of the waiting connections. It may also contain closed ones. */
+    private final FairQueue<Receiver> turns = new FairQueue<>();
+
     private long usedBytes;
-    private long pollCount;
     private boolean polling;
 
+    /** @param bytesMax the memory at which requests have to wait. The last one that is admitted may exceed it */
     RequestMemory(ScheduledExecutorService eventLoop, long bytesMax) {
         this.eventLoop = eventLoop;
         this.bytesMax = bytesMax;
     }
 
     /**
-     * Reserves memory for the next request of a connection, replacing its previous reservation.
+     * Reserves memory for the next request of a connection that has no reservation.
      *
      * @return false if the connection must wait for {@link Receiver#reserved}
      */
     boolean reserve(Receiver receiver, int bytes) {
-        release(receiver);
-        if (waiting.isEmpty() && !fits(bytes)) {
-            releaseUnused();
-        }
-        if (waiting.isEmpty() && fits(bytes)) {
+        if (usedBytes < bytesMax) {
             hold(receiver, new Reservation(bytes));
             return true;
         }
+        if (turns.size() > 2 * waiting.size()) {
+            turns.removeIf(closed -> !waiting.containsKey(closed));
+        }
         waiting.put(receiver, new Reservation(bytes));
+        // The connections of a host divide its share, so that others need not wait for each of them to stall in turn.
+        long costFactor = waitingByAddress.merge(receiver.address(), 1, Integer::sum);
+        turns.add(new FairQueue.Ticket<>(receiver), costFactor * bytes);
         schedulePoll();
         return false;
     }
 
-    /** Removes a connection, whether it holds memory or waits for it. */
+    /** Removes a connection, whether it holds memory or waits for it, and passes its memory on. */
     void release(Receiver receiver) {
-        waiting.remove(receiver);
+        removeWaiting(receiver);
         Reservation held = holders.remove(receiver);
         usedBytes -= held == null ? 0 : held.bytes;
+        while (usedBytes < bytesMax && !waiting.isEmpty()) {
+            Receiver next = Objects.requireNonNull(turns.poll());
+            Reservation wanted = removeWaiting(next);
+            if (wanted != null) {
+                hold(next, wanted);
+                // The caller may be in the middle of decoding from the array that all connections share.
+                eventLoop.execute(next::reserved);
+            }
+        }
     }
 
-    private boolean fits(int bytes) {
-        return usedBytes == 0 || usedBytes + bytes <= bytesMax;
+    private @Nullable Reservation removeWaiting(Receiver receiver) {
+        Reservation wanted = waiting.remove(receiver);
+        if (wanted != null) {
+            waitingByAddress.computeIfPresent(receiver.address(), (address, count) -> count == 1 ? null : count - 1);
+        }
+        return wanted;
     }
 
     private void hold(Receiver receiver, Reservation reservation) {
         holders.put(receiver, reservation);
         usedBytes += reservation.bytes;
-    }
-
-    private void releaseUnused() {
-        for (Receiver holder : List.copyOf(holders.keySet())) {
-            if (holder.use() == Use.NONE) {
-                release(holder);
-            }
-        }
-    }
-
-    /**
-     * Moves the connections from one address to the back of the queue, so that other clients need not wait for each of
-     * that host's stalled connections in turn.
-     */
-    private void moveToBack(IpAddress address) {
-        for (Receiver receiver : List.copyOf(waiting.keySet())) {
-            if (receiver.address().equals(address)) {
-                waiting.put(receiver, Objects.requireNonNull(waiting.remove(receiver)));
-            }
-        }
     }
 
     private void schedulePoll() {
@@ -138,29 +130,14 @@ final class RequestMemory {
 
     private void poll() {
         polling = false;
-        releaseUnused();
         for (Receiver holder : List.copyOf(holders.keySet())) {
             Reservation held = holders.get(holder);
-            if (held != null && holder.use() == Use.WAITS_FOR_CLIENT && ++held.stalledPolls >= PATIENCE_POLLS) {
+            if (held != null && holder.waitsForClient() && ++held.stalledPolls >= PATIENCE_POLLS) {
                 release(holder);
                 holder.evict();
             }
         }
-        while (!waiting.isEmpty()) {
-            Map.Entry<Receiver, Reservation> first =
-                    waiting.entrySet().iterator().next();
-            Receiver receiver = first.getKey();
-            if (!fits(first.getValue().bytes)) {
-                break;
-            }
-            hold(receiver, first.getValue());
-            waiting.remove(receiver);
-            moveToBack(receiver.address());
-            receiver.reserved();
-        }
-        if (++pollCount % POLLS_PER_KEEP_ALIVE == 0) {
-            List.copyOf(waiting.keySet()).forEach(Receiver::keepAlive);
-        }
+        List.copyOf(waiting.keySet()).forEach(Receiver::keepAlive);
         schedulePoll();
     }
 }

@@ -48,6 +48,7 @@ final class SocketClientChannel extends LoopClientChannel {
     private boolean abrupt;
     private boolean paused;
     private boolean inputHeld;
+    private @Nullable Runnable whenResumed;
     private @Nullable Future<?> stallTimer;
 
     /** @param stalledMillis how long a closing connection may go without progress */
@@ -162,6 +163,16 @@ final class SocketClientChannel extends LoopClientChannel {
     protected void resume() {
         paused = false;
         channel.config().setAutoRead(!inputHeld);
+        if (whenResumed != null) {
+            // The driver is publishing, and accepts no requests until it has finished.
+            channel.eventLoop().execute(whenResumed);
+            whenResumed = null;
+        }
+    }
+
+    /** Runs an action once, after the state machine has resumed reading from this connection. */
+    void awaitResume(Runnable action) {
+        whenResumed = action;
     }
 
     /** Returns whether the state machine has stopped reading from this connection. */
@@ -174,10 +185,10 @@ final class SocketClientChannel extends LoopClientChannel {
      * pausing.
      */
     void holdInput(boolean on) {
-        inputHeld = on;
-        if (!ending) {
+        if (on != inputHeld && !ending) {
             channel.config().setAutoRead(!on && !paused);
         }
+        inputHeld = on;
     }
 
     @Override

@@ -3,7 +3,6 @@ package dev.baton.server.net.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.server.auth.IpAddress;
-import dev.baton.server.net.client.RequestMemory.Use;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
@@ -11,12 +10,12 @@ import org.junit.jupiter.api.Test;
 
 class RequestMemoryTest {
     private final EmbeddedChannel timers = new EmbeddedChannel();
-    private final RequestMemory memory = new RequestMemory(timers.eventLoop(), 100);
+    private final RequestMemory memory = new RequestMemory(timers.eventLoop(), 60);
     private final Connection holder = new Connection();
     private final Connection waiter = new Connection();
 
     private static final class Connection implements RequestMemory.Receiver {
-        Use use = Use.WAITS_FOR_CLIENT;
+        boolean waitsForClient = true;
         boolean continued;
         boolean keptAlive;
         boolean evicted;
@@ -28,8 +27,8 @@ class RequestMemoryTest {
         }
 
         @Override
-        public Use use() {
-            return use;
+        public boolean waitsForClient() {
+            return waitsForClient;
         }
 
         @Override
@@ -58,6 +57,7 @@ class RequestMemoryTest {
         for (int i = 0; i < count; i++) {
             timers.advanceTimeBy(RequestMemory.POLL_MILLIS, TimeUnit.MILLISECONDS);
             timers.runScheduledPendingTasks();
+            timers.runPendingTasks();
         }
     }
 
@@ -80,22 +80,22 @@ class RequestMemoryTest {
             memory.reserve(new Connection(), 60);
         }
         waiter.host = 2;
-        memory.reserve(waiter, 10);
+        memory.reserve(waiter, 60);
 
-        poll(RequestMemory.PATIENCE_POLLS);
+        poll(2 * RequestMemory.PATIENCE_POLLS);
 
         assertThat(waiter.continued).isTrue();
     }
 
     @Test
     void overloadMakesConnectionsWaitAndClosesNone() {
-        holder.use = Use.WAITS_FOR_SERVER;
+        holder.waitsForClient = false;
         assertThat(memory.reserve(waiter, 60)).isFalse();
         poll(2 * RequestMemory.PATIENCE_POLLS);
         assertThat(waiter.continued).isFalse();
         assertThat(waiter.keptAlive).isTrue();
 
-        holder.use = Use.NONE;
+        memory.release(holder);
         poll(1);
 
         assertThat(waiter.continued).isTrue();
@@ -103,8 +103,19 @@ class RequestMemoryTest {
     }
 
     @Test
-    void aSmallerRequestDoesNotOvertakeAWaitingOne() {
-        assertThat(memory.reserve(waiter, 60)).isFalse();
-        assertThat(memory.reserve(new Connection(), 10)).isFalse();
+    void smallRequestsGoAheadOfALargeOneButDoNotStarveIt() {
+        waiter.host = 2;
+        memory.reserve(waiter, 600);
+        Connection last = holder;
+        int overtakers = 0;
+        while (!waiter.continued && overtakers < 100) {
+            Connection small = new Connection();
+            memory.reserve(small, 60);
+            memory.release(last);
+            timers.runPendingTasks();
+            overtakers += small.continued ? 1 : 0;
+            last = small;
+        }
+        assertThat(overtakers).isBetween(1, 10);
     }
 }

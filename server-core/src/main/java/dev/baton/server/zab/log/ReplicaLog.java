@@ -256,7 +256,17 @@ public final class ReplicaLog {
 
     /** Returns whether so many bytes are waiting for the disk that more would risk running out of memory. */
     public boolean isBacklogFull() {
-        return backlogBytes > BACKLOG_BYTES_MAX;
+        // Committed entries must fit into the memory for the window. The leader limits the others, and may need this
+        // disk to commit them.
+        long uncommittedBytes =
+                window.bytesAfter(committed) + (long) ENTRY_OVERHEAD_BYTES * window.countAfter(committed);
+        return backlogBytes > Math.min(BACKLOG_BYTES_MAX, lagBytesMax() + uncommittedBytes);
+    }
+
+    private long lagBytesMax() {
+        // Enforce a minimum. Otherwise a very small in-memory log would throttle writes whenever a member is slightly
+        // behind.
+        return Math.min(BACKLOG_BYTES_MAX, Math.max(windowBytesMax, BACKLOG_BYTES_MAX / 4));
     }
 
     /**
@@ -265,10 +275,7 @@ public final class ReplicaLog {
      * at half of either limit.
      */
     public boolean isFarBehind(long zxid) {
-        // Enforce a minimum lag. Otherwise a very small in-memory log would throttle writes whenever a member is
-        // slightly behind.
-        long bytesMax = Math.min(BACKLOG_BYTES_MAX, Math.max(windowBytesMax, BACKLOG_BYTES_MAX / 4)) / 2;
-        return window.countAfter(zxid) >= LAG_ENTRIES_MAX || window.bytesAfter(zxid) >= bytesMax;
+        return window.countAfter(zxid) >= LAG_ENTRIES_MAX || window.bytesAfter(zxid) >= lagBytesMax() / 2;
     }
 
     /** Throws an exception unless the log's positions (applied, committed, persisted and last) are consistent. */
