@@ -121,9 +121,16 @@ groups:
           runbook_url: docs/runbook/data-differs.md
       # The condition takes the lifetime into account, so a short-lived certificate does not raise this alert all the time.
       - alert: CertificateExpires
-        expr: baton_certificate_expiry_seconds and ignoring (condition) baton_condition{condition=~"certificate-.*"} == 1
+        expr: baton_certificate_expiry_seconds and ignoring (condition) baton_condition{condition=~"certificate-expir.*"} == 1
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: A certificate of this member has {{ $value | humanizeDuration }} left. Once it has expired, new TLS connections fail.
+          runbook_url: docs/runbook/certificates.md
+      - alert: CertificateRejected
+        expr: baton_condition{condition="certificate-rejected"} == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: This member cannot use its changed TLS files. The previous ones work only until it restarts.
           runbook_url: docs/runbook/certificates.md

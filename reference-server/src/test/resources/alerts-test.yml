@@ -181,3 +181,11 @@ tests:
       - {expr: *firing, eval_time: 14m, exp_samples: []}
       - {expr: *firing, eval_time: 18m, exp_samples: [{labels: '{alertname="CertificateExpires"}', value: 1}]}
       - {expr: *firing, eval_time: 23m, exp_samples: []}
+  - name: a renewed certificate is unusable, and is corrected
+    interval: 1m
+    input_series:
+      - {series: 'baton_condition{job="zk",instance="1",condition="certificate-rejected"}', values: 0x10 1x10 0x5}
+      - {series: 'baton_certificate_expiry_seconds{job="zk",instance="1"}', values: 7776000x25}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 18m, exp_samples: [{labels: '{alertname="CertificateRejected"}', value: 1}]}
+      - {expr: *firing, eval_time: 23m, exp_samples: []}

@@ -1,5 +1,9 @@
 package dev.baton.server;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import java.util.concurrent.Phaser;
+import java.io.ByteArrayOutputStream;
+import java.io.UncheckedIOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.data.Acl;
@@ -341,6 +345,45 @@ class ExpensiveRequestsTest {
             }
             assertThat(Files.readAllLines(log).stream().filter(line -> line.contains(" ERROR ")))
                     .isEmpty();
+        }
+    }
+
+    @ParameterizedTest(name = "{0} clients, {1} writes of {2} bytes")
+    @CsvSource({"1000, 10, 40000", "1500, 1000, 20", "400, 2, 1000000"})
+    void aBurstFromManyClientsIsAnsweredInFull(int clients, int writes, int bytes) throws IOException {
+        List<RawClient> crowd = new ArrayList<>();
+        try (RawClient witness = RawClient.session(port)) {
+            ByteArrayOutputStream burst = new ByteArrayOutputStream();
+            encode(witness, Collections.nCopies(writes, new SetData.Request("/long", new byte[bytes], -1))).forEach(burst::writeBytes);
+            List<byte[]> frames = List.of(burst.toByteArray());
+            for (int i = 0; i < clients; i++) {
+                crowd.add(RawClient.session(port));
+            }
+            Phaser together = new Phaser(clients);
+            CompletableFuture<?> answered = CompletableFuture.allOf(crowd.stream()
+                    .map(client -> CompletableFuture.runAsync(() -> {
+                        together.arriveAndAwaitAdvance();
+                        send(client, frames, false);
+                        assertSucceed(client, writes);
+                    }, threads))
+                    .toArray(CompletableFuture[]::new));
+
+            assertThat(longestWriteUntil(witness, answered)).isLessThan(TICK);
+            answered.join();
+        } finally {
+            for (RawClient client : crowd) {
+                client.close();
+            }
+        }
+    }
+
+    private static void assertSucceed(RawClient client, int requests) {
+        try {
+            for (int i = 0; i < requests; i++) {
+                assertThat(client.reply().header().err()).isZero();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.baton.server;
 
+import java.util.stream.LongStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
@@ -170,15 +171,38 @@ class SecureEnsembleTest {
                 .isCloseTo(Instant.parse("2110-01-01T00:00:00Z"), within(1, ChronoUnit.DAYS));
     }
 
+    @Test
+    @Tag("extended")
+    void anUntrustedRenewalIsReportedAndTheEnsembleSurvivesAnElection() throws IOException {
+        Path key = Files.copy(FILES.resolve("member.pem"), dir.resolve("shared.pem"));
+        for (long id : ALL) {
+            start(id, options -> withTls(options, key.toString(), true, false).with(AdminOptions.ENABLED, true).with(AdminOptions.PORT, 0));
+        }
+        long leader = ensemble.awaitServing(ALL);
+
+        Files.copy(FILES.resolve("stranger.pem"), key, StandardCopyOption.REPLACE_EXISTING);
+        await().atMost(ChangingEnsemble.LIMIT)
+                .until(() -> metric(leader, "baton_condition{condition=\"certificate-rejected\"") == 1);
+
+        ensemble.stop(leader);
+        long[] others = LongStream.of(ALL).filter(id -> id != leader).toArray();
+        await().atMost(ChangingEnsemble.LIMIT).until(() -> ensemble.awaitServing(others) != leader);
+        ensemble.create(others[0], "/after");
+    }
+
     private Instant firstExpiry(long id) throws IOException {
+        return Instant.now().plusSeconds((long) metric(id, "baton_certificate_expiry_seconds"));
+    }
+
+    private double metric(long id, String name) throws IOException {
         URI uri = URI.create("http://127.0.0.1:" + ensemble.server(id).adminPort() + "/metrics");
         try (InputStream metrics = uri.toURL().openStream()) {
             String line = new String(metrics.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
-                    .filter(text -> text.startsWith("baton_certificate_expiry_seconds"))
+                    .filter(text -> text.startsWith(name))
                     .findFirst()
                     .orElseThrow();
-            return Instant.now().plusSeconds((long) Double.parseDouble(line.substring(line.indexOf(' '))));
+            return Double.parseDouble(line.substring(line.indexOf(' ')));
         }
     }
 

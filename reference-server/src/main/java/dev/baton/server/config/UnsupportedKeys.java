@@ -184,8 +184,9 @@ final class UnsupportedKeys {
             "ssl.hostnameVerification",
             "fips-mode");
 
-    /** The TLS settings that decide who may connect, mapped to the value that matches what this server does. */
+    /** The TLS settings that protect a port, mapped to the value that matches what this server does. */
     private static final Map<String, String> PROTECTIONS = Map.of(
+            "metricsProvider.httpsPort", "",
             "ssl.authProvider", "x509",
             "ssl.clientHostnameVerification", "false",
             "ssl.context.supplier.class", "",

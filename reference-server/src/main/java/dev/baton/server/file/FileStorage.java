@@ -89,7 +89,7 @@ public final class FileStorage implements Storage {
                 new LogWriter(allocator, options.forceSync()),
                 listener,
                 new LogThreadTasks(listener),
-                dir.logs(),
+                dir,
                 options.slowSyncMillis(),
                 workers,
                 clock);

@@ -71,7 +71,7 @@ final class LogFileAllocator implements AutoCloseable {
      * A log file that is ready for new records. The channel is positioned after the header, and the file is zero-filled
      * up to {@code size}.
      */
-    record Fresh(FileChannel channel, long size) {}
+    record Fresh(Path path, FileChannel channel, long size) {}
 
     LogFileAllocator(DataDir dir, long preallocBytes, Worker worker, LongSupplier clock) {
         this.clock = clock;
@@ -97,7 +97,7 @@ final class LogFileAllocator implements AutoCloseable {
         opener.sync(dir.logs());
         new LogMarker(dir).set(zxid);
         ready.channel.position(LogFormat.HEADER_BYTES);
-        return new Fresh(ready.channel, ready.size);
+        return new Fresh(dir.logFile(zxid), ready.channel, ready.size);
     }
 
     /** Records the number of bytes covered by a sync. */

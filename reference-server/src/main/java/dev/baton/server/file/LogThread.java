@@ -1,5 +1,8 @@
 package dev.baton.server.file;
 
+import dev.baton.server.storage.StorageException;
+import java.nio.file.Files;
+import java.util.Arrays;
 import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.storage.StorageListener;
 import dev.baton.server.tree.DataTree;
@@ -30,7 +33,7 @@ final class LogThread implements AutoCloseable {
     private final LogWriter writer;
     private final StorageListener listener;
     private final Tasks tasks;
-    private final Path directory;
+    private final DataDir dir;
 
     /** The threshold for reporting a slow sync. */
     private final long slowSyncMillis;
@@ -75,16 +78,15 @@ final class LogThread implements AutoCloseable {
         void snapshot(StorageOp op);
     }
 
-    /** @param directory the transaction log directory */
     LogThread(
             LogWriter writer,
             StorageListener listener,
             Tasks tasks,
-            Path directory,
+            DataDir dir,
             long slowSyncMillis,
             Worker.Factory workers,
             LongSupplier clock) {
-        this.directory = directory;
+        this.dir = dir;
         this.slowSyncMillis = slowSyncMillis;
         this.writer = writer;
         this.listener = listener;
@@ -101,7 +103,18 @@ final class LogThread implements AutoCloseable {
      */
     void start(long lastZxid) {
         writer.continueAfter(lastZxid);
-        worker.repeat(DiskSpace.INTERVAL_NANOS, tasks::checkSpace);
+        worker.repeat(DiskSpace.INTERVAL_NANOS, this::checkFiles);
+    }
+
+    /** Fails the storage if its files have been deleted. Writes to a deleted file succeed, but a restart loses them. */
+    private void checkFiles() {
+        tasks.checkSpace();
+        for (Path needed : Arrays.asList(dir.snapshots(), dir.logs(), writer.openFile())) {
+            if (needed != null && !failed && Files.notExists(needed)) {
+                fail(new StorageException(needed + " was deleted or moved while the server was running."
+                        + " Put it back, or see 'Restore' in the runbook. Keep data out of temporary directories."));
+            }
+        }
     }
 
     /** Queues the operations of one turn of the event loop. The caller must not change the array afterwards. */
@@ -172,7 +185,7 @@ final class LogThread implements AutoCloseable {
         begunNanos = now;
         syncTimes.record(millis, now);
         if (millis >= slowSyncMillis && !abandoned) {
-            listener.slowSync(directory.toString(), millis, ++slowSyncCount);
+            listener.slowSync(dir.logs().toString(), millis, ++slowSyncCount);
         }
     }
 
@@ -242,7 +255,7 @@ final class LogThread implements AutoCloseable {
     private void fail(Throwable cause) {
         failed = true;
         if (!abandoned) {
-            listener.failed(cause instanceof IOException fault ? DiskFault.in(directory.toString(), fault) : cause);
+            listener.failed(cause instanceof IOException fault ? DiskFault.in(dir.logs().toString(), fault) : cause);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.baton.server.file;
 
+import java.nio.file.Path;
 import dev.baton.server.zab.log.Zxid;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -27,6 +28,7 @@ final class LogWriter {
     private ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES_MIN);
     private final Adler32 adler = new Adler32();
     private @Nullable FileChannel channel;
+    private @Nullable Path path;
     private long position;
     private long size;
     private long unsyncedBytes;
@@ -47,6 +49,11 @@ final class LogWriter {
         lastZxid = zxid;
     }
 
+    /** Returns the file that is being written, or null. */
+    @Nullable Path openFile() {
+        return channel == null ? null : path;
+    }
+
     void append(long zxid, byte[] entry) throws IOException {
         int bytes = entry.length + LogFormat.RECORD_OVERHEAD_BYTES;
         if (channel != null && position + bytes + BatchEnd.BYTES > size && allocator.hasSpare()) {
@@ -54,6 +61,7 @@ final class LogWriter {
         }
         if (channel == null) {
             LogFileAllocator.Fresh fresh = allocator.begin(zxid);
+            path = fresh.path();
             channel = fresh.channel();
             position = LogFormat.HEADER_BYTES;
             size = fresh.size();

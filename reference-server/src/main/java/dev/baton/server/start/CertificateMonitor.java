@@ -1,5 +1,7 @@
 package dev.baton.server.start;
 
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.List;
 import dev.baton.server.driver.ServerDriver;
 import dev.baton.server.net.ServerEventLoop;
 import dev.baton.server.net.tls.TlsMaterial;
@@ -20,15 +22,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the state machine when the server's certificates expire, and logs a warning once a day for each that does so
- * soon. Thread-safe.
+ * Tells the state machine when the server's certificates expire, and whether it has rejected changed files. Logs a warning
+ * once a day for each certificate that expires soon. Thread-safe.
  */
 public final class CertificateMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateMonitor.class);
     private static final long WARNING_DAYS = 30;
-    private static final long CHECKS_PER_DAY = TimeUnit.DAYS.toMinutes(1);
+    private static final long INTERVAL_SECONDS = 10;
+    private static final long CHECKS_PER_DAY = TimeUnit.DAYS.toSeconds(1) / INTERVAL_SECONDS;
 
-    private final Map<Path, TlsMaterial> byFile = new ConcurrentHashMap<>();
+    private final List<TlsMaterial> materials = new CopyOnWriteArrayList<>();
     private final ServerEventLoop eventLoop;
     private final ServerDriver driver;
     private final ThreadFactory threads;
@@ -39,14 +42,14 @@ public final class CertificateMonitor {
         this.threads = eventLoop.workerThreads("baton-tls");
     }
 
-    /** Adds a certificate, unless another port uses the same file. */
+    /** Adds the files of a port. */
     public void add(TlsMaterial material) {
-        byFile.putIfAbsent(material.keyFile(), material);
+        materials.add(material);
     }
 
-    /** Checks the certificates immediately and then once a minute. The files may change, and reading them can block. */
+    /** Checks the certificates immediately and then regularly. The files may change, and reading them can block. */
     public void start() {
-        if (!byFile.isEmpty()) {
+        if (!materials.isEmpty()) {
             startCheck(0);
         }
     }
@@ -57,13 +60,14 @@ public final class CertificateMonitor {
 
     private void check(long number) {
         SortedMap<Path, Dates> dates = dates();
+        boolean rejected = materials.stream().anyMatch(TlsMaterial::isStale);
         eventLoop.executor().execute(() -> {
             driver.input(server ->
-                    server.certificates(firstMillis(dates, Dates::renewal), firstMillis(dates, Dates::expiry)));
+                    server.certificates(firstMillis(dates, Dates::renewal), firstMillis(dates, Dates::expiry), rejected));
             if (number % CHECKS_PER_DAY == 0) {
                 dates.forEach(this::warn);
             }
-            eventLoop.executor().schedule(() -> startCheck(number + 1), 1, TimeUnit.MINUTES);
+            eventLoop.executor().schedule(() -> startCheck(number + 1), INTERVAL_SECONDS, TimeUnit.SECONDS);
         });
     }
 
@@ -96,7 +100,8 @@ public final class CertificateMonitor {
 
     private SortedMap<Path, Dates> dates() {
         SortedMap<Path, Dates> dates = new TreeMap<>();
-        byFile.forEach((file, material) -> {
+        materials.forEach(material -> {
+            Path file = material.keyFile();
             try {
                 dates.put(file, new Dates(material.renewal(), material.expires()));
             } catch (TlsMaterialException e) {

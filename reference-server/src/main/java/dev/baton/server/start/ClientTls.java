@@ -89,6 +89,13 @@ final class ClientTls {
         return GROUP.accepting(options, auth);
     }
 
+    /** Returns whether a client on another machine can connect only with a trusted certificate. */
+    static boolean requiresCertificates(ServerOptions options) {
+        // A plaintext port on one address, usually the loopback, may be out of reach for callers of the admin port.
+        boolean plainForAll = options.hasPlainPort() && OptionMapper.clientEndpoint(options).isEverywhere();
+        return options.isTlsEnabled() && GROUP.clientAuth(options) == ClientAuth.NEED && !plainForAll;
+    }
+
     /** Returns the rule that derives a client's identity from its certificate, or null to use the subject. */
     static @Nullable IdentityRule identityRule(ServerOptions options) {
         return options.get(SecurityOptions.IDENTITY_SOURCE).equals(SecurityOptions.SUBJECT)

@@ -212,6 +212,11 @@ public final class LocalServerInfo implements ServerInfo {
     }
 
     @Override
+    public boolean requiresClientCertificates() {
+        return ClientTls.requiresCertificates(options);
+    }
+
+    @Override
     public List<Setting> settings() {
         ServerOptions inForce = options.ensembleConfig()
                 .map(ensemble -> options.withClientAddressOf(ensemble.member(options.serverId())))

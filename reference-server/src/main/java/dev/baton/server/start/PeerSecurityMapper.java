@@ -1,5 +1,8 @@
 package dev.baton.server.start;
 
+import dev.baton.server.ensemble.EnsembleMember;
+import java.util.List;
+import dev.baton.server.net.tls.MemberCertificateCheck;
 import dev.baton.server.net.peer.PeerSecurity;
 import dev.baton.server.net.sasl.JaasSection;
 import dev.baton.server.net.sasl.SaslLogin;
@@ -111,14 +114,9 @@ final class PeerSecurityMapper {
 
     private static PeerSecurity.Tls tls(ServerOptions options, Consumer<String> warnings) {
         ClientAuth auth = TLS.clientAuth(options);
-        TlsOptionGroup.Store clientKey = CLIENT_KEY.isSet(options) ? CLIENT_KEY : TLS.key();
         TlsMaterial accepting = TLS.accepting(options, auth);
-        TlsMaterial connecting = TLS.material(options, clientKey, TLS.trust(), auth);
-        if (auth != ClientAuth.NONE && !connecting.allowsClientAuth()) {
-            warnings.accept("Option " + clientKey.location() + ": the certificate lacks the purpose clientAuth, so"
-                    + " other members will refuse connections from this one. Set " + CLIENT_KEY.location()
-                    + " to a key store whose certificate has that purpose.");
-        }
+        TlsMaterial connecting = TLS.material(options, clientKey(options), TLS.trust(), auth);
+        TlsStores.refusedByMembers(options).forEach((option, problem) -> warnings.accept("Option " + option + ": " + problem));
         boolean checksHosts = options.get(PeerOptions.HOSTNAME_VERIFICATION);
         return new PeerSecurity.Tls(
                 accepting,
@@ -132,6 +130,27 @@ final class PeerSecurityMapper {
                 // certificate, and receive all data regardless of the ACLs.
                 ChartMembership.applies(options),
                 options.get(PeerOptions.DETECTION_TIMEOUT));
+    }
+
+    private static TlsOptionGroup.Store clientKey(ServerOptions options) {
+        return CLIENT_KEY.isSet(options) ? CLIENT_KEY : TLS.key();
+    }
+
+    /** Returns the check of this member's certificates, or null if it does not use TLS with other members. */
+    static @Nullable MemberCertificateCheck certificateCheck(ServerOptions options) {
+        if (options.ensembleConfig().isEmpty() || !usesTls(options)) {
+            return null;
+        }
+        EnsembleMember self = options.ensembleConfig().orElseThrow().member(options.serverId());
+        // An entry with the wildcard address does not say under which name the others know this member.
+        boolean named = self.addresses().stream().noneMatch(EnsembleMember.Address::isWildcard);
+        List<String> hosts = named && options.get(PeerOptions.HOSTNAME_VERIFICATION) ? self.hosts() : List.of();
+        ClientAuth auth = TLS.clientAuth(options);
+        return new MemberCertificateCheck(
+                TLS.settings(options, TLS.key(), TLS.acceptingTrust(options), auth),
+                TLS.settings(options, clientKey(options), TLS.trust(), auth),
+                hosts,
+                options.get(PeerOptions.CLIENT_HOSTNAME_VERIFICATION) ? hosts : List.of());
     }
 
     private static PeerSecurity.Sasl sasl(ServerOptions options) {

@@ -1,5 +1,6 @@
 package dev.baton.server.start;
 
+import dev.baton.server.net.tls.MemberCertificateCheck;
 import dev.baton.server.net.tls.StoreFile;
 import dev.baton.server.net.tls.TlsMaterial;
 import dev.baton.server.net.tls.TlsMaterialException;
@@ -130,13 +131,9 @@ record TlsOptionGroup(
      * @throws InvalidOptionException if a file cannot be used; the message names its option
      */
     TlsMaterial material(ServerOptions options, Store own, @Nullable Store trusted, ClientAuth auth) {
-        TlsMaterial material = new TlsMaterial(new TlsSettings(
-                own.file(options),
-                trusted == null ? null : trusted.file(options),
-                auth,
-                protocols(options),
-                options.get(cipherSuites),
-                revocation(options)));
+        TlsSettings settings = settings(options, own, trusted, auth);
+        MemberCertificateCheck check = PeerSecurityMapper.certificateCheck(options);
+        TlsMaterial material = new TlsMaterial(settings, check != null && check.covers(settings.key()) ? check : null);
         ServerOption<?> asked = own.location();
         try {
             material.checkKey();
@@ -154,5 +151,15 @@ record TlsOptionGroup(
                             + "' is invalid: " + e.getMessage() + ". Expected " + cipherSuites.allowed() + ".");
         }
         return material;
+    }
+
+    TlsSettings settings(ServerOptions options, Store own, @Nullable Store trusted, ClientAuth auth) {
+        return new TlsSettings(
+                own.file(options),
+                trusted == null ? null : trusted.file(options),
+                auth,
+                protocols(options),
+                options.get(cipherSuites),
+                revocation(options));
     }
 }

@@ -1,5 +1,7 @@
 package dev.baton.server.start;
 
+import java.util.Map;
+import dev.baton.server.net.tls.MemberCertificateCheck;
 import dev.baton.server.options.InvalidOptionException;
 import dev.baton.server.options.ServerOptions;
 import dev.baton.wire.certificate.KeyFiles;
@@ -34,6 +36,24 @@ public final class TlsStores {
                         ClientTls.GROUP.serverTrust(),
                         PeerSecurityMapper.TLS.trust(),
                         PeerSecurityMapper.TLS.serverTrust()));
+    }
+
+    /**
+     * Returns why other members with the same trust stores would refuse a key store, by the name of its location option.
+     * A running server applies the same check to renewed files.
+     *
+     * @throws InvalidOptionException if the type of a store is not known
+     */
+    public static Map<String, String> refusedByMembers(ServerOptions options) {
+        MemberCertificateCheck check = PeerSecurityMapper.certificateCheck(options);
+        MemberCertificateCheck.Problem problem = check == null ? null : check.problem();
+        if (check == null || problem == null) {
+            return Map.of();
+        }
+        TlsOptionGroup.Store store = problem.key().equals(check.accepting().key())
+                ? PeerSecurityMapper.TLS.key()
+                : PeerSecurityMapper.CLIENT_KEY;
+        return Map.of(store.location().key(), problem + ". See 'Certificates' in the runbook.");
     }
 
     private static SortedMap<String, KeyFiles> configured(ServerOptions options, List<TlsOptionGroup.Store> stores) {

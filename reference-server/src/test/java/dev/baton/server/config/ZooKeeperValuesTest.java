@@ -142,7 +142,9 @@ class ZooKeeperValuesTest {
         String lines = settings.replace("SASL", "authProvider.1=" + SecurityOptions.SASL_PROVIDER)
                 .replace("CLIENT_TLS", "secureClientPort=2281 ssl.keyStore.location=DIR/member.pem")
                 .replace("MEMBER_TLS", "MEMBERS sslQuorum=true ssl.quorum.trustStore.location=DIR/member.pem")
-                .replace("MEMBERS", "server.1=a:1:2 server.2=b:1:2 server.3=c:1:2")
+                .replace("SERVER_ONLY", "MEMBERS sslQuorum=true ssl.quorum.keyStore.location=DIR/server-only.pem"
+                + " ssl.quorum.trustStore.location=DIR/server-authority.pem")
+                .replace("MEMBERS", "server.1=127.0.0.1:1:2 server.2=b:1:2 server.3=c:1:2")
                 .replace("DIR", "src/test/resources/tls");
         LoadedConfig loaded = load("dataDir=" + dir.toString().replace('\\', '/'), lines.replace(' ', '\n'));
         List<String> warnings = new ArrayList<>(loaded.warnings());
@@ -174,8 +176,11 @@ class ZooKeeperValuesTest {
                 CLIENT_TLS ssl.clientAuth=none ssl.client.keyStore.location=c.p12 | has no effect on this server |
                 CLIENT_TLS ssl.server.trustStore.location=DIR/client-authority.pem | |
                 MEMBER_TLS ssl.quorum.keyStore.location=DIR/member.pem ssl.quorum.allowReverseDnsLookup=true | only with the hosts |
-                MEMBER_TLS ssl.quorum.keyStore.location=DIR/server-only.pem | lacks the purpose clientAuth |
-                MEMBER_TLS ssl.quorum.keyStore.location=DIR/server-only.pem ssl.quorum.client.keyStore.location=DIR/client-only.pem | |
+                MEMBER_TLS ssl.quorum.keyStore.location=DIR/stranger.pem | other members would refuse |
+                SERVER_ONLY | does not permit use for TLS client authentication |
+                SERVER_ONLY ssl.quorum.clientAuth=none | |
+                SERVER_ONLY ssl.quorum.client.keyStore.location=DIR/client-only.pem | Option ssl.quorum.client.keyStore.location: other members would refuse |
+                SERVER_ONLY ssl.quorum.client.keyStore.location=DIR/client-only.pem ssl.quorum.server.trustStore.location=DIR/client-authority.pem | |
                 MEMBERS server.1=0.0.0.0:1:2 | Only the last one takes effect |
                 server.1=a:1:2; server.2=b:1:2: server.3=c:1:2:;2181 group.1=1:2:3: | |
                 zookeeper.server.principal=zookeeper/a | only applies to Apache ZooKeeper clients |
@@ -207,6 +212,7 @@ class ZooKeeperValuesTest {
                 CLIENT_TLS ssl.clientAuth=none ssl.enabledProtocol=TLSv1.3 | Did you mean ssl.enabledProtocols
                 CLIENT_TLS ssl.server.truststore.location=a.pem | Did you mean ssl.server.trustStore.location
                 MEMBER_TLS ssl.qourum.crl=true | Did you mean ssl.quorum.crl
+                metricsProvider.httpsPort=4443 | does not support
                 CLIENT_TLS ssl.authProvider=other | does not support
                 CLIENT_TLS authProvider.x509=a.Provider | does not support
                 CLIENT_TLS | ssl.trustStore.location: it is empty

@@ -1,5 +1,9 @@
 package dev.baton.server.file;
 
+import static org.mockito.ArgumentMatchers.argThat;
+import java.nio.file.Files;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyInt;
@@ -32,16 +36,17 @@ class LogThreadTest {
     @TempDir
     private Path dir;
 
+    private DataDir data;
     private LogFileAllocator allocator;
     private LogThread log;
 
     @BeforeEach
     void start() throws IOException {
-        DataDir data = new DataDir(dir, dir, FileOpener.REAL);
+        data = new DataDir(dir.resolve("data"), dir.resolve("log"), FileOpener.REAL);
         data.create();
         allocator = new LogFileAllocator(data, 0, new WorkerThread("test-ahead", error -> {}), clock::get);
         log = new LogThread(
-                new LogWriter(allocator, false), listener, tasks, dir, 1_000, (name, onError) -> worker, clock::get);
+                new LogWriter(allocator, false), listener, tasks, data, 1_000, (name, onError) -> worker, clock::get);
     }
 
     @AfterEach
@@ -55,7 +60,7 @@ class LogThreadTest {
         doAnswer(call -> clock.addAndGet(STALL_NANOS)).when(tasks).purge(anyInt());
         run(new StorageOp.Purge(3), append(1));
         assertThat(log.syncTimes().max()).isEqualTo(2_000);
-        verify(listener).slowSync(dir.toString(), 2_000, 1);
+        verify(listener).slowSync(data.logs().toString(), 2_000, 1);
     }
 
     @Test
@@ -65,6 +70,19 @@ class LogThreadTest {
         run(append(2));
         assertThat(log.syncTimes().count()).isEqualTo(2);
         verify(listener, never()).slowSync(any(), anyLong(), anyLong());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"data", "log/version-2/log.1"})
+    void nothingIsAcknowledgedOnceTheFilesAreFoundMissing(String lost) throws IOException {
+        run(append(1));
+        Files.move(dir.resolve(lost), dir.resolve("elsewhere"));
+
+        log.start(1); // runs the periodic check at once
+        run(append(2));
+
+        verify(listener).failed(argThat(cause -> cause.getMessage().contains("was deleted or moved")));
+        verify(listener, never()).persisted(2);
     }
 
     private static StorageOp append(long zxid) {

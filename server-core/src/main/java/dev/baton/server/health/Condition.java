@@ -40,6 +40,9 @@ public record Condition(int number, String label) implements Comparable<Conditio
     /** The member keeps refusing clients that have seen a later zxid than it has, as after a loss of its data. */
     public static final Condition CLIENTS_AHEAD = new Condition(8, "clients-ahead");
 
+    /** The member cannot use its changed TLS files, and has the previous ones only until it restarts. */
+    public static final Condition CERTIFICATE_REJECTED = new Condition(9, "certificate-rejected");
+
     private static final int FIRST_OF_LIMITS = 16;
 
     private static final List<Condition> ALL = Stream.concat(
@@ -52,7 +55,7 @@ public record Condition(int number, String label) implements Comparable<Conditio
                             PORT_BLOCKED,
                             CERTIFICATE_EXPIRING,
                             CERTIFICATE_EXPIRED,
-                            CLIENTS_AHEAD),
+                            CLIENTS_AHEAD, CERTIFICATE_REJECTED),
                     Arrays.stream(Limit.values()).flatMap(limit -> Stream.of(at(limit), near(limit))))
             .toList();
 

@@ -213,6 +213,12 @@ public record Verdict(List<Finding> findings, @Nullable Integer spare) {
                 "A server stops when it cannot write its log. See 'The disk is full' in the runbook.");
         add(
                 findings,
+                select(members, member -> member.has(Condition.CERTIFICATE_REJECTED)),
+                Level.WARNING,
+                "The changed TLS files are unusable on %s.",
+                "The previous ones work only until a restart. The member's log and 'baton doctor zoo.cfg' give the reason.");
+        add(
+                findings,
                 select(members, member -> member.has(Condition.CERTIFICATE_EXPIRING)),
                 Level.WARNING,
                 "A certificate expires soon on %s.",

@@ -166,6 +166,7 @@ final class MemberMonitor {
 
     private long certificateRenewalMillis = NEVER;
     private long certificateExpiryMillis = NEVER;
+    private boolean certificateRejected;
     private long leaderHeardNanos;
     private long nextReportNanos;
     private long nextShareNanos = Long.MIN_VALUE;
@@ -262,7 +263,8 @@ final class MemberMonitor {
         check();
     }
 
-    void certificates(long renewalMillis, long expiryMillis) {
+    void certificates(long renewalMillis, long expiryMillis, boolean rejected) {
+        certificateRejected = rejected;
         certificateRenewalMillis = renewalMillis;
         certificateExpiryMillis = expiryMillis;
     }
@@ -809,6 +811,9 @@ final class MemberMonitor {
             conditions.add(Condition.CERTIFICATE_EXPIRED);
         } else if (context.wallMillis >= certificateRenewalMillis) {
             conditions.add(Condition.CERTIFICATE_EXPIRING);
+        }
+        if (certificateRejected) {
+            conditions.add(Condition.CERTIFICATE_REJECTED);
         }
         context.usage.addConditionsTo(conditions);
         return conditions;

@@ -25,6 +25,11 @@ public final class OperatorTree {
         this.who = who;
     }
 
+    /** Returns the identities that the operator's credentials have proved. */
+    public Identities identities() {
+        return who;
+    }
+
     /** Returns the znode at a path, or null. As for clients, checking for existence needs no permission. */
     public @Nullable Znode find(String path) {
         return tree.find(path);

@@ -554,9 +554,13 @@ public final class Server implements PeerListener {
         context.usage.refused(limit);
     }
 
-    /** Records when the first TLS certificate is due for renewal and when the first expires, by the wall clock. */
-    public void certificates(long renewalMillis, long expiryMillis) {
-        monitor.certificates(renewalMillis, expiryMillis);
+    /**
+     * Records when the first TLS certificate is due for renewal and when the first expires, by the wall clock.
+     *
+     * @param rejected whether TLS files have changed in a way that the server cannot use
+     */
+    public void certificates(long renewalMillis, long expiryMillis, boolean rejected) {
+        monitor.certificates(renewalMillis, expiryMillis, rejected);
     }
 
     /** Sends an admin command or its reply to a peer, if {@link ServerView#relaysAdminCommands} is true for it. */

@@ -436,15 +436,14 @@ public final class ServerView {
      * @param scheme a scheme that clients can use in an auth packet, for example {@code digest}; empty for an operator
      *     without credentials
      * @param proof the credentials, as in an auth packet, for example {@code user:password}
-     * @return null if the scheme does not exist, the credentials are invalid, or the server requires a different scheme
-     *     from its clients
+     * @return null if the scheme does not exist or the credentials are invalid
      */
     public @Nullable OperatorTree tree(IpAddress address, List<AclId> proved, String scheme, byte[] proof) {
         Identities who = service.authenticator.initial(address, proved);
         if (!scheme.isEmpty()) {
             who = service.authenticator.authenticate(who, scheme, proof);
         }
-        return who == null || !service.authenticator.isSufficient(who)
+        return who == null
                 ? null
                 : new OperatorTree(tree, service.access, who);
     }

@@ -99,6 +99,18 @@ public final class Reloader<T> {
         return loaded;
     }
 
+    /** Returns the value that is in use without looking at the files, or null if there is none yet. */
+    public @Nullable T cached() {
+        State<T> known = state.get();
+        return known == null ? null : known.value();
+    }
+
+    /** Returns whether the last call of {@link #get} found changed files that it could not use. */
+    public boolean isStale() {
+        State<T> known = state.get();
+        return known != null && known.failed();
+    }
+
     /** Returns a stamp that changes when the file, or a symbolic link on its path, is modified or replaced. */
     private static String stamp(Path path) {
         try {

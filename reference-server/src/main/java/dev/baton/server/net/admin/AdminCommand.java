@@ -28,8 +28,10 @@ public record AdminCommand<R>(
 
     /** Who may use a command over HTTP. {@link Operator} describes the permissions on the root znode. */
     public enum Access {
-        /** Anyone who can connect may use the command. */
+        /** Anyone who can connect may use the command, which shows only health or metrics. */
         OPEN(0),
+        /** Like {@link #OPEN}, but if clients must authenticate, so must remote operators. */
+        DETAILS(0),
         /**
          * Allowed for anyone on the server's host, and for remote users with the ADMIN permission on the root znode.
          * The response contains session IDs, from which session passwords can be computed if the server derives them as
@@ -54,6 +56,11 @@ public record AdminCommand<R>(
         /** Returns the permissions that an operator needs on the root znode. */
         public int perms() {
             return perms;
+        }
+
+        /** Returns whether {@link Operator#requireLogin} applies. */
+        boolean needsLogin(Operator operator) {
+            return this != OPEN && !(this == DETAILS && operator.local());
         }
 
         /** Returns whether the command changes state or exports all data. */

@@ -95,8 +95,8 @@ public final class AdminCommands {
     public <R> CompletableFuture<CommandAnswer> run(AdminCommand<R> command, AdminRequest request, Executor worker) {
         return onEventLoop(request, worker, context -> {
                     context.requireWaiting();
-                    if (command.access() != AdminCommand.Access.OPEN) {
-                        context.requireLogin();
+                    if (command.access().needsLogin(request.operator())) {
+                        request.operator().requireLogin(view, info);
                     }
                     Long member = CommandTable.isEnsembleWide(command) ? null : context.memberParameter("member");
                     return member == null || member == info.serverId()
@@ -148,16 +148,13 @@ public final class AdminCommands {
      * Returns whether an operator has each of the permissions on the root znode, as {@link Operator} describes. Any
      * thread can call this method.
      *
-     * @return a future for the result, which is null if the credentials are invalid or not of a scheme that the server
-     *     requires
+     * @return a future for the result, which fails with an {@link AdminException} if the operator is not authenticated
      */
-    public CompletableFuture<@Nullable Boolean> hasPermissions(int perms, Operator operator) {
-        return CompletableFuture.supplyAsync(() -> operator.hasRootPermissions(perms, view), eventLoop);
-    }
-
-    /** Returns the error message for an unauthenticated operator. Any thread can call this method. */
-    public String notAuthenticated() {
-        return AdminContext.notAuthenticated(view);
+    public CompletableFuture<Boolean> hasPermissions(int perms, Operator operator) {
+        return CompletableFuture.supplyAsync(() -> {
+            operator.requireLogin(view, info);
+            return operator.hasRootPermissions(perms, view);
+        }, eventLoop);
     }
 
     /** Records an operator's command in the audit log. Any thread can call this method. */

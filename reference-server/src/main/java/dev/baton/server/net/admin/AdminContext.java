@@ -144,35 +144,11 @@ record AdminContext(ServerView view, ServerInfo info, FileFacts files, AdminRequ
      * @throws AdminException if the credentials are not valid
      */
     OperatorTree tree() {
-        OperatorTree tree = request.operator().tree(view);
-        if (tree == null) {
-            throw AdminException.unauthorized(notAuthenticated(view));
-        }
-        return tree;
-    }
-
-    /**
-     * Enforces the client port's authentication requirement, even for local requests.
-     *
-     * @throws AdminException if the server requires a login from its clients, and the operator has none
-     */
-    void requireLogin() {
-        if (!view.requiredSchemes().isEmpty() && request.operator().tree(view) == null) {
-            throw AdminException.unauthorized(notAuthenticated(view));
-        }
-    }
-
-    static String notAuthenticated(ServerView view) {
-        List<String> required = view.requiredSchemes();
-        return required.isEmpty()
-                ? "Not authenticated"
-                : "Not authenticated. This server requires a login with one of the schemes " + required
-                        + ". SASL is not available over HTTP; to admit operators with certificates, require"
-                        + " enforce.auth.schemes=sasl,x509 instead of sessionRequireClientSASLAuth.";
+        return request.operator().tree(view);
     }
 
     /** Returns whether the operator has each of the permissions on the root znode, as {@link Operator} describes. */
     boolean hasRootPermissions(int perms) {
-        return Boolean.TRUE.equals(request.operator().hasRootPermissions(perms, view));
+        return request.operator().hasRootPermissions(perms, view);
     }
 }

@@ -1,5 +1,6 @@
 package dev.baton.server.net.admin;
 
+import static dev.baton.server.net.admin.AdminCommand.Access.DETAILS;
 import static dev.baton.server.net.admin.AdminCommand.Access.CHANGE;
 import static dev.baton.server.net.admin.AdminCommand.Access.EXPORT;
 import static dev.baton.server.net.admin.AdminCommand.Access.IMPORT;
@@ -28,13 +29,13 @@ public final class CommandTable {
             AdminCommand.of("ruok", OPEN, c -> "imok", imok -> new JsonObject()).withText(imok -> imok),
             AdminCommand.of("server_stats srvr", OPEN, StatsCommands::withoutConnections, StatsCommands::json)
                     .withText(StatsCommands::text),
-            AdminCommand.of("stats stat", OPEN, StatsCommands::withConnections, StatsCommands::jsonWithConnections)
+            AdminCommand.of("stats stat", DETAILS, StatsCommands::withConnections, StatsCommands::jsonWithConnections)
                     .withText(StatsCommands::textWithConnections),
             AdminCommand.of("monitor mntr", OPEN, Monitor::report, Monitor::json)
                     .withText(Monitor::text),
             AdminCommand.of(
                             "configuration conf config",
-                            OPEN,
+                            DETAILS,
                             ProcessCommands::configuration,
                             ProcessCommands::configurationJson)
                     .withFilesInText(ProcessCommands::configurationText),
@@ -42,7 +43,7 @@ public final class CommandTable {
                     .withText(ConnectionCommands::text),
             AdminCommand.of("dump", SESSIONS, SessionCommands::dump, SessionCommands::dumpJson)
                     .withText(SessionCommands::dumpText),
-            AdminCommand.of("environment env envi", OPEN, ProcessCommands::environment, ProcessCommands::textsJson)
+            AdminCommand.of("environment env envi", DETAILS, ProcessCommands::environment, ProcessCommands::textsJson)
                     .withText(ProcessCommands::environmentText),
             AdminCommand.of("is_read_only isro", OPEN, c -> c.view().ensemble().mode(), CommandTable::readOnlyJson)
                     .withText(CommandTable::readOnlyText),
@@ -62,26 +63,26 @@ public final class CommandTable {
                             CommandTable::resetConnections,
                             done -> new JsonObject())
                     .withText(done -> done),
-            AdminCommand.of("hash", OPEN, c -> c.view().digests(), ProcessCommands::digestsJson)
+            AdminCommand.of("hash", DETAILS, c -> c.view().digests(), ProcessCommands::digestsJson)
                     .withText(ProcessCommands::digestsText),
             AdminCommand.of("get_trace_mask gtmk", OPEN, c -> NO_TRACE, CommandTable::traceMaskJson)
                     .withText(String::valueOf),
             AdminCommand.of("set_trace_mask stmk", OPEN, c -> NO_TRACE, CommandTable::traceMaskJson)
                     .withText(String::valueOf),
-            AdminCommand.of("initial_configuration icfg", OPEN, CommandTable::initialConfiguration, json -> json),
+            AdminCommand.of("initial_configuration icfg", DETAILS, CommandTable::initialConfiguration, json -> json),
             AdminCommand.of("last_snapshot lsnp", OPEN, AdminContext::files, ProcessCommands::lastSnapshotJson),
             AdminCommand.of(
-                    "system_properties sysp", OPEN, ProcessCommands::systemProperties, ProcessCommands::textsJson),
+                    "system_properties sysp", DETAILS, ProcessCommands::systemProperties, ProcessCommands::textsJson),
             AdminCommand.of("leader lead", OPEN, EnsembleCommands::ensemble, EnsembleCommands::leader),
             AdminCommand.of("observers obsr", OPEN, EnsembleCommands::ensemble, EnsembleCommands::observers),
-            AdminCommand.of("voting_view", OPEN, EnsembleCommands::ensemble, EnsembleCommands::votingView),
+            AdminCommand.of("voting_view", DETAILS, EnsembleCommands::ensemble, EnsembleCommands::votingView),
             AdminCommand.of("zabstate", OPEN, EnsembleCommands::ensemble, EnsembleCommands::zabState),
             AdminCommand.of("members", OPEN, EnsembleCommands::ensemble, EnsembleCommands::members),
             AdminCommand.of("health", OPEN, c -> c.view().verdict(), HealthCommands::json),
             AdminCommand.of("member_summary", OPEN, CommandTable::memberSummary, json -> json),
             AdminCommand.of("limits", OPEN, c -> c.view().limits(), LimitCommands::json),
             AdminCommand.of("sessions", SESSIONS, SessionCommands::dump, SessionCommands::list),
-            AdminCommand.of("settings", OPEN, c -> c.info().settings(), Setting::json),
+            AdminCommand.of("settings", DETAILS, c -> c.info().settings(), Setting::json),
             AdminCommand.of("about", OPEN, AboutCommand::json, json -> json),
             AdminCommand.of("slow", SESSIONS, c -> c.info().events().slowWrites(), EventRecorder::slowJson),
             AdminCommand.of("events", OPEN, c -> c.info().events().history(), EventRecorder::historyJson),
@@ -89,7 +90,7 @@ public final class CommandTable {
             AdminCommand.of("locks", ZNODES, ZnodeCommands::participants, ZnodeCommands::locksJson),
             AdminCommand.of("znode", ZNODES, ZnodeCommands::znode, ZnodeCommands::json),
             AdminCommand.ofFuture("history", ZNODES, HistoryCommands::history, HistoryCommands::answer),
-            AdminCommand.ofFuture("backups", OPEN, c -> c.info().storedData().backups(), BackupList::answer),
+            AdminCommand.ofFuture("backups", DETAILS, c -> c.info().storedData().backups(), BackupList::answer),
             AdminCommand.ofFuture("undo", CHANGE, HistoryCommands::undo, CommandAnswer::of),
             AdminCommand.ofFuture("write_znode", CHANGE, ZnodeEdits::write, CommandAnswer::of),
             AdminCommand.ofFuture("delete_znode", CHANGE, ZnodeEdits::delete, CommandAnswer::of),

@@ -23,20 +23,47 @@ public record Operator(IpAddress address, boolean local, List<AclId> proved, Str
     /** The sender of a four-letter word, which has no credentials. */
     static final Operator UNKNOWN = new Operator(IpAddress.of(new byte[IPV4_BYTES]), false, List.of(), "", new byte[0]);
 
-    /** Returns the data tree restricted to what this operator may read, or null if the credentials are invalid. */
-    @Nullable
-    OperatorTree tree(ServerView view) {
-        return view.tree(address, proved, scheme, proof);
+    /**
+     * Checks that the admin port gives this operator nothing that the client port would refuse.
+     *
+     * @throws AdminException if clients must authenticate, and the operator has not
+     */
+    void requireLogin(ServerView view, ServerInfo info) {
+        OperatorTree tree = view.tree(address, proved, scheme, proof);
+        boolean isSuper = tree != null && tree.identities().isSuper();
+        List<String> required = view.requiredSchemes();
+        boolean hasScheme = required.isEmpty() || tree != null && required.stream().anyMatch(tree.identities()::has);
+        // The local super user is exempt, because HTTP has no SASL, and has certificates only with TLS.
+        if (!hasScheme && !(local && isSuper)) {
+            throw AdminException.unauthorized("Not authenticated. This server requires a login with one of the schemes "
+                    + required + ", or the super user's password in a request from its own machine.");
+        }
+        if (info.requiresClientCertificates() && !local && proved.isEmpty() && !isSuper) {
+            throw AdminException.unauthorized("Not authenticated. This server requires client certificates, so a request"
+                    + " from another machine needs a trusted certificate or the super user's password.");
+        }
     }
 
     /**
-     * Returns whether this operator has all of the permissions on the root znode, or null if the credentials are
-     * invalid.
+     * Returns the data tree restricted to what this operator may read.
+     *
+     * @throws AdminException if the credentials are invalid
      */
-    @Nullable
-    Boolean hasRootPermissions(int perms, ServerView view) {
-        OperatorTree tree = tree(view);
-        return tree == null ? null : tree.hasRootPermissions(perms, !local);
+    OperatorTree tree(ServerView view) {
+        OperatorTree tree = view.tree(address, proved, scheme, proof);
+        if (tree == null) {
+            throw AdminException.unauthorized("Not authenticated");
+        }
+        return tree;
+    }
+
+    /**
+     * Returns whether this operator has all of the permissions on the root znode.
+     *
+     * @throws AdminException if the credentials are invalid
+     */
+    boolean hasRootPermissions(int perms, ServerView view) {
+        return tree(view).hasRootPermissions(perms, !local);
     }
 
     /** Returns the claimed, unverified user name of the {@code digest} scheme, or an empty string. */

@@ -27,6 +27,9 @@ public interface ServerInfo {
      */
     String clientAddress();
 
+    /** Returns whether a client on another machine can connect only with a trusted certificate. */
+    boolean requiresClientCertificates();
+
     /** Returns all options with their values. */
     List<Setting> settings();
 

@@ -335,7 +335,7 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
                     command.name(),
                     "This command requires the " + allowed + " method."));
         }
-        String foreign = access == Access.OPEN
+        String foreign = access == Access.OPEN || access == Access.DETAILS
                 ? null
                 : server.webPages()
                         .problemOf(
@@ -442,9 +442,9 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
         if (anonymous && (asked.access() == Access.EXPORT || asked.access() == Access.IMPORT)) {
             return CompletableFuture.completedFuture(failure(HttpResponseStatus.UNAUTHORIZED, command, NO_CREDENTIALS));
         }
-        return commands.hasPermissions(perms, operator).thenApply(allowed -> {
-            if (allowed == null) {
-                return failure(HttpResponseStatus.UNAUTHORIZED, command, commands.notAuthenticated());
+        return commands.hasPermissions(perms, operator).handle((allowed, unauthenticated) -> {
+            if (unauthenticated != null) {
+                return refusal(command, unauthenticated);
             }
             if (allowed) {
                 return null;

@@ -1,5 +1,6 @@
 package dev.baton.server.net.peer;
 
+import io.netty.channel.socket.SocketChannel;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.server.driver.PeerConnections;
 import dev.baton.server.ensemble.EnsembleConfig;
@@ -89,6 +90,7 @@ public final class PeerNetwork implements PeerConnections {
     private final ElectionPort election;
     private final QuorumPort quorum;
     private final RefusalLogLimiter refusalLog = new RefusalLogLimiter();
+    private final RefusalLogLimiter unlistedLog = new RefusalLogLimiter();
     private final Map<PeerRefusalReason, Long> refusalCounts = new ConcurrentHashMap<>();
 
     /** The settings at startup, with the members from this server's configuration file. */
@@ -330,6 +332,13 @@ public final class PeerNetwork implements PeerConnections {
         long total = refusalCounts.merge(reason, 1L, Long::sum);
         if (refusalLog.tryPass(reason, who, System.nanoTime())) {
             LOG.warn("member connection closed reason={} peer={} detail={} total={}", reason, who, detail, total);
+        }
+    }
+
+    /** Logs a learner that is not in the member list, because it receives all data and the ensemble's status omits it. */
+    void admittedUnlisted(long learner, SocketChannel channel) {
+        if (unlistedLog.tryPass(PeerRefusalReason.UNLISTED, channel.remoteAddress(), System.nanoTime())) {
+            LOG.warn("unlisted member joins and receives all data member={} peer={}", learner, channel.remoteAddress());
         }
     }
 

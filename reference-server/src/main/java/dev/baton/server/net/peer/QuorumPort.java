@@ -216,6 +216,9 @@ final class QuorumPort extends PeerPort {
             forget(old);
             reportDown(learner);
         }
+        if (!settings.isPeer(learner)) {
+            network.admittedUnlisted(learner, connection.channel());
+        }
         connection.assignTo(learner);
         connections.put(learner, connection);
         reportUp(learner);

@@ -1,5 +1,7 @@
 package dev.baton.server.net.tls;
 
+import org.jspecify.annotations.Nullable;
+import javax.net.ssl.X509TrustManager;
 import dev.baton.server.net.tls.TlsSettings.ClientAuth;
 import dev.baton.server.net.tls.TlsSettings.Revocation;
 import dev.baton.wire.certificate.KeyFileException;
@@ -39,20 +41,23 @@ import org.slf4j.LoggerFactory;
 public final class TlsMaterial {
     private static final Logger LOG = LoggerFactory.getLogger(TlsMaterial.class);
 
-    /** The object identifiers of the extended key usages clientAuth and anyExtendedKeyUsage. */
-    private static final Set<String> CLIENT_PURPOSES = Set.of("1.3.6.1.5.5.7.3.2", "2.5.29.37.0");
-
     private final TlsSettings settings;
+    private final @Nullable MemberCertificateCheck check;
     private final Reloader<Loaded> reloader;
 
     private static final Duration RENEWAL_MAX = Duration.ofDays(14);
 
     /** An SSL context, and the earliest times at which one of its certificates expires and should be renewed. */
-    private record Loaded(SSLContext context, Instant expires, Instant renewal) {}
+    private record Loaded(SSLContext context, Instant expires, Instant renewal, List<MemberCertificateCheck.Side> sides) {}
 
-    /** Creates the TLS material without reading any file yet. */
-    public TlsMaterial(TlsSettings settings) {
+    /**
+     * Creates the TLS material without reading any file yet.
+     *
+     * @param check what changed files must pass if the previous ones do, or null
+     */
+    public TlsMaterial(TlsSettings settings, @Nullable MemberCertificateCheck check) {
         this.settings = settings;
+        this.check = check;
         StoreFile trust = settings.trust();
         this.reloader = new Reloader<>(
                 settings.key().files(),
@@ -75,20 +80,9 @@ public final class TlsMaterial {
         }
     }
 
-    /** Returns false if the extended key usage of each own certificate excludes the client's role. */
-    public boolean allowsClientAuth() {
-        try {
-            for (List<X509Certificate> chain : settings.key().files().identity().chains()) {
-                List<String> purposes = chain.get(0).getExtendedKeyUsage();
-                if (purposes == null || purposes.stream().anyMatch(CLIENT_PURPOSES::contains)) {
-                    return true;
-                }
-            }
-            return false;
-        } catch (GeneralSecurityException e) {
-            // checkKey() reports an unusable file.
-            return true;
-        }
+    /** Returns whether the files had changed when they were last read, but the previous ones are still in use. */
+    public boolean isStale() {
+        return reloader.isStale();
     }
 
     /** Returns the file with the server's own certificate. */
@@ -103,7 +97,7 @@ public final class TlsMaterial {
      */
     public void checkTrust() throws TlsMaterialException {
         try {
-            trustManagers();
+            trustManagers(settings);
         } catch (GeneralSecurityException e) {
             throw new TlsMaterialException(e);
         }
@@ -180,7 +174,7 @@ public final class TlsMaterial {
     private Loaded load() throws GeneralSecurityException {
         KeyFiles.Identity own = settings.key().files().identity();
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(own.managers().toArray(KeyManager[]::new), trustManagers(), null);
+        context.init(own.managers().toArray(KeyManager[]::new), trustManagers(settings), null);
         Instant expires = own.chains().stream()
                 .map(chain -> chain.get(0).getNotAfter().toInstant())
                 .min(Comparator.naturalOrder())
@@ -189,7 +183,16 @@ public final class TlsMaterial {
                 .map(chain -> renewalOf(chain.get(0)))
                 .min(Comparator.naturalOrder())
                 .orElseThrow();
-        return new Loaded(context, expires, renewal);
+        List<MemberCertificateCheck.Side> sides = check == null ? List.of() : check.read();
+        Loaded previous = reloader.cached();
+        if (previous != null) {
+            MemberCertificateCheck.Problem problem = MemberCertificateCheck.problemOf(sides);
+            // The previous files may have expired, or members may trust each other without trusting themselves.
+            if (problem != null && MemberCertificateCheck.problemOf(previous.sides()) == null) {
+                throw new GeneralSecurityException(problem.toString());
+            }
+        }
+        return new Loaded(context, expires, renewal, sides);
     }
 
     private static Instant renewalOf(X509Certificate certificate) {
@@ -204,10 +207,10 @@ public final class TlsMaterial {
      * Returns the trust managers, or an empty array if the server trusts no certificate. Null would make the JDK fall
      * back to its default trust store, which is meant for public servers.
      */
-    private TrustManager[] trustManagers() throws GeneralSecurityException {
+    static X509TrustManager[] trustManagers(TlsSettings settings) throws GeneralSecurityException {
         StoreFile trust = settings.trust();
         if (trust == null) {
-            return new TrustManager[0];
+            return new X509TrustManager[0];
         }
         KeyStore certificates = trust.files().trusted();
         try {
@@ -215,20 +218,20 @@ public final class TlsMaterial {
             if (settings.revocation() == Revocation.UNCHECKED) {
                 trusted.init(certificates);
             } else {
-                trusted.init(new CertPathTrustManagerParameters(checkingRevocation(certificates, trust)));
+                trusted.init(new CertPathTrustManagerParameters(checkingRevocation(settings.revocation(), certificates, trust)));
             }
-            return trusted.getTrustManagers();
+            return new X509TrustManager[] {new SubjectNamingTrustManager((X509TrustManager) trusted.getTrustManagers()[0])};
         } catch (GeneralSecurityException e) {
             throw new GeneralSecurityException(trust + " cannot be used: " + e, e);
         }
     }
 
-    private PKIXBuilderParameters checkingRevocation(KeyStore certificates, StoreFile trust)
+    private static PKIXBuilderParameters checkingRevocation(Revocation revocation, KeyStore certificates, StoreFile trust)
             throws GeneralSecurityException {
         PKIXBuilderParameters parameters = new PKIXBuilderParameters(certificates, new X509CertSelector());
         PKIXRevocationChecker checker =
                 (PKIXRevocationChecker) CertPathBuilder.getInstance("PKIX").getRevocationChecker();
-        if (settings.revocation() == Revocation.LISTS) {
+        if (revocation == Revocation.LISTS) {
             checker.setOptions(Set.of(Option.PREFER_CRLS, Option.NO_FALLBACK));
         }
         parameters.addCertPathChecker(checker);

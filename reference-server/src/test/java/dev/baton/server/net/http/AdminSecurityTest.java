@@ -1,5 +1,8 @@
 package dev.baton.server.net.http;
 
+import dev.baton.server.options.SecurityOptions;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
@@ -52,6 +55,7 @@ import org.junit.jupiter.api.io.TempDir;
 class AdminSecurityTest {
     private static final String DIGEST = "Authorization: digest a:b";
     private static final String SUPER = "Authorization: digest super:secret";
+    private static final String REMOTE = "X-Forwarded-For: 10.1.2.3";
 
     private BatonServer server;
     private int port;
@@ -140,7 +144,7 @@ class AdminSecurityTest {
         for (AdminCommand<?> command : CommandTable.all()) {
             String method = command.access().isCritical() ? "POST" : "GET";
             String uri = "/commands/" + command.name() + "?path=/";
-            boolean open = command.access() == AdminCommand.Access.OPEN;
+            boolean open = command.access() == Access.OPEN || command.access() == Access.DETAILS;
             // The ip scheme accepts any credentials, but it is not the scheme that this server requires.
             for (String header : List.of("Accept: */*", "Authorization: ip 127.0.0.1")) {
                 int status = HttpCalls.call(port, method, uri, header, "Content-Length: 0")
@@ -152,6 +156,73 @@ class AdminSecurityTest {
         }
         assertThat(HttpCalls.call(port, "GET", "/commands/znode?path=/", DIGEST).status())
                 .isEqualTo(200);
+    }
+
+    /** Restarts the server with one of the ways to make clients authenticate. */
+    private void restartRequiring(String requirement, Path dir) {
+        ServerOptions options = ServerOptions.DEFAULT
+                .withDataDir(dir)
+                .with(AdminOptions.ENABLED, true)
+                .with(AdminOptions.PORT, 0)
+                .with(OptionTable.SUPER_DIGEST, "super:lK75jTNcA+U9vtVEw5vB51mj/w4=");
+        ServerOptions plain = options.withClientPort(0).with(OptionTable.CLIENT_PORT_ADDRESS, "127.0.0.1");
+        server.close();
+        server = BatonServer.start(switch (requirement) {
+            case "sasl" -> plain.with(SecurityOptions.AUTH_PROVIDERS, List.of(SecurityOptions.SASL_PROVIDER))
+                    .with(AuthOptions.SASL_REQUIRED, true);
+            case "x509" -> withMutualTls(plain).with(AuthOptions.ENFORCED, true).with(AuthOptions.ENFORCED_SCHEMES, List.of("x509"));
+            case "mutual TLS" -> withMutualTls(options);
+            case "mutual TLS, and plaintext on loopback" -> withMutualTls(plain);
+            default -> throw new IllegalArgumentException(requirement);
+        });
+        port = server.adminPort();
+    }
+
+    private static ServerOptions withMutualTls(ServerOptions options) {
+        return options.with(SecurityOptions.SECURE_CLIENT_PORT, 0)
+                .with(SecurityOptions.SECURE_CLIENT_PORT_ADDRESS, "127.0.0.1")
+                .with(SecurityOptions.KEY_STORE, "src/test/resources/tls/member.pem")
+                .with(SecurityOptions.TRUST_STORE, "src/test/resources/tls/trusted.pem");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sasl", "x509", "mutual TLS", "mutual TLS, and plaintext on loopback"})
+    void aStrangerWhomTheClientPortRefusesGetsOnlyHealthAndMetrics(String requirement, @TempDir Path dir) throws IOException {
+        restartRequiring(requirement, dir);
+        for (AdminCommand<?> command : CommandTable.all()) {
+            for (String header : List.of("Accept: */*", DIGEST, "Authorization: x509")) {
+                assertThat(fromElsewhere(command, header).status() == 401)
+                        .as("%s with %s", command.name(), header)
+                        .isEqualTo(command.access() != Access.OPEN);
+            }
+        }
+        for (String open : List.of("/metrics", "/health/ready", "/commands/ruok", "/commands/monitor")) {
+            assertThat(HttpCalls.get(port, open, REMOTE).status()).as(open).isEqualTo(200);
+        }
+        for (String closed : List.of("znode?path=/", "history?path=/", "locks", "stats", "settings", "environment")) {
+            assertThat(HttpCalls.get(port, "/commands/" + closed, REMOTE).status()).as(closed).isEqualTo(401);
+        }
+        assertThat(HttpCalls.get(port, "/commands/snapshot", REMOTE, SUPER).status())
+                .isEqualTo(requirement.startsWith("mutual TLS") ? 200 : 401);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sasl", "x509"})
+    void theSuperUserMeetsARequiredLoginOnlyOnTheLocalAdminPort(String scheme, @TempDir Path dir) throws IOException {
+        restartRequiring(scheme, dir);
+        assertThat(HttpCalls.get(port, "/commands/sessions", SUPER).status()).isEqualTo(200);
+        assertThat(HttpCalls.post(port, "/commands/stat_reset", SUPER).status()).isEqualTo(200);
+
+        for (String other : List.of("Authorization: digest super:wrong", "Authorization: super -", DIGEST)) {
+            assertThat(HttpCalls.get(port, "/commands/sessions", other).status()).as(other).isEqualTo(401);
+            assertThat(HttpCalls.post(port, "/commands/stat_reset", other).status()).as(other).isEqualTo(401);
+        }
+        assertThat(HttpCalls.get(port, "/commands/sessions", SUPER, REMOTE).status()).isEqualTo(401);
+        try (RawClient client = RawClient.session(server.clientPort())) {
+            client.call(new Auth.Request(0, "digest", "super:secret".getBytes(StandardCharsets.US_ASCII)));
+            assertThat(client.call(new Exists.Request("/", false)).header().err())
+                    .isEqualTo(ErrorCode.SESSION_CLOSED_REQUIRE_SASL_AUTH.code());
+        }
     }
 
     @Test
@@ -178,7 +249,7 @@ class AdminSecurityTest {
                 method,
                 "/commands/" + command.name(),
                 identity,
-                "X-Forwarded-For: 10.1.2.3",
+REMOTE,
                 "Content-Length: 0");
     }
 

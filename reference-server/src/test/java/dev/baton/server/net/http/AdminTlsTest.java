@@ -1,5 +1,8 @@
 package dev.baton.server.net.http;
 
+import static org.awaitility.Awaitility.await;
+import dev.baton.server.CapturedLog;
+import dev.baton.server.options.SecurityOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -55,7 +58,7 @@ class AdminTlsTest {
      *
      * @param key file with the client's certificate, or null for none
      */
-    private static int status(BatonServer server, String request, @Nullable String key) throws IOException {
+    private static int status(BatonServer server, String request, @Nullable String key, String... headers) throws IOException {
         SslContextBuilder tls =
                 SslContextBuilder.forClient().sslProvider(SslProvider.JDK).trustManager(file("trusted.pem"));
         if (key != null) {
@@ -66,7 +69,7 @@ class AdminTlsTest {
                 .getSocketFactory()
                 .createSocket(InetAddress.getLoopbackAddress(), server.adminPort())) {
             socket.setSoTimeout(READ_MILLIS_MAX);
-            String text = request + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: 0\r\n\r\n";
+            String text = request + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: 0\r\n" + String.join("", headers) + "\r\n";
             socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
             String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             return answer.isEmpty() ? 0 : Integer.parseInt(answer.split(" ")[1]);
@@ -79,6 +82,33 @@ class AdminTlsTest {
             assertThat(status(server, "GET /commands/ruok", null)).isEqualTo(200);
             assertThat(HttpCalls.get(server.adminPort(), "/commands/ruok").status())
                     .isZero();
+        }
+    }
+
+    @Test
+    void aRemoteOperatorNeedsACertificateIfClientsDo() throws IOException {
+        ServerOptions mutual = options()
+                .with(AdminOptions.FORCE_HTTPS, true)
+                .with(SecurityOptions.SECURE_CLIENT_PORT, 0)
+                .with(SecurityOptions.SECURE_CLIENT_PORT_ADDRESS, "127.0.0.1")
+                .with(SecurityOptions.KEY_STORE, file(KEY).toString())
+                .with(SecurityOptions.TRUST_STORE, file("trusted.pem").toString());
+        try (BatonServer server = BatonServer.start(mutual)) {
+            assertThat(status(server, "GET /commands/znode?path=/", KEY, "Via: proxy\r\n")).isEqualTo(200);
+            assertThat(status(server, "GET /commands/znode?path=/", null, "Via: proxy\r\n")).isEqualTo(401);
+        }
+    }
+
+    @Test
+    void theLogNamesARefusedCertificate() {
+        ServerOptions revoking = options()
+                .with(AdminOptions.FORCE_HTTPS, true)
+                .with(PeerOptions.TRUST_STORE, file("authority.pem").toString())
+                .with(PeerOptions.CRL, true);
+        try (CapturedLog log = CapturedLog.of(AdminTlsPort.class);
+                BatonServer server = BatonServer.start(revoking)) {
+            assertThatThrownBy(() -> status(server, "GET /metrics", "revoked.pem")).isInstanceOf(IOException.class);
+            await().untilAsserted(() -> assertThat(log.messages()).anyMatch(line -> line.contains("CN=revoked")));
         }
     }
 

@@ -55,7 +55,7 @@ class SecureConnectionsTest extends PeerSuite {
                 TlsSettings.ClientAuth.NEED,
                 List.of("TLSv1.3", "TLSv1.2"),
                 List.of(),
-                revocation));
+                revocation), null);
     }
 
     private static PeerSecurity.Tls tls(String key, boolean connects, boolean admitsPlain, boolean checksHost) {
@@ -243,6 +243,23 @@ class SecureConnectionsTest extends PeerSuite {
         } else {
             leader.awaitRefused(PeerRefusalReason.WRONG_CERTIFICATE);
             assertThat(leader.told).isEmpty();
+        }
+    }
+
+    @Test
+    void anUnlistedMemberThatJoinsIsLogged() throws IOException {
+        SortedMap<Long, EnsembleMember> listed = new TreeMap<>(members.tailMap(2L));
+        TestPeer leader = kept(new TestPeer(new PeerSettings(
+                        3, listed, 5_000, 5_000, HANDSHAKE_MILLIS, 5_000, PACKET_BYTES_MAX, true, false, PeerSecurity.NONE)))
+                .accepting();
+        TestPeer stranger = member(1, PeerSecurity.NONE);
+        try (CapturedLog log = CapturedLog.of(PeerNetwork.class)) {
+            stranger.order(new PeerCommand.Connect(3));
+            stranger.awaitTold(up(3, PeerConnectionType.QUORUM));
+            stranger.send(3, learner(77));
+            leader.awaitTold(up(77, PeerConnectionType.QUORUM));
+
+            assertThat(log.messages()).anyMatch(line -> line.startsWith("unlisted member joins") && line.contains("member=77"));
         }
     }
 

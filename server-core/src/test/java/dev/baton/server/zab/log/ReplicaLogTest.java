@@ -183,4 +183,16 @@ class ReplicaLogTest {
     private static LogEntry entry(long zxid) {
         return new LogEntry(zxid, new byte[] {(byte) zxid});
     }
+
+    @Test
+    void committedEntriesBehindAStalledDiskStayWithinTheMemoryOfTheWindow() {
+        ReplicaLog log = new ReplicaLog(ZxidRanges.startingAt(0), 100, 20 << 20);
+        byte[] large = new byte[1 << 20];
+        for (int i = 1; i <= 20; i++) {
+            assertThat(log.isBacklogFull()).isFalse();
+            log.append(new LogEntry(E1 + i, large), i);
+            log.commit(E1 + i);
+        }
+        assertThat(log.isBacklogFull()).isTrue();
+    }
 }

@@ -1,5 +1,6 @@
 package dev.baton.cli.doctor;
 
+import java.util.Map;
 import dev.baton.server.options.InvalidOptionException;
 import dev.baton.server.options.ServerOptions;
 import dev.baton.server.start.TlsStores;
@@ -21,7 +22,9 @@ final class Certificates {
     static List<Finding> findings(ServerOptions options) {
         List<Finding> findings = new ArrayList<>();
         try {
-            TlsStores.keyStores(options).forEach((option, files) -> findings.add(checkKey(option, files)));
+            Map<String, String> refused = TlsStores.refusedByMembers(options);
+            TlsStores.keyStores(options).forEach((option, files) -> findings.add(
+            refused.containsKey(option) ? Finding.error(option, refused.get(option)) : checkKey(option, files)));
             TlsStores.trustStores(options).forEach((option, files) -> findings.add(checkTrust(option, files)));
         } catch (InvalidOptionException e) {
             findings.add(Finding.error("options", String.valueOf(e.getMessage())));

@@ -126,13 +126,16 @@ final class ConfigCheck {
                 .forEach(name -> findings.add(
                         Finding.skipped("authProvider", "Only the server can load the class " + name + ".")));
         try {
-            StartChecks.checkSecurity(loaded, warning -> findings.add(Finding.warn("options", warning)));
+            StartChecks.checkSecurity(loaded, warning -> addUnlessReported(Finding.warn("options", warning)));
         } catch (InvalidOptionException e) {
-            String problem = String.valueOf(e.getMessage());
-            // An unusable store already has a finding of its own.
-            if (errors().noneMatch(check -> problem.startsWith("Option " + check + ":"))) {
-                findings.add(Finding.error("options", problem));
-            }
+            addUnlessReported(Finding.error("options", String.valueOf(e.getMessage())));
+        }
+    }
+
+    /** Adds a finding, unless it is about an unusable store, which already has one of its own. */
+    private void addUnlessReported(Finding finding) {
+        if (errors().noneMatch(check -> finding.detail().startsWith("Option " + check + ":"))) {
+            findings.add(finding);
         }
     }
 

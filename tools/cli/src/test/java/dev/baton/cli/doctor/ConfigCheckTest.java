@@ -216,6 +216,21 @@ class ConfigCheckTest {
     }
 
     @Test
+    void aCertificateThatOtherMembersWouldRefuseIsAnError() throws IOException {
+        Files.writeString(dir.resolve("myid"), "1");
+        String samples = "../../reference-server/src/test/resources/tls/";
+        assertThat(errorsOf(
+                        "server.1=127.0.0.1:1:2",
+                        "server.2=127.0.0.1:3:4",
+                        "sslQuorum=true",
+                        "ssl.quorum.keyStore.location=" + samples + "issued.pem",
+                        "ssl.quorum.trustStore.location=" + samples + "trusted.pem"))
+                .singleElement()
+                .asString()
+                .contains("ssl.quorum.keyStore.location: other members would refuse", "CN=issued");
+    }
+
+    @Test
     void aHostNameThatResolvesToLoopbackIsAnError() throws IOException {
         Files.writeString(dir.resolve("myid"), "1");
         assertThat(errorsOf("server.1=localhost:1:2", "server.2=0.0.0.0:3:4"))

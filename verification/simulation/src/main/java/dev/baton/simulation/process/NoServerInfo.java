@@ -41,6 +41,11 @@ enum NoServerInfo implements ServerInfo {
     }
 
     @Override
+    public boolean requiresClientCertificates() {
+        return false;
+    }
+
+    @Override
     public List<Setting> settings() {
         return List.of();
     }

@@ -216,14 +216,23 @@ class VerdictTest {
     @Test
     void aCertificateIsReportedBeforeAndAfterItExpires() {
         Ensemble ensemble = started(3, 0, zab -> zab);
-        ensemble.member(2).step(server -> server.certificates(0, Long.MAX_VALUE));
+        ensemble.member(2).step(server -> server.certificates(0, Long.MAX_VALUE, false));
         ensemble.run(REPORT_NANOS);
         assertThat(sentences(ensemble))
                 .containsOnly("A certificate expires soon on member 2. The ensemble tolerates one failure.");
-        ensemble.member(2).step(server -> server.certificates(0, 0));
+        ensemble.member(2).step(server -> server.certificates(0, 0, false));
         ensemble.run(REPORT_NANOS);
         assertThat(sentences(ensemble))
                 .containsOnly("A certificate has expired on member 2: new TLS connections fail.");
+    }
+
+    @Test
+    void aRejectedRenewalIsReportedOnAllMembers() {
+        Ensemble ensemble = started(3, 0, zab -> zab);
+        ensemble.member(2).step(server -> server.certificates(Long.MAX_VALUE, Long.MAX_VALUE, true));
+        ensemble.run(REPORT_NANOS);
+        assertThat(sentences(ensemble))
+                .containsOnly("The changed TLS files are unusable on member 2. The ensemble tolerates one failure.");
     }
 
     @Test
