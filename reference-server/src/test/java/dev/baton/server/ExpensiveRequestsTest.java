@@ -1,9 +1,5 @@
 package dev.baton.server;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.concurrent.Phaser;
-import java.io.ByteArrayOutputStream;
-import java.io.UncheckedIOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.data.Acl;
@@ -42,8 +38,10 @@ import dev.baton.wire.op.SetWatches;
 import dev.baton.wire.op.SetWatches2;
 import dev.baton.wire.op.Sync;
 import dev.baton.wire.op.WhoAmI;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,6 +54,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Phaser;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -69,6 +68,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -354,18 +354,21 @@ class ExpensiveRequestsTest {
         List<RawClient> crowd = new ArrayList<>();
         try (RawClient witness = RawClient.session(port)) {
             ByteArrayOutputStream burst = new ByteArrayOutputStream();
-            encode(witness, Collections.nCopies(writes, new SetData.Request("/long", new byte[bytes], -1))).forEach(burst::writeBytes);
+            encode(witness, Collections.nCopies(writes, new SetData.Request("/long", new byte[bytes], -1)))
+                    .forEach(burst::writeBytes);
             List<byte[]> frames = List.of(burst.toByteArray());
             for (int i = 0; i < clients; i++) {
                 crowd.add(RawClient.session(port));
             }
             Phaser together = new Phaser(clients);
             CompletableFuture<?> answered = CompletableFuture.allOf(crowd.stream()
-                    .map(client -> CompletableFuture.runAsync(() -> {
-                        together.arriveAndAwaitAdvance();
-                        send(client, frames, false);
-                        assertSucceed(client, writes);
-                    }, threads))
+                    .map(client -> CompletableFuture.runAsync(
+                            () -> {
+                                together.arriveAndAwaitAdvance();
+                                send(client, frames, false);
+                                assertSucceed(client, writes);
+                            },
+                            threads))
                     .toArray(CompletableFuture[]::new));
 
             assertThat(longestWriteUntil(witness, answered)).isLessThan(TICK);

@@ -1,6 +1,5 @@
 package dev.baton.server;
 
-import java.util.stream.LongStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
@@ -22,6 +21,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -176,7 +176,11 @@ class SecureEnsembleTest {
     void anUntrustedRenewalIsReportedAndTheEnsembleSurvivesAnElection() throws IOException {
         Path key = Files.copy(FILES.resolve("member.pem"), dir.resolve("shared.pem"));
         for (long id : ALL) {
-            start(id, options -> withTls(options, key.toString(), true, false).with(AdminOptions.ENABLED, true).with(AdminOptions.PORT, 0));
+            start(
+                    id,
+                    options -> withTls(options, key.toString(), true, false)
+                            .with(AdminOptions.ENABLED, true)
+                            .with(AdminOptions.PORT, 0));
         }
         long leader = ensemble.awaitServing(ALL);
 

@@ -1,14 +1,14 @@
 package dev.baton.server.file;
 
-import dev.baton.server.storage.StorageException;
-import java.nio.file.Files;
-import java.util.Arrays;
 import dev.baton.server.statemachine.ServerView;
+import dev.baton.server.storage.StorageException;
 import dev.baton.server.storage.StorageListener;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.zab.StorageOp;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -255,7 +255,8 @@ final class LogThread implements AutoCloseable {
     private void fail(Throwable cause) {
         failed = true;
         if (!abandoned) {
-            listener.failed(cause instanceof IOException fault ? DiskFault.in(dir.logs().toString(), fault) : cause);
+            listener.failed(
+                    cause instanceof IOException fault ? DiskFault.in(dir.logs().toString(), fault) : cause);
         }
     }
 

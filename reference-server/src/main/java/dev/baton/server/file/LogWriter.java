@@ -1,10 +1,10 @@
 package dev.baton.server.file;
 
-import java.nio.file.Path;
 import dev.baton.server.zab.log.Zxid;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Path;
 import java.util.zip.Adler32;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +50,8 @@ final class LogWriter {
     }
 
     /** Returns the file that is being written, or null. */
-    @Nullable Path openFile() {
+    @Nullable
+    Path openFile() {
         return channel == null ? null : path;
     }
 

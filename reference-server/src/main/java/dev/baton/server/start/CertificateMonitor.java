@@ -1,7 +1,5 @@
 package dev.baton.server.start;
 
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.List;
 import dev.baton.server.driver.ServerDriver;
 import dev.baton.server.net.ServerEventLoop;
 import dev.baton.server.net.tls.TlsMaterial;
@@ -10,10 +8,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -62,8 +61,8 @@ public final class CertificateMonitor {
         SortedMap<Path, Dates> dates = dates();
         boolean rejected = materials.stream().anyMatch(TlsMaterial::isStale);
         eventLoop.executor().execute(() -> {
-            driver.input(server ->
-                    server.certificates(firstMillis(dates, Dates::renewal), firstMillis(dates, Dates::expiry), rejected));
+            driver.input(server -> server.certificates(
+                    firstMillis(dates, Dates::renewal), firstMillis(dates, Dates::expiry), rejected));
             if (number % CHECKS_PER_DAY == 0) {
                 dates.forEach(this::warn);
             }

@@ -92,7 +92,8 @@ final class ClientTls {
     /** Returns whether a client on another machine can connect only with a trusted certificate. */
     static boolean requiresCertificates(ServerOptions options) {
         // A plaintext port on one address, usually the loopback, may be out of reach for callers of the admin port.
-        boolean plainForAll = options.hasPlainPort() && OptionMapper.clientEndpoint(options).isEverywhere();
+        boolean plainForAll =
+                options.hasPlainPort() && OptionMapper.clientEndpoint(options).isEverywhere();
         return options.isTlsEnabled() && GROUP.clientAuth(options) == ClientAuth.NEED && !plainForAll;
     }
 

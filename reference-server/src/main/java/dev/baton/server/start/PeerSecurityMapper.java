@@ -1,11 +1,10 @@
 package dev.baton.server.start;
 
 import dev.baton.server.ensemble.EnsembleMember;
-import java.util.List;
-import dev.baton.server.net.tls.MemberCertificateCheck;
 import dev.baton.server.net.peer.PeerSecurity;
 import dev.baton.server.net.sasl.JaasSection;
 import dev.baton.server.net.sasl.SaslLogin;
+import dev.baton.server.net.tls.MemberCertificateCheck;
 import dev.baton.server.net.tls.TlsMaterial;
 import dev.baton.server.net.tls.TlsSettings.ClientAuth;
 import dev.baton.server.options.InvalidOptionException;
@@ -14,6 +13,7 @@ import dev.baton.server.options.SecurityOptions;
 import dev.baton.server.options.ServerOption;
 import dev.baton.server.options.ServerOptions;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -116,7 +116,8 @@ final class PeerSecurityMapper {
         ClientAuth auth = TLS.clientAuth(options);
         TlsMaterial accepting = TLS.accepting(options, auth);
         TlsMaterial connecting = TLS.material(options, clientKey(options), TLS.trust(), auth);
-        TlsStores.refusedByMembers(options).forEach((option, problem) -> warnings.accept("Option " + option + ": " + problem));
+        TlsStores.refusedByMembers(options)
+                .forEach((option, problem) -> warnings.accept("Option " + option + ": " + problem));
         boolean checksHosts = options.get(PeerOptions.HOSTNAME_VERIFICATION);
         return new PeerSecurity.Tls(
                 accepting,

@@ -1,11 +1,11 @@
 package dev.baton.server.start;
 
-import java.util.Map;
 import dev.baton.server.net.tls.MemberCertificateCheck;
 import dev.baton.server.options.InvalidOptionException;
 import dev.baton.server.options.ServerOptions;
 import dev.baton.wire.certificate.KeyFiles;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 

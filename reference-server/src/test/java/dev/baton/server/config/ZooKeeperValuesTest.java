@@ -142,8 +142,10 @@ class ZooKeeperValuesTest {
         String lines = settings.replace("SASL", "authProvider.1=" + SecurityOptions.SASL_PROVIDER)
                 .replace("CLIENT_TLS", "secureClientPort=2281 ssl.keyStore.location=DIR/member.pem")
                 .replace("MEMBER_TLS", "MEMBERS sslQuorum=true ssl.quorum.trustStore.location=DIR/member.pem")
-                .replace("SERVER_ONLY", "MEMBERS sslQuorum=true ssl.quorum.keyStore.location=DIR/server-only.pem"
-                + " ssl.quorum.trustStore.location=DIR/server-authority.pem")
+                .replace(
+                        "SERVER_ONLY",
+                        "MEMBERS sslQuorum=true ssl.quorum.keyStore.location=DIR/server-only.pem"
+                                + " ssl.quorum.trustStore.location=DIR/server-authority.pem")
                 .replace("MEMBERS", "server.1=127.0.0.1:1:2 server.2=b:1:2 server.3=c:1:2")
                 .replace("DIR", "src/test/resources/tls");
         LoadedConfig loaded = load("dataDir=" + dir.toString().replace('\\', '/'), lines.replace(' ', '\n'));

@@ -42,7 +42,10 @@ class CertificateRenewalTest {
 
     private ServerOptions options(String ownHost) {
         return ServerOptions.DEFAULT
-                .withEnsembleConfig(EnsembleConfig.of(List.of(EnsembleMember.of(1, ownHost, 1, 2), EnsembleMember.of(2, "b", 1, 2))), 1)
+                .withEnsembleConfig(
+                        EnsembleConfig.of(
+                                List.of(EnsembleMember.of(1, ownHost, 1, 2), EnsembleMember.of(2, "b", 1, 2))),
+                        1)
                 .with(PeerOptions.SSL_QUORUM, true)
                 .with(PeerOptions.KEY_STORE, dir.resolve("key.pem").toString())
                 .with(PeerOptions.TRUST_STORE, dir.resolve("trust.pem").toString())
@@ -53,7 +56,8 @@ class CertificateRenewalTest {
     }
 
     private static List<TlsMaterial> ports(ServerOptions options) {
-        PeerSecurity.Tls members = PeerSecurityMapper.security(options, warning -> {}).tls();
+        PeerSecurity.Tls members =
+                PeerSecurityMapper.security(options, warning -> {}).tls();
         return List.of(
                 members.accepting(),
                 members.connecting(),
@@ -74,13 +78,15 @@ class CertificateRenewalTest {
         "key.pem, other.pem, does not name the host 127.0.0.1",
         "trust.pem, authority.pem, is not trusted"
     })
-    void filesThatMembersWouldRefuseWaitUntilTheyAreCorrected(String file, String sample, String reason) throws Exception {
+    void filesThatMembersWouldRefuseWaitUntilTheyAreCorrected(String file, String sample, String reason)
+            throws Exception {
         ServerOptions options = options("127.0.0.1");
         List<TlsMaterial> ports = ports(options);
 
         install(file, sample);
         assertStale(ports, true);
-        assertThat(TlsStores.refusedByMembers(options).get("ssl.quorum.keyStore.location")).contains(reason);
+        assertThat(TlsStores.refusedByMembers(options).get("ssl.quorum.keyStore.location"))
+                .contains(reason);
 
         install("key.pem", "issued.pem");
         install("trust.pem", "authority.pem");

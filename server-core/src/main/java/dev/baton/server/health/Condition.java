@@ -55,7 +55,8 @@ public record Condition(int number, String label) implements Comparable<Conditio
                             PORT_BLOCKED,
                             CERTIFICATE_EXPIRING,
                             CERTIFICATE_EXPIRED,
-                            CLIENTS_AHEAD, CERTIFICATE_REJECTED),
+                            CLIENTS_AHEAD,
+                            CERTIFICATE_REJECTED),
                     Arrays.stream(Limit.values()).flatMap(limit -> Stream.of(at(limit), near(limit))))
             .toList();
 

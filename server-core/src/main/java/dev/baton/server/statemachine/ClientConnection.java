@@ -74,6 +74,12 @@ final class ClientConnection implements Requester, Watcher.Sink, Proposer.Writer
      */
     boolean followsWrites;
 
+    /**
+     * If the session has moved from the leader to another member, the time after which this connection is closed.
+     * Otherwise {@link Long#MAX_VALUE}.
+     */
+    long supersededUntilNanos = Long.MAX_VALUE;
+
     /** The size of the reply for which the oldest queued request is waiting in {@link ReplyMemory}, or 0. */
     long awaitedBytes;
 
@@ -129,6 +135,10 @@ final class ClientConnection implements Requester, Watcher.Sink, Proposer.Writer
         this.watches = watches;
         this.events = events;
         this.establishedMillis = establishedMillis;
+    }
+
+    boolean isSuperseded() {
+        return supersededUntilNanos != Long.MAX_VALUE;
     }
 
     boolean ended() {

@@ -161,7 +161,11 @@ final class Proposer {
 
     private boolean lacksCapacity() {
         if (!context.isLeading()) {
-            return bytes + observerWrites.bytes() >= context.limits.proposalBytesMax()
+            // The leader has to queue what all its learners forward, so together they get twice the limit for
+            // proposals.
+            int learnerCount =
+                    Math.max(2, context.zab.ensembleConfig().members().size() - 1);
+            return (bytes + observerWrites.bytes()) * learnerCount >= 2L * context.limits.proposalBytesMax()
                     || queue.size() + observerWrites.count() >= FORWARDED_COUNT_MAX;
         }
         return bytes >= context.limits.proposalBytesMax()
@@ -506,6 +510,14 @@ final class Proposer {
     }
 
     /**
+     * Returns whether a write is refused if its session has moved to another connection. As in Apache ZooKeeper, a close
+     * is not: like an expiry, it can end the session at any point without reordering its writes.
+     */
+    static boolean needsOwner(int opCode) {
+        return opCode != OpCode.CLOSE_SESSION.code();
+    }
+
+    /**
      * Forwards an observer's request to the leader.
      *
      * <p>The leader regards this follower as the owner of its observers' sessions, so it cannot detect that a session
@@ -515,7 +527,8 @@ final class Proposer {
      */
     private void relay(long observer, PeerMessage.Request request, boolean movedMeanwhile) {
         Session<ClientConnection> session = context.sessions.find(request.sessionId());
-        boolean moved = movedMeanwhile || session != null && session.owner() != observer;
+        boolean moved =
+                needsOwner(request.opCode()) && (movedMeanwhile || session != null && session.owner() != observer);
         OpCode op = OpCode.of(request.opCode());
         boolean write = op == OpCode.CREATE_SESSION
                 || op != null && op.isWrite() && op.spec().topLevel();
@@ -539,7 +552,7 @@ final class Proposer {
         Identities who = Identities.forwarded(ids == null ? List.of() : ids);
         context.counters.writeCount++;
         TxnContext txnContext = next(request.sessionId(), request.cxid(), who);
-        PreparedTxn txn = movedMeanwhile
+        PreparedTxn txn = movedMeanwhile && needsOwner(request.opCode())
                 ? preparer.refuse(ErrorCode.SESSION_MOVED, txnContext)
                 : prepare(learner, request, txnContext);
         propose(txn, request.body().length, null, null);
@@ -567,7 +580,7 @@ final class Proposer {
         if (session == null || session.closing() || session.local()) {
             return preparer.refuse(ErrorCode.SESSION_EXPIRED, txnContext);
         }
-        if (session.owner() != Session.NO_OWNER && session.owner() != learner) {
+        if (needsOwner(request.opCode()) && session.owner() != Session.NO_OWNER && session.owner() != learner) {
             return preparer.refuse(ErrorCode.SESSION_MOVED, txnContext);
         }
         session.setOwner(learner);

@@ -350,6 +350,10 @@ final class RequestPipeline {
     }
 
     private void admitWrite(ClientConnection connection, int xid, OpRequest request, int bytes, long sinceNanos) {
+        if (connection.isSuperseded() && Proposer.needsOwner(request.op().code())) {
+            context.connections.closeNow(connection, CloseReason.SESSION_MOVED);
+            return;
+        }
         QueuedRequest pending = pending(QueuedRequest.Kind.WRITE, connection, xid, request, bytes, sinceNanos);
         connection.finishing = request.op() == OpCode.CLOSE_SESSION;
         connection.enqueue(pending);

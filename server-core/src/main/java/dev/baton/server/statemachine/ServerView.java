@@ -443,9 +443,7 @@ public final class ServerView {
         if (!scheme.isEmpty()) {
             who = service.authenticator.authenticate(who, scheme, proof);
         }
-        return who == null
-                ? null
-                : new OperatorTree(tree, service.access, who);
+        return who == null ? null : new OperatorTree(tree, service.access, who);
     }
 
     /**

@@ -18,6 +18,7 @@ import dev.baton.wire.session.ConnectResponse;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -249,7 +250,12 @@ final class SessionManager {
 
     private void moveTo(long learner, Session<ClientConnection> session, int timeoutMillis) {
         ClientConnection here = session.connection();
-        if (here != null) {
+        if (here != null && context.isLeading() && here.queue.isEmpty()) {
+            // Leave an idle connection open until it writes, as a follower does. Its client may be another handle of
+            // the
+            // session, which would otherwise reconnect at once and take the session back.
+            here.supersededUntilNanos = context.nowNanos + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+        } else if (here != null) {
             context.connections.closeNow(here, CloseReason.SESSION_MOVED);
         }
         session.setOwner(learner);
@@ -347,6 +353,10 @@ final class SessionManager {
             Session<ClientConnection> session = context.sessions.find(touch.sessionId());
             if (session != null && (anyLearnerRenews || session.owner() == learner)) {
                 context.sessions.touch(session, context.nowNanos);
+                ClientConnection here = session.connection();
+                if (here != null && context.nowNanos >= here.supersededUntilNanos) {
+                    context.connections.closeNow(here, CloseReason.SESSION_MOVED);
+                }
             }
         }
     }

@@ -24,7 +24,8 @@ class FailedReadTest {
         ReplyWriter replies =
                 new ReplyWriter(context, new Handlers(tree, access, watches, 1), new ReplyMemory(context, watches));
         ClientChannel channel = new ClientChannel(1, RemoteClient.of(new byte[] {127, 0, 0, 1}, 40_000));
-        ClientConnection connection = new ClientConnection(channel, context.backlog, 1, Identities.SERVER, watches, replies, 1);
+        ClientConnection connection =
+                new ClientConnection(channel, context.backlog, 1, Identities.SERVER, watches, replies, 1);
         context.connections.add(connection);
         replies.read(connection, 1, new Ping.Request(), Identities.SERVER, 1, false);
         int earlier = channel.out().size();

@@ -33,7 +33,8 @@ class ProposerTest {
 
     private ClientConnection begin(long session) {
         ClientChannel channel = new ClientChannel(session, RemoteClient.of(new byte[] {127, 0, 0, 1}, 1));
-        ClientConnection connection = new ClientConnection(channel, context.backlog, session, Identities.SERVER, null, null, 0);
+        ClientConnection connection =
+                new ClientConnection(channel, context.backlog, session, Identities.SERVER, null, null, 0);
         context.connections.add(connection);
         proposer.beginSession(session, 1_000, connection);
         return connection;

@@ -151,10 +151,12 @@ public final class AdminCommands {
      * @return a future for the result, which fails with an {@link AdminException} if the operator is not authenticated
      */
     public CompletableFuture<Boolean> hasPermissions(int perms, Operator operator) {
-        return CompletableFuture.supplyAsync(() -> {
-            operator.requireLogin(view, info);
-            return operator.hasRootPermissions(perms, view);
-        }, eventLoop);
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    operator.requireLogin(view, info);
+                    return operator.hasRootPermissions(perms, view);
+                },
+                eventLoop);
     }
 
     /** Records an operator's command in the audit log. Any thread can call this method. */

@@ -3,7 +3,6 @@ package dev.baton.server.net.admin;
 import dev.baton.server.statemachine.OperatorTree;
 import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.zab.Wait;
-import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

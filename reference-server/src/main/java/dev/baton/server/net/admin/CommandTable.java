@@ -1,7 +1,7 @@
 package dev.baton.server.net.admin;
 
-import static dev.baton.server.net.admin.AdminCommand.Access.DETAILS;
 import static dev.baton.server.net.admin.AdminCommand.Access.CHANGE;
+import static dev.baton.server.net.admin.AdminCommand.Access.DETAILS;
 import static dev.baton.server.net.admin.AdminCommand.Access.EXPORT;
 import static dev.baton.server.net.admin.AdminCommand.Access.IMPORT;
 import static dev.baton.server.net.admin.AdminCommand.Access.OPEN;

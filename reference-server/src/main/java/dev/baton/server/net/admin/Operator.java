@@ -6,7 +6,6 @@ import dev.baton.server.statemachine.OperatorTree;
 import dev.baton.server.statemachine.ServerView;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The sender of a command over HTTP. For local requests, the ACL of the root znode determines the permissions. For
@@ -32,15 +31,17 @@ public record Operator(IpAddress address, boolean local, List<AclId> proved, Str
         OperatorTree tree = view.tree(address, proved, scheme, proof);
         boolean isSuper = tree != null && tree.identities().isSuper();
         List<String> required = view.requiredSchemes();
-        boolean hasScheme = required.isEmpty() || tree != null && required.stream().anyMatch(tree.identities()::has);
+        boolean hasScheme =
+                required.isEmpty() || tree != null && required.stream().anyMatch(tree.identities()::has);
         // The local super user is exempt, because HTTP has no SASL, and has certificates only with TLS.
         if (!hasScheme && !(local && isSuper)) {
             throw AdminException.unauthorized("Not authenticated. This server requires a login with one of the schemes "
                     + required + ", or the super user's password in a request from its own machine.");
         }
         if (info.requiresClientCertificates() && !local && proved.isEmpty() && !isSuper) {
-            throw AdminException.unauthorized("Not authenticated. This server requires client certificates, so a request"
-                    + " from another machine needs a trusted certificate or the super user's password.");
+            throw AdminException.unauthorized(
+                    "Not authenticated. This server requires client certificates, so a request"
+                            + " from another machine needs a trusted certificate or the super user's password.");
         }
     }
 

@@ -1,15 +1,15 @@
 package dev.baton.server.net.client;
 
-import dev.baton.server.statemachine.FairQueue;
-import org.jspecify.annotations.Nullable;
-import java.util.HashMap;
 import dev.baton.server.auth.IpAddress;
+import dev.baton.server.statemachine.FairQueue;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the total memory of large requests across all connections, from their first byte until the state machine has

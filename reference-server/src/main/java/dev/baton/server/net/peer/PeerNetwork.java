@@ -1,6 +1,5 @@
 package dev.baton.server.net.peer;
 
-import io.netty.channel.socket.SocketChannel;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.server.driver.PeerConnections;
 import dev.baton.server.ensemble.EnsembleConfig;
@@ -19,6 +18,7 @@ import dev.baton.server.zab.PeerCommand;
 import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.TransitionReason;
 import dev.baton.server.zab.election.Notification;
+import io.netty.channel.socket.SocketChannel;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;

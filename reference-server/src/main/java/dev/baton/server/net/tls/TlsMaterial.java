@@ -1,7 +1,5 @@
 package dev.baton.server.net.tls;
 
-import org.jspecify.annotations.Nullable;
-import javax.net.ssl.X509TrustManager;
 import dev.baton.server.net.tls.TlsSettings.ClientAuth;
 import dev.baton.server.net.tls.TlsSettings.Revocation;
 import dev.baton.wire.certificate.KeyFileException;
@@ -28,8 +26,9 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
-import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,7 +47,8 @@ public final class TlsMaterial {
     private static final Duration RENEWAL_MAX = Duration.ofDays(14);
 
     /** An SSL context, and the earliest times at which one of its certificates expires and should be renewed. */
-    private record Loaded(SSLContext context, Instant expires, Instant renewal, List<MemberCertificateCheck.Side> sides) {}
+    private record Loaded(
+            SSLContext context, Instant expires, Instant renewal, List<MemberCertificateCheck.Side> sides) {}
 
     /**
      * Creates the TLS material without reading any file yet.
@@ -218,16 +218,19 @@ public final class TlsMaterial {
             if (settings.revocation() == Revocation.UNCHECKED) {
                 trusted.init(certificates);
             } else {
-                trusted.init(new CertPathTrustManagerParameters(checkingRevocation(settings.revocation(), certificates, trust)));
+                trusted.init(new CertPathTrustManagerParameters(
+                        checkingRevocation(settings.revocation(), certificates, trust)));
             }
-            return new X509TrustManager[] {new SubjectNamingTrustManager((X509TrustManager) trusted.getTrustManagers()[0])};
+            return new X509TrustManager[] {
+                new SubjectNamingTrustManager((X509TrustManager) trusted.getTrustManagers()[0])
+            };
         } catch (GeneralSecurityException e) {
             throw new GeneralSecurityException(trust + " cannot be used: " + e, e);
         }
     }
 
-    private static PKIXBuilderParameters checkingRevocation(Revocation revocation, KeyStore certificates, StoreFile trust)
-            throws GeneralSecurityException {
+    private static PKIXBuilderParameters checkingRevocation(
+            Revocation revocation, KeyStore certificates, StoreFile trust) throws GeneralSecurityException {
         PKIXBuilderParameters parameters = new PKIXBuilderParameters(certificates, new X509CertSelector());
         PKIXRevocationChecker checker =
                 (PKIXRevocationChecker) CertPathBuilder.getInstance("PKIX").getRevocationChecker();

@@ -39,6 +39,8 @@ class AbandonedRequestsTest {
             Map.of(
                     "snapshots",
                     new Snapshots(new Snapshots.Settings(true, true, 0), new Store(), eventLoop::add),
+                    "requiresClientCertificates",
+                    false,
                     "readFiles",
                     CompletableFuture.completedFuture(FileFacts.NONE)));
 

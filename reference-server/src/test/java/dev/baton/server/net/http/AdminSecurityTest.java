@@ -1,8 +1,5 @@
 package dev.baton.server.net.http;
 
-import dev.baton.server.options.SecurityOptions;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
@@ -20,6 +17,7 @@ import dev.baton.server.net.admin.CommandTable;
 import dev.baton.server.options.AdminOptions;
 import dev.baton.server.options.AuthOptions;
 import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.SecurityOptions;
 import dev.baton.server.options.ServerOptions;
 import dev.baton.wire.op.Auth;
 import dev.baton.wire.op.Create;
@@ -47,6 +45,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests how the admin HTTP API is protected from other machines, from web pages, and from operators without permission.
@@ -167,14 +167,19 @@ class AdminSecurityTest {
                 .with(OptionTable.SUPER_DIGEST, "super:lK75jTNcA+U9vtVEw5vB51mj/w4=");
         ServerOptions plain = options.withClientPort(0).with(OptionTable.CLIENT_PORT_ADDRESS, "127.0.0.1");
         server.close();
-        server = BatonServer.start(switch (requirement) {
-            case "sasl" -> plain.with(SecurityOptions.AUTH_PROVIDERS, List.of(SecurityOptions.SASL_PROVIDER))
-                    .with(AuthOptions.SASL_REQUIRED, true);
-            case "x509" -> withMutualTls(plain).with(AuthOptions.ENFORCED, true).with(AuthOptions.ENFORCED_SCHEMES, List.of("x509"));
-            case "mutual TLS" -> withMutualTls(options);
-            case "mutual TLS, and plaintext on loopback" -> withMutualTls(plain);
-            default -> throw new IllegalArgumentException(requirement);
-        });
+        server = BatonServer.start(
+                switch (requirement) {
+                    case "sasl" ->
+                        plain.with(SecurityOptions.AUTH_PROVIDERS, List.of(SecurityOptions.SASL_PROVIDER))
+                                .with(AuthOptions.SASL_REQUIRED, true);
+                    case "x509" ->
+                        withMutualTls(plain)
+                                .with(AuthOptions.ENFORCED, true)
+                                .with(AuthOptions.ENFORCED_SCHEMES, List.of("x509"));
+                    case "mutual TLS" -> withMutualTls(options);
+                    case "mutual TLS, and plaintext on loopback" -> withMutualTls(plain);
+                    default -> throw new IllegalArgumentException(requirement);
+                });
         port = server.adminPort();
     }
 
@@ -187,7 +192,8 @@ class AdminSecurityTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"sasl", "x509", "mutual TLS", "mutual TLS, and plaintext on loopback"})
-    void aStrangerWhomTheClientPortRefusesGetsOnlyHealthAndMetrics(String requirement, @TempDir Path dir) throws IOException {
+    void aStrangerWhomTheClientPortRefusesGetsOnlyHealthAndMetrics(String requirement, @TempDir Path dir)
+            throws IOException {
         restartRequiring(requirement, dir);
         for (AdminCommand<?> command : CommandTable.all()) {
             for (String header : List.of("Accept: */*", DIGEST, "Authorization: x509")) {
@@ -200,7 +206,9 @@ class AdminSecurityTest {
             assertThat(HttpCalls.get(port, open, REMOTE).status()).as(open).isEqualTo(200);
         }
         for (String closed : List.of("znode?path=/", "history?path=/", "locks", "stats", "settings", "environment")) {
-            assertThat(HttpCalls.get(port, "/commands/" + closed, REMOTE).status()).as(closed).isEqualTo(401);
+            assertThat(HttpCalls.get(port, "/commands/" + closed, REMOTE).status())
+                    .as(closed)
+                    .isEqualTo(401);
         }
         assertThat(HttpCalls.get(port, "/commands/snapshot", REMOTE, SUPER).status())
                 .isEqualTo(requirement.startsWith("mutual TLS") ? 200 : 401);
@@ -214,10 +222,15 @@ class AdminSecurityTest {
         assertThat(HttpCalls.post(port, "/commands/stat_reset", SUPER).status()).isEqualTo(200);
 
         for (String other : List.of("Authorization: digest super:wrong", "Authorization: super -", DIGEST)) {
-            assertThat(HttpCalls.get(port, "/commands/sessions", other).status()).as(other).isEqualTo(401);
-            assertThat(HttpCalls.post(port, "/commands/stat_reset", other).status()).as(other).isEqualTo(401);
+            assertThat(HttpCalls.get(port, "/commands/sessions", other).status())
+                    .as(other)
+                    .isEqualTo(401);
+            assertThat(HttpCalls.post(port, "/commands/stat_reset", other).status())
+                    .as(other)
+                    .isEqualTo(401);
         }
-        assertThat(HttpCalls.get(port, "/commands/sessions", SUPER, REMOTE).status()).isEqualTo(401);
+        assertThat(HttpCalls.get(port, "/commands/sessions", SUPER, REMOTE).status())
+                .isEqualTo(401);
         try (RawClient client = RawClient.session(server.clientPort())) {
             client.call(new Auth.Request(0, "digest", "super:secret".getBytes(StandardCharsets.US_ASCII)));
             assertThat(client.call(new Exists.Request("/", false)).header().err())
@@ -244,13 +257,7 @@ class AdminSecurityTest {
     /** Sends a command as a local proxy would on behalf of another machine. */
     private HttpCalls.Reply fromElsewhere(AdminCommand<?> command, String identity) throws IOException {
         String method = command.access().isCritical() ? "POST" : "GET";
-        return HttpCalls.call(
-                port,
-                method,
-                "/commands/" + command.name(),
-                identity,
-REMOTE,
-                "Content-Length: 0");
+        return HttpCalls.call(port, method, "/commands/" + command.name(), identity, REMOTE, "Content-Length: 0");
     }
 
     @Test

@@ -1,19 +1,19 @@
 package dev.baton.server.net.http;
 
-import static org.awaitility.Awaitility.await;
-import dev.baton.server.CapturedLog;
-import dev.baton.server.options.SecurityOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.baton.data.Acl;
 import dev.baton.data.AclId;
 import dev.baton.server.BatonServer;
+import dev.baton.server.CapturedLog;
 import dev.baton.server.RawClient;
 import dev.baton.server.TestServers;
 import dev.baton.server.options.AdminOptions;
 import dev.baton.server.options.InvalidOptionException;
 import dev.baton.server.options.PeerOptions;
+import dev.baton.server.options.SecurityOptions;
 import dev.baton.server.options.ServerOptions;
 import dev.baton.wire.op.Create;
 import dev.baton.wire.op.SetAcl;
@@ -58,7 +58,8 @@ class AdminTlsTest {
      *
      * @param key file with the client's certificate, or null for none
      */
-    private static int status(BatonServer server, String request, @Nullable String key, String... headers) throws IOException {
+    private static int status(BatonServer server, String request, @Nullable String key, String... headers)
+            throws IOException {
         SslContextBuilder tls =
                 SslContextBuilder.forClient().sslProvider(SslProvider.JDK).trustManager(file("trusted.pem"));
         if (key != null) {
@@ -69,7 +70,8 @@ class AdminTlsTest {
                 .getSocketFactory()
                 .createSocket(InetAddress.getLoopbackAddress(), server.adminPort())) {
             socket.setSoTimeout(READ_MILLIS_MAX);
-            String text = request + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: 0\r\n" + String.join("", headers) + "\r\n";
+            String text = request + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: 0\r\n" + String.join("", headers)
+                    + "\r\n";
             socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
             String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             return answer.isEmpty() ? 0 : Integer.parseInt(answer.split(" ")[1]);
@@ -94,8 +96,10 @@ class AdminTlsTest {
                 .with(SecurityOptions.KEY_STORE, file(KEY).toString())
                 .with(SecurityOptions.TRUST_STORE, file("trusted.pem").toString());
         try (BatonServer server = BatonServer.start(mutual)) {
-            assertThat(status(server, "GET /commands/znode?path=/", KEY, "Via: proxy\r\n")).isEqualTo(200);
-            assertThat(status(server, "GET /commands/znode?path=/", null, "Via: proxy\r\n")).isEqualTo(401);
+            assertThat(status(server, "GET /commands/znode?path=/", KEY, "Via: proxy\r\n"))
+                    .isEqualTo(200);
+            assertThat(status(server, "GET /commands/znode?path=/", null, "Via: proxy\r\n"))
+                    .isEqualTo(401);
         }
     }
 
@@ -107,7 +111,8 @@ class AdminTlsTest {
                 .with(PeerOptions.CRL, true);
         try (CapturedLog log = CapturedLog.of(AdminTlsPort.class);
                 BatonServer server = BatonServer.start(revoking)) {
-            assertThatThrownBy(() -> status(server, "GET /metrics", "revoked.pem")).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> status(server, "GET /metrics", "revoked.pem"))
+                    .isInstanceOf(IOException.class);
             await().untilAsserted(() -> assertThat(log.messages()).anyMatch(line -> line.contains("CN=revoked")));
         }
     }

@@ -49,13 +49,15 @@ class SecureConnectionsTest extends PeerSuite {
     }
 
     private static TlsMaterial material(String key, String trusted, Revocation revocation) {
-        return new TlsMaterial(new TlsSettings(
-                new StoreFile(FILES.resolve(key), "PEM", "", null),
-                new StoreFile(FILES.resolve(trusted), "PEM", "", null),
-                TlsSettings.ClientAuth.NEED,
-                List.of("TLSv1.3", "TLSv1.2"),
-                List.of(),
-                revocation), null);
+        return new TlsMaterial(
+                new TlsSettings(
+                        new StoreFile(FILES.resolve(key), "PEM", "", null),
+                        new StoreFile(FILES.resolve(trusted), "PEM", "", null),
+                        TlsSettings.ClientAuth.NEED,
+                        List.of("TLSv1.3", "TLSv1.2"),
+                        List.of(),
+                        revocation),
+                null);
     }
 
     private static PeerSecurity.Tls tls(String key, boolean connects, boolean admitsPlain, boolean checksHost) {
@@ -250,7 +252,16 @@ class SecureConnectionsTest extends PeerSuite {
     void anUnlistedMemberThatJoinsIsLogged() throws IOException {
         SortedMap<Long, EnsembleMember> listed = new TreeMap<>(members.tailMap(2L));
         TestPeer leader = kept(new TestPeer(new PeerSettings(
-                        3, listed, 5_000, 5_000, HANDSHAKE_MILLIS, 5_000, PACKET_BYTES_MAX, true, false, PeerSecurity.NONE)))
+                        3,
+                        listed,
+                        5_000,
+                        5_000,
+                        HANDSHAKE_MILLIS,
+                        5_000,
+                        PACKET_BYTES_MAX,
+                        true,
+                        false,
+                        PeerSecurity.NONE)))
                 .accepting();
         TestPeer stranger = member(1, PeerSecurity.NONE);
         try (CapturedLog log = CapturedLog.of(PeerNetwork.class)) {
@@ -259,7 +270,8 @@ class SecureConnectionsTest extends PeerSuite {
             stranger.send(3, learner(77));
             leader.awaitTold(up(77, PeerConnectionType.QUORUM));
 
-            assertThat(log.messages()).anyMatch(line -> line.startsWith("unlisted member joins") && line.contains("member=77"));
+            assertThat(log.messages())
+                    .anyMatch(line -> line.startsWith("unlisted member joins") && line.contains("member=77"));
         }
     }
 

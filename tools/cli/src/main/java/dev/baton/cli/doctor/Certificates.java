@@ -1,6 +1,5 @@
 package dev.baton.cli.doctor;
 
-import java.util.Map;
 import dev.baton.server.options.InvalidOptionException;
 import dev.baton.server.options.ServerOptions;
 import dev.baton.server.start.TlsStores;
@@ -11,6 +10,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 
 /** Checks a server's key stores and trust stores with the code that the server uses to read them. */
 final class Certificates {
@@ -23,8 +23,11 @@ final class Certificates {
         List<Finding> findings = new ArrayList<>();
         try {
             Map<String, String> refused = TlsStores.refusedByMembers(options);
-            TlsStores.keyStores(options).forEach((option, files) -> findings.add(
-            refused.containsKey(option) ? Finding.error(option, refused.get(option)) : checkKey(option, files)));
+            TlsStores.keyStores(options)
+                    .forEach((option, files) -> findings.add(
+                            refused.containsKey(option)
+                                    ? Finding.error(option, refused.get(option))
+                                    : checkKey(option, files)));
             TlsStores.trustStores(options).forEach((option, files) -> findings.add(checkTrust(option, files)));
         } catch (InvalidOptionException e) {
             findings.add(Finding.error("options", String.valueOf(e.getMessage())));

@@ -275,8 +275,26 @@ class EnsembleTest {
         ensemble.awaitEqual();
         ScriptedClient back = ensemble.resume(atLeader, ensemble.follower(0));
         assertThat(back.isConnected()).isTrue();
+        atLeader.send(ScriptedClient.create("/late", 0));
+        ensemble.await("the connection at the leader to close", () -> atLeader.closed);
         assertThat(atLeader.closeReason).isEqualTo(CloseReason.SESSION_MOVED);
-        ensemble.ok(back, ScriptedClient.create("/s/back", 0));
+        ensemble.ok(back, ScriptedClient.create("/late", 0));
+    }
+
+    /** ZooKeeper's FAQ expires a session by closing a second handle, from which the first may have taken it back. */
+    @Test
+    void aHandleClosesItsSessionAlthoughAnotherHasResumedIt() {
+        Ensemble ensemble = Ensemble.started(8, 3, 0);
+        for (SimServer server : ensemble.servers()) {
+            SimServer next = ensemble.servers().get(server.address() % 3);
+            ScriptedClient closing = ensemble.open(server);
+            ScriptedClient other = ensemble.resume(closing, next);
+
+            ensemble.ok(closing, new CloseSession.Request());
+
+            ensemble.await("the other connection to close", () -> other.closed);
+            assertThat(other.closeReason).isEqualTo(CloseReason.SESSION_EXPIRED);
+        }
     }
 
     @Test
