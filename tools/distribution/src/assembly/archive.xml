@@ -5,15 +5,19 @@
   <formats>
     <format>tar.gz</format>
   </formats>
+  <!-- Each entry states its modes, which would otherwise be those of the checkout. -->
   <fileSets>
     <fileSet>
       <directory>src/files</directory>
       <outputDirectory>/</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
       <directory>../cli/bin</directory>
       <outputDirectory>bin</outputDirectory>
       <fileMode>0755</fileMode>
+      <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
       <directory>../../reference-server/image/bin</directory>
@@ -25,14 +29,19 @@
         <include>zkEnv.sh</include>
       </includes>
       <fileMode>0755</fileMode>
+      <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
       <directory>../../reference-server/monitoring</directory>
       <outputDirectory>monitoring</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
       <directory>../../client-bindings/monitoring</directory>
       <outputDirectory>monitoring</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
     </fileSet>
     <!-- In the sources, the chart's directory "monitoring" is a link. The archive gets the files. -->
     <fileSet>
@@ -41,33 +50,44 @@
       <excludes>
         <exclude>baton/monitoring/**</exclude>
       </excludes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
       <directory>../../reference-server/monitoring</directory>
       <outputDirectory>helm/baton/monitoring</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
       <directory>target/docs</directory>
       <outputDirectory>docs</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
     </fileSet>
   </fileSets>
   <files>
     <file>
       <source>../../LICENSE</source>
+      <fileMode>0644</fileMode>
     </file>
     <file>
       <source>../../THIRD-PARTY</source>
+      <fileMode>0644</fileMode>
     </file>
     <file>
       <source>../../CHANGELOG.md</source>
+      <fileMode>0644</fileMode>
     </file>
     <file>
       <source>../../reference-server/target/baton-server.jar</source>
       <outputDirectory>lib</outputDirectory>
+      <fileMode>0644</fileMode>
     </file>
     <file>
       <source>../cli/target/baton.jar</source>
       <outputDirectory>lib</outputDirectory>
+      <fileMode>0644</fileMode>
     </file>
   </files>
 </assembly>

@@ -48,7 +48,7 @@ fi
 dir=$1 java=$2 archive=$3
 shift 3
 mount -t tmpfs machines "$dir"
-mkdir -p "$dir/cgroup" "$dir/common/opt/baton" "$dir/common/etc" "$dir/common/usr/local/bin" "$dir/common/usr/local/java"
+mkdir -p "$dir/cgroup" "$dir/common/opt" "$dir/common/etc" "$dir/common/usr/local/bin" "$dir/common/usr/local/java"
 mount -t cgroup2 machines "$dir/cgroup"
 ip link set lo up
 ip link add lan type bridge
@@ -56,7 +56,8 @@ ip address add 10.0.7.12/24 dev lan
 ip link set lan up
 
 common=$dir/common
-tar xzf "$archive" -C "$common/opt/baton" --strip-components=1
+tar xzf "$archive" -C "$common/opt"
+(cd "$common/opt" && ln -s baton-* baton)
 cp "$(dirname "$0")/ssh" "$(dirname "$0")/scp" "$common/usr/local/bin/"
 ln -s /usr/local/java/bin/java "$common/usr/local/bin/java"
 echo 127.0.0.1 localhost >"$common/etc/hosts"

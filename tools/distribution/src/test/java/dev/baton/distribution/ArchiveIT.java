@@ -26,7 +26,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -73,6 +75,7 @@ class ArchiveIT {
     /** The best time measured for each command line. */
     private final Map<String, Long> millis = new LinkedHashMap<>();
 
+    private Path archive;
     private Path home;
     private int port;
 
@@ -90,7 +93,6 @@ class ArchiveIT {
 
     @BeforeEach
     void unpack() throws IOException {
-        Path archive;
         try (Stream<Path> files = Files.list(Path.of("target"))) {
             archive = files.filter(file -> file.toString().endsWith(".tar.gz"))
                     .findFirst()
@@ -440,5 +442,45 @@ class ArchiveIT {
         assertThat(classArchive(java().resolve("bin/java"), jar)).isEqualTo("-Xshare:auto");
         Path beside = Files.createFile(home.resolve("lib/baton-server.jsa"));
         assertThat(classArchive(java().resolve("bin/java"), jar)).isEqualTo("-XX:SharedArchiveFile=" + beside);
+    }
+
+    @Test
+    void everyUserCanReadTheArchiveAndOnlyRootCanChangeIt() {
+        assertThat(run(
+                                "tar",
+                                "--numeric-owner",
+                                "-tvzf",
+                                archive.toAbsolutePath().toString())
+                        .lines())
+                .isNotEmpty()
+                .allMatch(line -> line.matches("(-rw-r--r--|[-d]rwxr-xr-x) 0/0 .*"));
+    }
+
+    @Test
+    void theUpgradeGuideReplacesWhatTheInstallationGuideSetsUp() throws IOException {
+        Files.copy(archive, dir.resolve(archive.getFileName()));
+        run(
+                "sh",
+                "-c",
+                "mkdir -p opt baton-NEW/bin && echo new >baton-NEW/bin/baton && tar czf baton-NEW.tar.gz baton-NEW");
+        unpackAsIn("run-three-servers.md");
+        assertThat(dir.resolve("opt/baton/bin/baton")).isExecutable();
+        unpackAsIn("upgrade-the-server.md");
+        assertThat(dir.resolve("opt/baton/bin/baton")).hasContent("new");
+    }
+
+    /** Runs a guide's commands that write to {@code /opt}, but in the test's directory. */
+    private void unpackAsIn(String guide) throws IOException {
+        String commands = Pattern.compile("(tar|ln) [^`\n]* /opt\\S*?(?=[`\n])")
+                .matcher(Files.readString(Path.of("../../docs/how-to", guide)))
+                .results()
+                .map(MatchResult::group)
+                .collect(Collectors.joining("\n"));
+        assertThat(run("sh", "-ec", commands.replace(" /opt", " \"$PWD\"/opt"))).isEmpty();
+    }
+
+    @Test
+    void theSystemdUnitAllowsALogOnAnotherDisk() {
+        assertThat(home.resolve("systemd/baton.service")).content().doesNotContain("ProtectSystem=strict");
     }
 }
