@@ -14,7 +14,7 @@ while [ $# -gt 0 ]; do
         -server) export BATON_CONNECT="${2:?-server needs host:port}" && shift ;;
         -client-configuration) client_file=${2:?-client-configuration needs a file} && shift ;;
         -timeout) : "${2:?-timeout needs milliseconds}" && shift ;;
-        -r) export BATON_READ_ONLY=true ;;
+        -r) export BATON_ALLOW_STALE=true ;;
         -waitforconnection) ;;
         *) break ;;
     esac

@@ -1,6 +1,7 @@
 package dev.baton.server.backup;
 
 import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.file.FileOpener;
 import dev.baton.server.file.StoredHistory;
 import dev.baton.server.storage.StorageException;
 import dev.baton.server.zab.identity.EnsembleRecord;
@@ -26,17 +27,18 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
-import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A backup file, which holds one snapshot and all transactions after it. It is a zip archive with a {@link Manifest}.
- * The other files form a data directory that both Baton and Apache ZooKeeper can read.
+ * The other files form a data directory that both Baton and Apache ZooKeeper can read. Only the
+ * file's owner may read it, because it holds all data regardless of ACLs.
  *
  * <p>{@link #save} reads the files of a member. The member may keep running meanwhile, including rolling and purging
  * its logs.
@@ -144,12 +146,14 @@ public record Backup(Path file, Manifest manifest) {
      */
     private static Path fileIn(Path target, Instant now) throws IOException {
         if (!Files.isDirectory(target)) {
+            Files.deleteIfExists(temporary(target));
+            FileOpener.createPrivate(temporary(target));
             return target;
         }
         for (Instant time = now; ; time = time.plusSeconds(1)) {
             Path file = target.resolve(PREFIX + NAME_TIME.format(time) + SUFFIX);
             try {
-                Files.createFile(temporary(file));
+                FileOpener.createPrivate(temporary(file));
             } catch (FileAlreadyExistsException e) {
                 continue;
             }
@@ -317,8 +321,13 @@ public record Backup(Path file, Manifest manifest) {
         }
     }
 
-    /** Returns the complete backups in a directory, oldest first. */
+    /** Returns the complete, readable backups in a directory, oldest first. */
     public static List<Backup> list(Path directory) throws IOException {
+        return list(directory, problem -> {});
+    }
+
+    /** Like {@link #list(Path)}, but reports each file that it cannot read, such as another user's or a truncated one. */
+    public static List<Backup> list(Path directory, Consumer<String> problems) throws IOException {
         List<Path> files;
         try (Stream<Path> all = Files.list(directory)) {
             files = all.filter(file -> file.toString().endsWith(SUFFIX))
@@ -333,9 +342,10 @@ public record Backup(Path file, Manifest manifest) {
                     byte[] text = zip.getInputStream(manifest).readAllBytes();
                     found.add(new Backup(file, Manifest.parse(new String(text, StandardCharsets.UTF_8))));
                 }
-            } catch (ZipException e) {
-                // Skip a truncated file left by an interrupted copy.
-                continue;
+            } catch (NoSuchFileException e) {
+                // Another process has just deleted an old backup.
+            } catch (IOException | StorageException e) {
+                problems.accept("Cannot read " + file.getFileName() + ": " + e.getMessage());
             }
         }
         found.sort(

@@ -115,6 +115,19 @@ public interface FileOpener {
         }
     }
 
+    /**
+     * Creates a real, empty file that only its owner can read.
+     *
+     * @throws java.nio.file.FileAlreadyExistsException if the file exists
+     */
+    static void createPrivate(Path file) throws IOException {
+        if (isPosix(file)) {
+            Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        } else {
+            Files.createFile(file);
+        }
+    }
+
     private static boolean isPosix(Path path) {
         return path.getFileSystem().supportedFileAttributeViews().contains("posix");
     }

@@ -16,7 +16,7 @@ export class CommandError extends Error {
 }
 
 /** The operator's credentials, kept only in this page's memory. */
-export const operator = { authorization: null, changes: false };
+export const operator = { authorization: null, unverified: false, changes: false };
 
 /** Runs a read-only command and returns its response. */
 export const read = (name, parameters) => send('GET', name, parameters);
@@ -24,9 +24,12 @@ export const read = (name, parameters) => send('GET', name, parameters);
 /** Runs a command that changes something. The operator must have allowed changes. */
 export const change = (name, parameters, body) => send('POST', name, parameters, body);
 
-async function send(method, name, parameters = {}, body) {
+/** Returns whether the ensemble knows these credentials. */
+export const verify = async (authorization) => (await send('GET', 'identity', {}, undefined, authorization)).verified;
+
+async function send(method, name, parameters = {}, body, authorization = operator.authorization) {
   const query = new URLSearchParams(parameters).toString();
-  const headers = operator.authorization ? { Authorization: operator.authorization } : {};
+  const headers = authorization ? { Authorization: authorization } : {};
   let response;
   let json;
   try {

@@ -2,7 +2,7 @@
 
 import { render } from './lib/preact.js';
 import { CommandError, operator } from './api.js';
-import { Command, html } from './components.js';
+import { html } from './components.js';
 import { connectString, ensembleName, isEnsembleKnown, loadEnsemble, supports } from './ensemble.js';
 import { clock, word } from './format.js';
 import { Failure, askForIdentity } from './identity.js';
@@ -10,7 +10,7 @@ import { findings } from './verdict.js';
 
 /**
  * Each page is a module in `views` that exports `load` and `View`, and is fetched when the operator first opens it. A
- * page is hidden if the servers lack the command that it `needs`, unless `baton console` has it.
+ * page is hidden if the servers lack the command that it `needs`.
  */
 const PAGES = {
   overview: { title: 'Overview' },
@@ -37,7 +37,7 @@ let timer = 0;
 let staleTimer = null;
 let loads = 0;
 
-const visiblePages = () => Object.keys(PAGES).filter((name) => supports(PAGES[name].needs) || !PAGES[name].otherwise);
+const visiblePages = () => Object.keys(PAGES).filter((name) => supports(PAGES[name].needs));
 
 /** Returns the page and the parameters in the URL, for example `#/tree?path=/a`. */
 function route() {
@@ -116,14 +116,14 @@ function draw() {
       <span class="ensemble" title=${ensembleName()}>${ensembleName()}</span>
       ${healthBadge(shown)}
       <button type="button" onClick=${() => askForIdentity(load)}>
-        ${operator.changes ? 'Changes enabled' : operator.authorization ? 'Signed in' : 'Read-only'}
+        ${operator.unverified ? 'Unverified user' : operator.changes ? 'Changes enabled' : operator.authorization ? 'Signed in' : 'Read-only'}
       </button>
       <nav aria-label="Pages">${pages.map((page, i) => html`
         <a href="#/${page}" aria-current=${page === name ? 'page' : null} title=${i < SHORTCUTS ? `Shortcut: ${i + 1}` : null}>${PAGES[page].title}</a>`)}</nav>
     </header>
     ${stale && loaded && html`<p class="notice warning">Waiting for the server. This page shows the state at ${clock(loaded)}.</p>`}
     <main key=${name} class=${stale ? 'stale' : null}>${body(shown)}</main>
-    ${loaded && html`<footer>Updated at ${clock(loaded)} · Press 1 to ${Math.min(SHORTCUTS, pages.length)} to switch pages, and / to search or filter.</footer>`}`,
+    ${loaded && html`<footer>${hint()}Updated at ${clock(loaded)} · Press 1 to ${Math.min(SHORTCUTS, pages.length)} to switch pages, and / to search or filter.</footer>`}`,
   document.getElementById('page'));
 }
 
@@ -141,15 +141,13 @@ function body({ name, parameters, page, data, health, error, hidden, stale }) {
   if (error || hidden) {
     return html`
       <h1>${PAGES[name].title}</h1>
-      ${hidden ? whyHidden(name) : html`<${Failure} error=${error} retry=${load} />`}`;
+      ${hidden ? html`<p>${PAGES[name].otherwise ?? 'This console does not have this page.'}</p>` : html`<${Failure} error=${error} retry=${load} />`}`;
   }
   return page && html`<${page.View} ...${data} health=${stale ? null : health} parameters=${parameters} reload=${load} redraw=${redraw} />`;
 }
 
-const whyHidden = (name) => (PAGES[name].otherwise ? html`<p>${PAGES[name].otherwise}</p>` : html`
-  <p>To see and manage your applications' ${name}, start the console of the command-line tool:</p>
-  <${Command} text="baton console --connect ${word(connectString())}" />
-  <p>Then open <a href="http://localhost:8090/#/${name}">http://localhost:8090/#/${name}</a>. On another machine or in a pod, forward that port first.</p>`);
+const hint = () => !supports('jobs') && html`
+  <p>To manage jobs, queues and services, or to edit znodes, run <code>baton console --connect ${word(connectString())}</code></p>`;
 
 function onKey(event) {
   if (event.ctrlKey || event.metaKey || event.altKey || event.defaultPrevented) {

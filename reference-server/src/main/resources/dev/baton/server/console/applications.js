@@ -34,7 +34,7 @@ export const badge = (label, level = 'quiet') => html`<span class="badge ${level
  * @param answer the result of `readBelow`
  * @param filter an object whose `text` is edited
  */
-export function Page({ title, summary, answer: { roots, refused = [], failure }, filter, parameters, reload, redraw, children }) {
+export function Page({ title, summary, answer: { roots, refused = [], damaged = [], failure }, filter, parameters, reload, redraw, children }) {
   const choose = (event) => {
     event.preventDefault();
     location.hash = link({ root: event.target.elements.root.value.trim() });
@@ -49,6 +49,7 @@ export function Page({ title, summary, answer: { roots, refused = [], failure },
     </form>
     ${refused.length > 0 && html`
       <${Failure} error=${{ denied: true, message: `This list is incomplete: you do not have permission to read ${refused.join(', ')}.` }} retry=${reload} />`}
+    ${damaged.length > 0 && html`<p class="notice error">This list is incomplete: cannot parse ${damaged.join(', ')}.</p>`}
     ${failure ? html`<${Failure} error=${failure} retry=${reload} />` : children}`;
 }
 

@@ -2,13 +2,13 @@
 
 import { Component } from './lib/preact.js';
 import { read } from './api.js';
-import { html } from './components.js';
+import { Command, html } from './components.js';
 import { difference, showDifference } from './diff.js';
 import { bytes, decoded, formsOf, text, word } from './format.js';
 import { Confirmation, confirmChange, open } from './identity.js';
 import { childPath } from './znodes.js';
 
-/** The largest request body that a server's admin port accepts. */
+/** The preview is recomputed after each keystroke, which would be slow with more data. */
 const BYTES_MAX = 64 * 1024;
 
 /** A command line with more data would fill the dialog. */
@@ -19,6 +19,7 @@ const ABSENT = { modified_zxid: '0x0', data: null };
 const encoded = (value, original) => new TextEncoder().encode(original.includes('\r\n') ? value.replaceAll('\n', '\r\n') : value);
 const lines = (value) => value.replace(/\r\n?/g, '\n');
 const textOf = (znode) => text(decoded(znode.data) ?? new Uint8Array());
+const deleteCommand = ({ path, version }) => `baton delete -v ${version} ${word(path)}`;
 const isJson = (data) => 'JSON' in formsOf(data);
 
 /** Returns whether saving a znode's text would keep each of its bytes. */
@@ -48,6 +49,15 @@ export function Actions({ znode, reload, select }) {
         () => remove(znode, () => select(parent)))}
     </div>`;
 }
+
+/** What a server's console shows instead of the buttons. */
+export const changeCommands = (znode) => html`
+  <details>
+    <summary>Change this znode</summary>
+    <${Command} text="baton set -v ${znode.version} ${word(znode.path)} DATA" />
+    ${!znode.session_id && html`<${Command} text="baton create ${word(childPath(znode.path, 'NAME'))} DATA" />`}
+    ${znode.child_count === 0 && html`<${Command} text=${deleteCommand(znode)} />`}
+  </details>`;
 
 class Editor extends Component {
   /** After a conflict, compares the draft with the other client's data, so that the operator can merge or overwrite it. */
@@ -101,7 +111,7 @@ function remove(znode, done) {
     children: length > 0 && showDifference(difference(Object.values(formsOf(decoded(znode.data)))[0](), '')),
     consequences: session ? `Session ${session} owns this znode. If it stands for a lock, the next client acquires it while the holder may still be running.`
       : `This deletes version ${version} with its ${bytes(length)} of data.`,
-    shell: `baton delete -v ${version} ${word(path)}`,
+    shell: deleteCommand(znode),
     command: { name: 'delete_znode', parameters: { path, modified_zxid: znode.modified_zxid } },
     done,
   });

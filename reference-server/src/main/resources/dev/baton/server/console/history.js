@@ -1,10 +1,9 @@
-/** Shows the changes to a znode that are still in the server's log, and restores earlier versions. */
+/** Shows the changes to a znode that are still in the server's log, and the commands that restore earlier versions. */
 
 import { CommandError, read, readIfPossible } from './api.js';
 import { Command, html, when } from './components.js';
 import { difference, showDifference } from './diff.js';
-import { bytes, counted, decoded, formsOf, time, word } from './format.js';
-import { confirmChange } from './identity.js';
+import { counted, decoded, formsOf, word } from './format.js';
 
 const LINES_SHOWN = 40;
 const VERBS = { create: 'Created', setData: 'Data changed', setAcl: 'ACL changed', delete: 'Deleted', closeSession: 'Deleted when its session closed' };
@@ -61,7 +60,7 @@ function versionsOf({ before, before_zxid: at, changes }, clients) {
  * Shows a history below its znode.
  * @param chosen zxid of the change selected in the URL, or an empty string
  */
-export function showHistory(history, znode, chosen, reload) {
+export function showHistory(history, znode, chosen) {
   if (history.problem) {
     return html`
       <h2>History</h2>
@@ -85,7 +84,12 @@ export function showHistory(history, znode, chosen, reload) {
         </div>
         <div>
           <div>${content(version)}</div>
-          ${i > 0 && version.exists && html`<button type="button" onClick=${() => restore(version, history, znode, reload)}>Restore…</button>`}
+          ${i > 0 && version.exists && html`
+            <details>
+              <summary>Restore this version</summary>
+              <p class="quiet">Run this on a member's machine. It restores the data and the ACL.</p>
+              <${Command} text="baton undo ${word(znode.path)} --at ${version.at} --no-children ${from(history)}" />
+            </details>`}
         </div>
       </li>`)}
     </ol>
@@ -126,19 +130,3 @@ function content({ operation, data, previous, exists }) {
 }
 
 const readable = (data) => (data?.length ? Object.values(formsOf(data))[0]() : '');
-
-function restore(version, history, znode, done) {
-  const size = version.data === null ? 'no data' : bytes(version.data.length);
-  confirmChange({
-    title: 'Restore this version?',
-    consequences: `This resets ${znode.path} to the data (${size}) and ACL that it had on ${time(version.time)}. Its children are not affected.`
-      + ' If another client has changed the znode in the meantime, nothing is restored.',
-    shell: `baton undo ${word(znode.path)} --at ${version.at} --no-children ${from(history)}`,
-    command: {
-      name: 'undo',
-      parameters: { path: znode.path, zxid: version.at, modified_zxid: znode.modified_zxid ?? '0x0' },
-      report: (result) => (result.changed ? '' : 'The znode was already in this state.'),
-    },
-    done,
-  });
-}

@@ -1,7 +1,7 @@
 /** Prompts the operator for credentials, and for confirmation of changes. */
 
 import { Component, render } from './lib/preact.js';
-import { change, operator } from './api.js';
+import { change, operator, verify } from './api.js';
 import { Command, facts as list, html } from './components.js';
 
 const dialog = document.getElementById('dialog');
@@ -24,27 +24,47 @@ const close = () => dialog.close();
 // Escape must not discard a draft.
 dialog.addEventListener('cancel', (event) => dialog.querySelector('textarea:enabled') && event.preventDefault());
 
-/** Opens the sign-in form, and calls `done` once the operator has submitted it. */
-export function askForIdentity(done) {
-  const submit = (event) => {
+/** Opens the sign-in form, and calls `done` once the operator has signed in. */
+export const askForIdentity = (done) => open(html`<${SignIn} done=${done} />`);
+
+/** A server accepts any password, and a wrong one merely matches no ACL. So it looks like that of a user whom only some other znode names. */
+const UNVERIFIED = 'The password is wrong, or this user is neither the super user nor an administrator in the ACL of the root znode.';
+
+class SignIn extends Component {
+  async submit(event) {
     event.preventDefault();
-    const { user, password, changes } = event.target.elements;
-    operator.authorization = user.value || password.value ? headerText(`digest ${user.value || 'operator'}:${password.value}`) : null;
-    operator.changes = changes.checked;
-    close();
-    done();
-  };
-  open(html`
-    <form onSubmit=${submit}>
-      <h2>Sign in</h2>
-      <p>The ensemble's ACLs determine what you can see and change. Changes through a server require the ADMIN permission on the root znode.${' '}
-        From another machine, that ACL must name you explicitly, unless you are the super user.${' '}
-        On the server's own machine with the default ACL, leave both fields empty.</p>
-      <label>User <input name="user" type="text" autocomplete="username" /></label>
-      <label>Password <input name="password" type="password" autocomplete="current-password" /></label>
-      <label><input name="changes" type="checkbox" defaultChecked=${operator.changes} /> Allow changes in this tab</label>
-      <div class="row"><button type="submit">Sign in</button><button type="button" onClick=${close}>Cancel</button></div>
-    </form>`);
+    const form = event.target;
+    const { user, password, changes } = form.elements;
+    const authorization = user.value || password.value ? headerText(`digest ${user.value || 'operator'}:${password.value}`) : null;
+    const unverified = event.submitter?.name === 'anyway' && authorization !== null;
+    const problem = authorization && !unverified && await verify(authorization).then((known) => !known && UNVERIFIED, (error) => error.message);
+    if (problem) {
+      this.setState({ problem });
+    } else if (dialog.open && form.isConnected) { // The operator may have canceled meanwhile.
+      Object.assign(operator, { authorization, unverified, changes: changes.checked });
+      close();
+      this.props.done();
+    }
+  }
+
+  render(_, { problem }) {
+    return html`
+      <form onSubmit=${(event) => this.submit(event)}>
+        <h2>Sign in</h2>
+        <p>The ensemble's ACLs determine what you can see and change. Changes through a server require the ADMIN permission on the root znode.${' '}
+          From another machine, that ACL must name you explicitly, unless you are the super user.${' '}
+          On the server's own machine with the default ACL, leave both fields empty.</p>
+        <label>User <input name="user" type="text" autocomplete="username" /></label>
+        <label>Password <input name="password" type="password" autocomplete="current-password" /></label>
+        <label><input name="changes" type="checkbox" defaultChecked=${operator.changes} /> Allow changes in this tab</label>
+        ${problem && html`<p role="alert" class="notice error">${problem}</p>`}
+        <div class="row">
+          <button type="submit">Sign in</button>
+          ${problem && html`<button type="submit" name="anyway">Continue unverified</button>`}
+          <button type="button" onClick=${close}>Cancel</button>
+        </div>
+      </form>`;
+  }
 }
 
 /** Shows why a command failed. If permission was denied, it offers to sign in and then calls `retry`. */

@@ -95,11 +95,6 @@ public class ClientChannel {
         return false;
     }
 
-    /** Returns whether this is an internal channel that runs an operator command. */
-    public boolean isInternal() {
-        return false;
-    }
-
     @Override
     public String toString() {
         return "channel " + id + " " + peer;

@@ -35,11 +35,6 @@ public final class OperatorTree {
         return access.allows(tree.aclOf(node), Perms.READ, who);
     }
 
-    /** Returns whether the operator may change the ACL of a znode. */
-    public boolean mayAdminister(Znode node) {
-        return access.allows(tree.aclOf(node), Perms.ADMIN, who);
-    }
-
     /**
      * Returns whether the root znode's ACL grants all of the permissions to the operator.
      *

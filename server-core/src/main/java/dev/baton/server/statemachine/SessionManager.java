@@ -142,7 +142,7 @@ final class SessionManager {
             context.connections.closeNow(connection, CloseReason.NOT_SERVING);
             return;
         }
-        if (context.refusesClients() && !connection.channel.isInternal()) {
+        if (context.refusesClients()) {
             context.connections.closeNow(connection, CloseReason.LEADER_REFUSES_CLIENTS);
             return;
         }
@@ -399,7 +399,7 @@ final class SessionManager {
 
     private void create(ClientConnection connection) {
         int count = context.sessionCount();
-        if (count >= context.limits.memory().sessionsMax() && !connection.channel.isInternal()) {
+        if (count >= context.limits.memory().sessionsMax()) {
             // Just close the connection: the handshake reply has no error code, and "expired" would be wrong and would
             // make some clients give up for good.
             context.reportLimit(

@@ -98,11 +98,11 @@ public final class BatonCommand implements AutoCloseable {
     private boolean tls;
 
     @Option(
-            names = "--read-only",
+            names = "--allow-stale",
             scope = ScopeType.INHERIT,
             order = 103,
             description = "Allow reads from a server in read-only mode, which has no quorum. The data may be stale.")
-    private boolean readOnly;
+    private boolean allowStale;
 
     @Option(
             names = {"-o", "--output"},
@@ -181,7 +181,7 @@ public final class BatonCommand implements AutoCloseable {
             case "output" -> output == null ? null : output.name();
             case "timeout" -> timeout;
             case "tls" -> tls ? "true" : null;
-            case "read.only" -> readOnly ? "true" : null;
+            case "allow.stale" -> allowStale ? "true" : null;
             default -> null;
         };
         if (option != null) {
@@ -459,7 +459,7 @@ public final class BatonCommand implements AutoCloseable {
         ClientOptions options = ClientOptions.of(servers())
                 .withOperationTimeout(timeout(CONNECT_TIMEOUT))
                 .withMaxFrameBytes(FRAME_BYTES_MAX)
-                .withReadOnlyAllowed(Boolean.parseBoolean(find("read.only")));
+                .withReadOnlyAllowed(Boolean.parseBoolean(find("allow.stale")));
         SSLContext context = tls();
         if (context != null) {
             options = options.withTls(TlsOptions.of(() -> context));

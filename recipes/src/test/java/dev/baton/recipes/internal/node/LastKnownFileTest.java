@@ -7,6 +7,7 @@ import dev.baton.client.internal.recipe.RecipeContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -20,7 +21,7 @@ class LastKnownFileTest {
     Path directory;
 
     @Test
-    void keepsTheNewestState() {
+    void keepsTheNewestStateInAPrivateFile() throws IOException {
         Path file = directory.resolve("deep/er/state");
         LastKnownFile known =
                 new LastKnownFile(file, RecipeContext.withoutClient().newWorker());
@@ -33,6 +34,8 @@ class LastKnownFileTest {
             return loaded != null && loaded.get(0)[0] == 100;
         });
         assertThat(known.load()).containsExactly(new byte[] {100}, new byte[0]);
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .isEqualTo("rw-------");
     }
 
     /**

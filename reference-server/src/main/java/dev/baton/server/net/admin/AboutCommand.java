@@ -1,5 +1,6 @@
 package dev.baton.server.net.admin;
 
+import dev.baton.data.Perms;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.wire.host.LocalHost;
@@ -7,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The {@code about} command, which tells the web console which ensemble it is showing. */
+/** The commands that tell the web console which ensemble it is showing, and to whom. */
 final class AboutCommand {
     /** The options that can name an ensemble, in order of preference. */
     private static final List<String> NAME_OPTIONS = List.of("admin.displayName", "ensembleName", "ensembleAuthName");
@@ -29,8 +30,9 @@ final class AboutCommand {
                                 member.clientPort() == EnsembleMember.NO_PORT ? port : member.clientPort()))
                         .distinct()
                         .collect(Collectors.joining(","));
-        // The server knows nothing about recipes. Only 'baton console' has the commands that show them.
-        List<String> unsupported = new ArrayList<>(List.of("jobs", "queues", "services"));
+        // Only 'baton console' has a client, which it takes to show recipes and to change znodes.
+        List<String> unsupported =
+                new ArrayList<>(List.of("jobs", "queues", "services", "write_znode", "release_lock"));
         if (config == null) {
             unsupported.add("members");
         }
@@ -39,6 +41,11 @@ final class AboutCommand {
                 .with("hosts", hosts)
                 .with("connect", connect)
                 .with("unsupported", unsupported);
+    }
+
+    /** Tells whether the operator is the super user, or an administrator whom the ACL of the root znode names. */
+    static JsonObject identity(AdminContext context) {
+        return new JsonObject().with("verified", context.tree().hasRootPermissions(Perms.ADMIN, /* byName= */ true));
     }
 
     private static String address(String host, Object port) {

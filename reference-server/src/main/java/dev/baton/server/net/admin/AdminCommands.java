@@ -127,7 +127,7 @@ public final class AdminCommands {
             Map<String, String> parameters,
             Executor worker,
             Function<CommandAnswer, byte[]> encoder) {
-        AdminRequest request = new AdminRequest(parameters, Operator.UNKNOWN, new byte[0], null, () -> true);
+        AdminRequest request = new AdminRequest(parameters, Operator.UNKNOWN, null, () -> true);
         return onEventLoop(request, worker, command.run())
                 .thenCompose(result -> result)
                 .thenApplyAsync(command.answer().andThen(encoder), worker);

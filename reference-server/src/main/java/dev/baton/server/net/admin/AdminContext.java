@@ -5,7 +5,6 @@ import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.zab.Wait;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +20,6 @@ record AdminContext(ServerView view, ServerInfo info, FileFacts files, AdminRequ
     static final int ENTRIES_MAX = 20_000;
 
     private static final int LIST_BYTES_MAX = 8 << 20;
-    private static final int HEX = 16;
 
     /** The response to most commands while a member has no leader, in Apache ZooKeeper's wording. */
     static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests";
@@ -99,21 +97,6 @@ record AdminContext(ServerView view, ServerInfo info, FileFacts files, AdminRequ
     @Nullable
     String parameter(String name) {
         return request.parameters().get(name);
-    }
-
-    /**
-     * Returns a parameter that holds a zxid.
-     *
-     * @throws AdminException if the parameter is missing or not a hexadecimal number
-     */
-    long zxidParameter(String name) {
-        String text = Objects.requireNonNullElse(parameter(name), "");
-        try {
-            return Long.parseUnsignedLong(text.startsWith("0x") ? text.substring(2) : text, HEX);
-        } catch (NumberFormatException e) {
-            throw AdminException.badRequest(
-                    "Parameter " + name + " is missing or not a number. Expected a zxid, for example 0x1c.");
-        }
     }
 
     /**

@@ -6,7 +6,6 @@ public final class AdminException extends RuntimeException {
     private static final int UNAUTHORIZED = 401;
     private static final int FORBIDDEN = 403;
     private static final int NOT_FOUND = 404;
-    private static final int CONFLICT = 409;
     private static final int TOO_LARGE = 413;
     private static final int TOO_MANY_REQUESTS = 429;
     private static final int FAILED = 500;
@@ -37,11 +36,6 @@ public final class AdminException extends RuntimeException {
     /** Returns an exception for a request that refers to something that does not exist. */
     static AdminException notFound(String message) {
         return new AdminException(NOT_FOUND, message);
-    }
-
-    /** Returns an exception for a conflicting change by another client. */
-    static AdminException conflict(String message) {
-        return new AdminException(CONFLICT, message);
     }
 
     /** Returns an exception for a request body that is too large. */

@@ -13,6 +13,7 @@ final class BackupList {
         Path directory = backups.directory();
         return CommandAnswer.of(new JsonObject()
                 .with("directory", directory == null ? null : directory.toAbsolutePath())
+                .with("problems", backups.problems())
                 .with("backups", backups.all().stream().map(BackupList::json).toList()));
     }
 

@@ -11,7 +11,6 @@ import dev.baton.server.statemachine.ServerView.Mode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,8 +20,6 @@ import org.jspecify.annotations.Nullable;
 public final class CommandTable {
     /** Apache ZooKeeper's trace mask. This server has no trace log, and no command changes the mask. */
     private static final int NO_TRACE = 0;
-
-    private static final Set<String> ZNODE_CHANGES = Set.of("undo", "write_znode", "delete_znode", "release_lock");
 
     private static final List<AdminCommand<?>> ALL = List.of(
             AdminCommand.of("ruok", OPEN, c -> "imok", imok -> new JsonObject()).withText(imok -> imok),
@@ -83,6 +80,7 @@ public final class CommandTable {
             AdminCommand.of("sessions", SESSIONS, SessionCommands::dump, SessionCommands::list),
             AdminCommand.of("settings", OPEN, c -> c.info().settings(), Setting::json),
             AdminCommand.of("about", OPEN, AboutCommand::json, json -> json),
+            AdminCommand.of("identity", ZNODES, AboutCommand::identity, json -> json),
             AdminCommand.of("slow", SESSIONS, c -> c.info().events().slowWrites(), EventRecorder::slowJson),
             AdminCommand.of("events", OPEN, c -> c.info().events().history(), EventRecorder::historyJson),
             AdminCommand.of("trends", OPEN, c -> c.view().trends().view(), TrendCommands::json),
@@ -90,10 +88,6 @@ public final class CommandTable {
             AdminCommand.of("znode", ZNODES, ZnodeCommands::znode, ZnodeCommands::json),
             AdminCommand.ofFuture("history", ZNODES, HistoryCommands::history, HistoryCommands::answer),
             AdminCommand.ofFuture("backups", OPEN, c -> c.info().storedData().backups(), BackupList::answer),
-            AdminCommand.ofFuture("undo", CHANGE, HistoryCommands::undo, CommandAnswer::of),
-            AdminCommand.ofFuture("write_znode", CHANGE, ZnodeEdits::write, CommandAnswer::of),
-            AdminCommand.ofFuture("delete_znode", CHANGE, ZnodeEdits::delete, CommandAnswer::of),
-            AdminCommand.ofFuture("release_lock", CHANGE, LockRelease::run, CommandAnswer::of),
             AdminCommand.ofFuture("expire_session", CHANGE, SessionEnds::expire, CommandAnswer::of),
             AdminCommand.of("log_level", CHANGE, LogLevels::change, json -> json),
             AdminCommand.ofFuture("move_leader", CHANGE, LeaderMoves::move, LeaderMoves::answer),
@@ -139,17 +133,12 @@ public final class CommandTable {
      * {@code member} parameter is ignored.
      */
     static boolean isEnsembleWide(AdminCommand<?> command) {
-        return actsAsOperator(command) || command.name().equals("move_leader");
+        return command.access() == ZNODES || command.name().equals("move_leader");
     }
 
     /** Returns whether a member may relay a command to another member. Neither credentials nor files are relayed. */
     static boolean isRelayable(AdminCommand<?> command) {
-        return !actsAsOperator(command) && command.access() != EXPORT && command.access() != IMPORT;
-    }
-
-    /** Returns whether a command accesses znodes with the operator's identity. */
-    private static boolean actsAsOperator(AdminCommand<?> command) {
-        return command.access() == ZNODES || ZNODE_CHANGES.contains(command.name());
+        return command.access() != ZNODES && command.access() != EXPORT && command.access() != IMPORT;
     }
 
     /** Describes this member for tools that cannot reach its client port or read its response headers. */

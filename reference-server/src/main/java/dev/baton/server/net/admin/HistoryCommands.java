@@ -1,28 +1,13 @@
 package dev.baton.server.net.admin;
 
-import dev.baton.data.Acl;
-import dev.baton.data.ErrorCode;
 import dev.baton.data.Perms;
 import dev.baton.server.backup.Change;
-import dev.baton.server.backup.Difference;
-import dev.baton.server.backup.Undo;
 import dev.baton.server.backup.ZnodeHistory;
-import dev.baton.server.backup.ZnodeState;
 import dev.baton.server.statemachine.OperatorTree;
-import dev.baton.server.storage.StorageException;
-import dev.baton.server.tree.SequenceCounter;
 import dev.baton.server.tree.Znode;
-import dev.baton.wire.op.Multi;
-import dev.baton.wire.op.OpRequest;
-import dev.baton.wire.op.SetAcl;
-import dev.baton.wire.path.ZnodePath;
-import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
-/** The {@code history} and {@code undo} commands, which show a znode's history and restore an earlier state. */
+/** The {@code history} command, which shows the changes to a znode. */
 final class HistoryCommands {
     /** The maximum size of the snapshot or log directory that unauthenticated users may have the server search. */
     private static final long PUBLIC_BYTES_MAX = 64 << 20;
@@ -79,7 +64,7 @@ final class HistoryCommands {
     private static ZnodeHistory visiblePart(AdminContext context, String path, ZnodeHistory history) {
         OperatorTree tree = context.tree();
         Znode node = tree.find(path);
-        ZnodeState newest = history.newest();
+        ZnodeHistory.State newest = history.newest();
         if (node == null || newest == null || !tree.mayRead(node) || !tree.hasAcl(node, newest.acl())) {
             throw AdminException.unavailable("This member's log does not contain the current ACL of " + path
                     + " yet, so your permissions cannot be checked. Try again later.");
@@ -89,7 +74,7 @@ final class HistoryCommands {
 
     static CommandAnswer answer(Past past) {
         ZnodeHistory history = past.history();
-        ZnodeState before = history.before();
+        ZnodeHistory.State before = history.before();
         return CommandAnswer.of(new JsonObject()
                 .with("path", past.path())
                 .with("data_dir", past.stored().dataDir().toAbsolutePath())
@@ -104,10 +89,10 @@ final class HistoryCommands {
                                 .toList()));
     }
 
-    private static JsonObject stateJson(ZnodeState state) {
+    private static JsonObject stateJson(ZnodeHistory.State state) {
         return new JsonObject()
-                .with("zxid", TextFormat.hex(state.stat().mzxid()))
-                .with("time", state.stat().mtime())
+                .with("zxid", TextFormat.hex(state.zxid()))
+                .with("time", state.timeMillis())
                 .with("data", ZnodeCommands.text(state.data()));
     }
 
@@ -120,114 +105,5 @@ final class HistoryCommands {
         return sessions
                 ? json.with("session_id", change.session() == 0 ? null : TextFormat.hex(change.session()))
                 : json;
-    }
-
-    /**
-     * Restores the data and ACL that the znode in the {@code path} parameter had after transaction {@code zxid},
-     * leaving its descendants alone. If {@code modified_zxid} is given, it must still be the last transaction that
-     * changed the znode's data; 0x0 means that the znode must not exist.
-     */
-    static CompletableFuture<JsonObject> undo(AdminContext context) {
-        long zxid = context.zxidParameter("zxid");
-        return read(context).thenCompose(past -> apply(context, past.path(), stateAt(past.history(), zxid)));
-    }
-
-    private static @Nullable ZnodeState stateAt(ZnodeHistory history, long zxid) {
-        if (Long.compareUnsigned(zxid, history.lastZxid()) > 0) {
-            throw AdminException.unavailable("This member's log does not contain transaction " + TextFormat.hex(zxid)
-                    + " yet. Nothing was undone. Try again later.");
-        }
-        try {
-            return history.at(zxid);
-        } catch (StorageException e) {
-            throw AdminException.badRequest(String.valueOf(e.getMessage()));
-        }
-    }
-
-    private static CompletableFuture<JsonObject> apply(AdminContext context, String path, @Nullable ZnodeState wanted) {
-        context.requireWaiting();
-        OperatorTree tree = context.tree();
-        Znode node = tree.find(path);
-        if (context.parameter("modified_zxid") != null) {
-            ZnodeEdits.requireUnchanged(path, node, context.zxidParameter("modified_zxid"));
-        }
-        SortedMap<String, ZnodeState> present = new TreeMap<>();
-        SortedMap<String, ZnodeState> past = new TreeMap<>();
-        if (node != null) {
-            present.put(path, stateOf(tree, node, wanted));
-        }
-        if (wanted != null) {
-            past.put(path, wanted);
-        }
-        List<Difference> steps = Undo.steps(present, past);
-        if (steps.isEmpty() && !Difference.between(present, past).isEmpty()) {
-            throw AdminException.badRequest(path + " is an ephemeral or reserved znode, which cannot be restored.");
-        }
-        List<OpRequest> requests = Undo.requests(steps);
-        JsonObject answer = new JsonObject().with("path", path).with("changed", !requests.isEmpty());
-        if (requests.isEmpty()) {
-            return CompletableFuture.completedFuture(answer);
-        }
-        boolean changesAcl = requests.get(requests.size() - 1) instanceof SetAcl.Request;
-        if (changesAcl && node != null && !tree.mayAdminister(node)) {
-            // Check the ADMIN permission up front. Otherwise the data would be restored, but not the ACL.
-            throw OperatorSession.refusal(path, ErrorCode.NO_AUTH);
-        }
-        OperatorSession session = OperatorSession.open(context);
-        CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
-        for (OpRequest request : requests) {
-            boolean isFirst = request == requests.get(0);
-            done = done.thenCompose(before -> session.call(request)).thenAccept(code -> requireOk(path, code, isFirst));
-        }
-        if (node == null) {
-            done = done.thenCompose(created -> advanceSequence(context, session, path));
-        }
-        return done.whenComplete((all, failure) -> session.close()).thenApply(all -> answer);
-    }
-
-    /**
-     * Advances the parent's sequence counter past the number of a restored child. Otherwise sequential creates would
-     * eventually reach that name and keep failing.
-     */
-    private static CompletableFuture<Void> advanceSequence(AdminContext context, OperatorSession session, String path) {
-        String parent = ZnodePath.parent(path);
-        int needed = SequenceCounter.impliedBy(path);
-        if (!isBehind(context, parent, needed)) {
-            return CompletableFuture.completedFuture(null);
-        }
-        return session.call(new Multi.Request(Undo.advanceSequence(parent, needed)))
-                .thenAccept(code -> {
-                    if (isBehind(context, parent, needed)) {
-                        throw AdminException.conflict("The server has restored " + path + ", but could not advance the"
-                                + " sequence counter of " + parent + " past it, so sequential creates there may fail."
-                                + " Run 'baton undo " + path + "' as a user with all permissions on " + parent + ".");
-                    }
-                });
-    }
-
-    private static boolean isBehind(AdminContext context, String parent, int needed) {
-        Znode node = context.tree().find(parent);
-        return node != null && SequenceCounter.of(node.stat()) < needed;
-    }
-
-    private static ZnodeState stateOf(OperatorTree tree, Znode node, @Nullable ZnodeState wanted) {
-        // Compare with the stored ACL first. An operator without the ADMIN permission sees its password hashes masked,
-        // which would make an unchanged ACL look changed.
-        List<Acl> acl = wanted != null && tree.hasAcl(node, wanted.acl()) ? wanted.acl() : tree.aclOf(node);
-        long owner = node.storedStat().ephemeralOwner();
-        return new ZnodeState(node.path(), node.data(), acl, node.stat(), owner);
-    }
-
-    private static void requireOk(String path, ErrorCode code, boolean isFirst) {
-        if (code != ErrorCode.OK && !isFirst) {
-            throw AdminException.conflict("The server has restored the data of " + path + ", but not its ACL: " + code
-                    + ". Another client has changed the ACL in the meantime. Check the znode.");
-        }
-        switch (code) {
-            case OK -> {}
-            case NO_NODE ->
-                throw AdminException.conflict("The parent of " + path + " does not exist. Restore it first.");
-            default -> throw OperatorSession.refusal(path, code);
-        }
     }
 }

@@ -7,6 +7,7 @@ import dev.baton.server.storage.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Callable;
@@ -47,8 +48,9 @@ public final class StoredData {
      * The backups on this machine.
      *
      * @param directory the backup directory, or null if none is configured
+     * @param problems a message for each file that cannot be read
      */
-    record Backups(@Nullable Path directory, List<Backup> all) {}
+    record Backups(@Nullable Path directory, List<Backup> all, List<String> problems) {}
 
     Path dataDir() {
         return dataDir;
@@ -70,14 +72,15 @@ public final class StoredData {
     CompletableFuture<Backups> backups() {
         Path directory = backupDir;
         if (directory == null) {
-            return CompletableFuture.completedFuture(new Backups(null, List.of()));
+            return CompletableFuture.completedFuture(new Backups(null, List.of(), List.of()));
         }
         return read(() -> {
             if (!Files.isDirectory(directory)) {
                 throw AdminException.failed("There is no directory " + directory + ". Create it, or change the option"
                         + " admin.backupDir.");
             }
-            return new Backups(directory, Backup.list(directory));
+            List<String> problems = new ArrayList<>();
+            return new Backups(directory, Backup.list(directory, problems::add), problems);
         });
     }
 

@@ -199,7 +199,7 @@ final class ZnodeCommands {
         return new Participants(participants, hidden);
     }
 
-    static boolean isSequential(String name) {
+    private static boolean isSequential(String name) {
         int start = name.length() - SEQUENCE_DIGITS;
         return start >= 0 && name.chars().skip(start).allMatch(c -> c >= '0' && c <= '9');
     }

@@ -14,7 +14,6 @@ import dev.baton.server.net.admin.CommandAnswer;
 import dev.baton.server.net.admin.CommandTable;
 import dev.baton.server.net.admin.JsonObject;
 import dev.baton.server.net.admin.Operator;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -326,7 +325,7 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
             return done(failure(HttpResponseStatus.NOT_FOUND, name, "Unknown command: " + name));
         }
         Access access = command.access();
-        // Allow both GET and POST for a download. It changes nothing, and tools for Apache ZooKeeper use GET for it.
+        // Allow both GET and POST for a download, because tools for Apache ZooKeeper use GET for it.
         boolean both = access == Access.EXPORT;
         if (!both && access.isCritical() != request.method().equals(HttpMethod.POST)) {
             String allowed = access.isCritical() ? "POST" : "GET";
@@ -340,6 +339,7 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
                 : server.webPages()
                         .problemOf(
                                 request.headers().get(HttpHeaderNames.ORIGIN),
+                                request.headers().get(WebPages.FETCH_SITE),
                                 request.headers().get(HttpHeaderNames.HOST, ""),
                                 request.method().equals(HttpMethod.POST));
         if (foreign != null) {
@@ -347,11 +347,7 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
         }
         UploadHandler upload = ctx.pipeline().get(UploadHandler.class);
         AdminRequest sent = new AdminRequest(
-                parameters,
-                operator(ctx, request),
-                ByteBufUtil.getBytes(request.content()),
-                upload.isUploading() ? upload : null,
-                ctx.channel()::isActive);
+                parameters, operator(ctx, request), upload.isUploading() ? upload : null, ctx.channel()::isActive);
         boolean free = access.perms() == 0
                 || access == Access.SESSIONS && sent.operator().local();
         return free ? run(ctx, commands, command, sent) : runAuthorized(ctx, commands, command, sent);

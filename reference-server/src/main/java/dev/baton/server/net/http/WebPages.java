@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  * that its user's browser can reach, and can also reach this server under one of its own site's host names.
  */
 public final class WebPages {
+    /** The header in which a browser says how the page that caused a request is related to this server. */
+    public static final String FETCH_SITE = "Sec-Fetch-Site";
+
     private final Set<String> hostNames;
 
     /**
@@ -24,12 +27,19 @@ public final class WebPages {
      * Returns why a request looks like a cross-site request, or null if it does not.
      *
      * @param origin the {@code Origin} header, or null
+     * @param fetchSite the {@link #FETCH_SITE} header, or null
      * @param host the {@code Host} header, or an empty string
      * @param change whether the request changes state
      */
-    public @Nullable String problemOf(@Nullable String origin, String host, boolean change) {
+    public @Nullable String problemOf(
+            @Nullable String origin, @Nullable String fetchSite, String host, boolean change) {
         if (origin != null && !origin.equals("http://" + host) && !origin.equals("https://" + host)) {
             return "The request comes from a page on another site: " + origin;
+        }
+        // An image or a link sends no Origin header, but does use the browser's client certificate. The value "none"
+        // means that the user has entered the URL.
+        if (fetchSite != null && !fetchSite.equals("same-origin") && !fetchSite.equals("none")) {
+            return "The request comes from a page on another site.";
         }
         // Browsers send an Origin header with every modifying request, so one without it is not from a browser.
         boolean trusted = change && origin == null;

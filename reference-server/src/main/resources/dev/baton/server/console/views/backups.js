@@ -1,8 +1,8 @@
 /** Lists the backups on this member's machine, and the commands to create and restore them. */
 
-import { readIfPossible } from '../api.js';
+import { read, readIfPossible } from '../api.js';
 import { Command, Table, breakable, html, when } from '../components.js';
-import { readIfSupported } from '../ensemble.js';
+import { supports } from '../ensemble.js';
 import { ago, bytes, counted, time, word } from '../format.js';
 
 const SECOND = 1000;
@@ -12,7 +12,8 @@ let chosen = null;
 
 export async function load() {
   const [backups, snapshot, configuration] = await Promise.all([
-    readIfSupported('backups'), readIfPossible('last_snapshot'), readIfPossible('configuration')]);
+    supports('backups') ? read('backups').catch((error) => ({ problems: [error.message] })) : null,
+    readIfPossible('last_snapshot'), readIfPossible('configuration')]);
   // `baton console` may have read the settings with the four-letter word `conf`, which uses other names.
   const directories = [configuration?.data_dir ?? configuration?.dataDir ?? '/var/lib/zookeeper', configuration?.data_log_dir ?? configuration?.dataLogDir];
   const [dataDir, logDir] = directories.map((directory) => directory?.replace(/\/version-2$/, ''));
@@ -21,15 +22,17 @@ export async function load() {
 
 export function View({ backups, snapshot, files, redraw }) {
   const all = [...(backups?.backups ?? [])].reverse();
+  const problems = backups?.problems ?? [];
   const directory = backups?.directory ?? '/backups';
   return html`
     <h1>Backups</h1>
-    ${all.length > 0 ? list(all) : html`<p>${none(backups)}</p>`}
+    ${problems.length > 0 && html`<div class="notice error">${problems.map((problem) => html`<p>${problem}</p>`)}</div>`}
+    ${all.length > 0 ? list(all) : problems.length === 0 && html`<p>${none(backups)}</p>`}
     ${snapshot?.timestamp > 0 && html`<p class="quiet">This member's latest snapshot was taken ${ago(snapshot.timestamp * SECOND)}.${' '}
       A snapshot is not a backup: it is on the same disk, and an accidental deletion reaches every member.</p>`}
     <h2>Back up every hour</h2>
     <${Command} text="baton backup save ${files} --every 1h --keep 48 ${word(directory)}" />
-    ${backups && !backups.directory && html`
+    ${backups?.directory === null && html`
       <h2>List your backups here</h2>
       <p>Add this line to the server's configuration, and restart it:</p>
       <${Command} text="admin.backupDir=/backups" />`}

@@ -1,7 +1,8 @@
 /** Shows the holders and waiters of all locks and elections. */
 
 import { read } from '../api.js';
-import { Filter, Table, breakable, html, when } from '../components.js';
+import { Command, Filter, Table, breakable, html, when } from '../components.js';
+import { supports } from '../ensemble.js';
 import { counted, decoded, duration, number, text, time, word } from '../format.js';
 import { confirmChange } from '../identity.js';
 import { Queue } from '../pictures/queue.js';
@@ -34,6 +35,7 @@ export function View({ locks, left, parameters, reload, redraw }) {
     </a>`;
   const queue = (lock) => html`
     <${Queue} lock=${lock} who=${who} />
+    ${!supports('release_lock') && html`<p class="quiet">To remove a holder that hangs:</p><${Command} text=${releaseCommand(lock)} />`}
     <p><a href="#/tree?path=${encodeURIComponent(lock.path)}">Show in the tree</a></p>`;
   return html`
     <h1>Locks and leaders</h1>
@@ -48,7 +50,7 @@ export function View({ locks, left, parameters, reload, redraw }) {
         { title: 'Holder', wide: true, cell: (lock) => lock.holders.map((one) => html`<div>${who(one)}</div>`) },
         { title: 'Time', cell: (lock) => since(lock.holders[0]), sort: (lock) => lock.holders[0].created },
         { title: 'Waiting', number: true, cell: (lock) => number(lock.waiters.length), sort: (lock) => lock.waiters.length },
-        { title: '', number: true, cell: (lock) => html`<button type="button" onClick=${() => release(lock, reload)}>Release…</button>` },
+        supports('release_lock') && { title: '', number: true, cell: (lock) => html`<button type="button" onClick=${() => release(lock, reload)}>Release…</button>` },
       ]} />`;
 }
 
@@ -63,6 +65,10 @@ function who(one) {
   return [name, place].filter(Boolean).join(' · ') || note || `session ${one.session_id}`;
 }
 
+/** `baton locks` does not recognize elections. */
+const releaseCommand = ({ path, kind, holders }) => (kind === 'election' ? `baton delete ${word(holders[0].path)}`
+  : `baton locks --release ${word(kind === 'semaphore' ? path.replace(/(.)\/leases$/, '$1') : path)}`);
+
 function release({ path, kind, holders, waiters }, done) {
   confirmChange({
     title: `Release ${path}?`,
@@ -72,7 +78,7 @@ function release({ path, kind, holders, waiters }, done) {
     ],
     consequences: `The holder loses the ${kind}, and the next client acquires it immediately. The old holder may still be running:`
       + ' only resources that check the fencing token are protected from it.',
-    shell: `baton locks --release ${word(kind === 'semaphore' ? path.replace(/(.)\/leases$/, '$1') : path)}`,
+    shell: releaseCommand({ path, kind, holders }),
     command: {
       name: 'release_lock',
       parameters: { path, holders: holders.map((one) => one.fencing_token).join(',') },

@@ -2,7 +2,7 @@
 
 import { CommandError, read } from '../api.js';
 import { Command, breakable, facts, html, when } from '../components.js';
-import { Actions } from '../editor.js';
+import { Actions, changeCommands } from '../editor.js';
 import { supports } from '../ensemble.js';
 import { bytes, counted, decoded, formsOf, number, word } from '../format.js';
 import { loadHistory, showHistory } from '../history.js';
@@ -93,8 +93,10 @@ export function View({ znode, history, parameters, reload, redraw }) {
       <section aria-label="Selected znode">
         <h2>${breadcrumbs(znode.path)}</h2>
         ${znode.error ? html`<${Failure} error=${znode.error} retry=${reload} />`
-          : znode.missing ? html`<p>This znode does not exist.</p>` : [html`<${Actions} znode=${znode} reload=${reload} select=${(path) => { location.hash = link(path); }} />`, content(znode, redraw)]}
-        ${history ? showHistory(history, znode, parameters.history, reload)
+          : znode.missing ? html`<p>This znode does not exist.</p>`
+            : !supports('write_znode') ? [content(znode, redraw), changeCommands(znode)]
+              : [html`<${Actions} znode=${znode} reload=${reload} select=${(path) => { location.hash = link(path); }} />`, content(znode, redraw)]}
+        ${history ? showHistory(history, znode, parameters.history)
           : supports('history') && !znode.error && html`<p><a href="${link(znode.path)}&history">Show history</a></p>`}
       </section>
     </div>`;

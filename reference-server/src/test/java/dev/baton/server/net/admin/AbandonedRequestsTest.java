@@ -99,7 +99,7 @@ class AbandonedRequestsTest {
         return new AdminCommands(List.of(), eventLoop::add, view, info)
                 .run(
                         Objects.requireNonNull(CommandTable.find(command)),
-                        new AdminRequest(Map.of("percentage", "0"), operator, new byte[0], body, () -> waits),
+                        new AdminRequest(Map.of("percentage", "0"), operator, body, () -> waits),
                         Runnable::run);
     }
 

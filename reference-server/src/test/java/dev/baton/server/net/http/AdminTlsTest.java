@@ -134,18 +134,14 @@ class AdminTlsTest {
     @Test
     void aCertificateOpensTheZnodesOfItsOwner() throws IOException {
         try (BatonServer server = BatonServer.start(options().with(AdminOptions.FORCE_HTTPS, true))) {
-            String zxid;
             try (RawClient client = RawClient.session(server.clientPort())) {
                 List<Acl> acl = List.of(new Acl(31, new AclId("x509", "CN=member")));
                 RawClient.Reply created = client.call(new Create.Request("/private", new byte[1], acl, 0));
                 assertThat(created.header().err()).isZero();
-                zxid = "0x" + Long.toHexString(created.header().zxid());
             }
             assertThat(status(server, "GET /commands/znode?path=/private", KEY)).isEqualTo(200);
             assertThat(status(server, "GET /commands/znode?path=/private", "other.pem"))
                     .isEqualTo(403);
-            assertThat(status(server, "POST /commands/undo?path=/private&zxid=" + zxid, KEY))
-                    .isEqualTo(200);
         }
     }
 

@@ -34,9 +34,9 @@ class AllowedHostsTest {
         WebPages pages =
                 new WebPages(Objects.requireNonNull(OptionMapper.http(options)).hostNames());
 
-        assertThat(pages.problemOf(null, host, false) == null).isEqualTo(accepted);
-        assertThat(pages.problemOf("https://" + host, host, true) == null).isEqualTo(accepted);
-        assertThat(pages.problemOf("https://evil.test", host, true)).contains("another site");
+        assertThat(pages.problemOf(null, null, host, false) == null).isEqualTo(accepted);
+        assertThat(pages.problemOf("https://" + host, null, host, true) == null).isEqualTo(accepted);
+        assertThat(pages.problemOf("https://evil.test", null, host, true)).contains("another site");
     }
 
     @ParameterizedTest

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -223,7 +224,7 @@ public final class BackupCommand {
                 ? SnapshotDownload.save(baton, target)
                 : Backup.save(dataDir, logDir, target, Instant.now(), baton.progress());
         print(List.of(saved));
-        if (Files.isDirectory(target) && !isNewest(saved, Backup.list(target))) {
+        if (Files.isDirectory(target) && !isNewest(saved, Backup.list(target, baton::printNote))) {
             baton.printNote("An earlier backup has the same or newer transactions. If clients have written"
                     + " since then, this member is not receiving their changes. See 'baton status'.");
         }
@@ -247,8 +248,10 @@ public final class BackupCommand {
             description = "Lists the backups in a directory.",
             footer = {"", "Example:", "  baton backup list /backups"})
     int list(@Parameters(paramLabel = "DIR") Path directory) throws IOException {
-        print(Backup.list(directory));
-        return ExitCode.OK;
+        List<String> problems = new ArrayList<>();
+        print(Backup.list(directory, problems::add));
+        problems.forEach(baton::printNote);
+        return problems.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
     }
 
     private void print(List<Backup> backups) {

@@ -9,6 +9,7 @@ import dev.baton.server.PortReservation;
 import dev.baton.server.config.ConfigLoader;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.file.ConfigText;
+import dev.baton.server.file.FileOpener;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.ServerOptions;
 import java.io.IOException;
@@ -72,7 +73,7 @@ final class BackupObserver implements AutoCloseable {
                     ExitCode.USAGE,
                     dataDir + " belongs to another server. Specify a new data directory for the observer.");
         }
-        Files.createDirectories(dataDir);
+        FileOpener.REAL.createDirectories(dataDir);
         try (PortReservation quorum = PortReservation.open();
                 PortReservation election = PortReservation.open()) {
             String own = "server." + number + "=127.0.0.1:" + quorum.port() + ":" + election.port() + ":observer";

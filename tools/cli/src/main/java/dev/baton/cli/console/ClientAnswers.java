@@ -1,14 +1,24 @@
 package dev.baton.cli.console;
 
+import dev.baton.cli.CommandException;
+import dev.baton.cli.ExitCode;
 import dev.baton.cli.job.JobRow;
 import dev.baton.cli.queue.DeadLetters;
 import dev.baton.cli.queue.Queues;
+import dev.baton.client.AuthInfo;
 import dev.baton.client.BatonClient;
+import dev.baton.client.error.NoAuthException;
+import dev.baton.client.error.UnimplementedException;
+import dev.baton.data.AclId;
+import dev.baton.data.Perms;
 import dev.baton.recipes.scheduler.JobControl;
 import dev.baton.recipes.scheduler.JobInspector;
 import dev.baton.recipes.scheduler.JobRun;
+import dev.baton.server.auth.Authenticator;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +34,7 @@ final class ClientAnswers {
 
     private static final Map<String, Command> READS = Map.of(
             "znode", ZnodeAnswers::znode,
+            "identity", ClientAnswers::identity,
             "jobs", ClientAnswers::jobs,
             "queues", ClientAnswers::queues,
             "dead_letters", ClientAnswers::deadLetters,
@@ -32,6 +43,7 @@ final class ClientAnswers {
     private static final Map<String, Command> CHANGES = Map.of(
             "write_znode", ZnodeAnswers::write,
             "delete_znode", ZnodeAnswers::delete,
+            "release_lock", ZnodeAnswers::release,
             "run_job",
                     (client, request) -> Map.of("accepted", job(client, request).runNow()),
             "cancel_job",
@@ -59,15 +71,42 @@ final class ClientAnswers {
         return (request.change() ? CHANGES : READS).get(request.name());
     }
 
+    /** Answers like the admin command {@code identity}. */
+    private static Map<String, Object> identity(BatonClient client, ConsoleRequest request) {
+        AuthInfo operator = request.operator();
+        return Map.of("verified", operator != null && (administersRoot(client, operator) || isSuperUser(client)));
+    }
+
+    private static boolean administersRoot(BatonClient client, AuthInfo operator) {
+        try {
+            String credentials = new String(operator.credentials(), StandardCharsets.UTF_8);
+            AclId id = new AclId("digest", Authenticator.digestIdOf(credentials, MessageDigest.getInstance("SHA1")));
+            return client.getAcl("/").acl().stream()
+                    .anyMatch(entry -> entry.id().equals(id) && (entry.perms() & Perms.ADMIN) != 0);
+        } catch (NoAuthException | NoSuchAlgorithmException e) {
+            return false;
+        }
+    }
+
+    private static boolean isSuperUser(BatonClient client) {
+        try {
+            return client.whoAmI().stream().anyMatch(id -> id.authScheme().equals("super"));
+        } catch (UnimplementedException e) {
+            throw new CommandException(ExitCode.VERSION, "ZooKeeper before 3.7 cannot verify this password.");
+        }
+    }
+
     private static JobControl job(BatonClient client, ConsoleRequest request) {
         return JobInspector.on(client).job(request.parameter("path"));
     }
 
     /** Lists the jobs below {@code root}, with the history of the one at {@code path}. */
-    private static Map<String, Object> jobs(BatonClient client, ConsoleRequest request) {
+    private static Map<String, Object> jobs(BatonClient client, ConsoleRequest request)
+            throws InterruptedException, IOException {
         List<String> roots = JobRow.roots(request.parameters().get("root"));
         List<Object> jobs = new ArrayList<>();
-        for (JobRow row : JobRow.find(JobInspector.on(client), roots)) {
+        JobRow.Listing listing = JobRow.find(client, roots);
+        for (JobRow row : listing.rows()) {
             Map<String, @Nullable Object> job = JobRow.table().object(row);
             job.put("lastStart", row.job().lastRun().map(JobRun::started).orElse(null));
             if (row.job().path().equals(request.parameters().get("path"))) {
@@ -77,7 +116,7 @@ final class ClientAnswers {
             }
             jobs.add(job);
         }
-        return Map.of("roots", roots, "jobs", jobs);
+        return Map.of("roots", roots, "jobs", jobs, "refused", listing.refused(), "damaged", listing.damaged());
     }
 
     private static Map<String, Object> run(JobRun run) {

@@ -69,8 +69,10 @@ final class ConsoleServer implements AutoCloseable {
     private void serve(HttpExchange exchange) throws IOException {
         String path = exchange.getRequestURI().getPath();
         String host = exchange.getRequestHeaders().getFirst("Host");
+        // Another site may link to a page, but not to a command.
+        String site = path.startsWith(COMMANDS) ? exchange.getRequestHeaders().getFirst(WebPages.FETCH_SITE) : null;
         String foreign =
-                pages.problemOf(exchange.getRequestHeaders().getFirst("Origin"), host == null ? "" : host, false);
+                pages.problemOf(exchange.getRequestHeaders().getFirst("Origin"), site, host == null ? "" : host, false);
         if (foreign != null) {
             send(exchange, FORBIDDEN, Map.of("error", foreign));
         } else if (path.startsWith(COMMANDS)) {
@@ -117,7 +119,7 @@ final class ConsoleServer implements AutoCloseable {
         if (body.length > BODY_BYTES_MAX) {
             throw new CommandException(ExitCode.USAGE, "The request is larger than " + BODY_BYTES_MAX + " bytes.");
         }
-        ConsoleRequest request = new ConsoleRequest(name, change, parameters, body);
+        ConsoleRequest request = new ConsoleRequest(name, change, parameters, body, operator);
         ClientAnswers.Command command = ClientAnswers.find(request);
         if (command != null) {
             return command.answer(

@@ -53,8 +53,7 @@ final class EnsembleAnswers implements AutoCloseable {
             "move_leader",
             "settings",
             "slow",
-            "trends",
-            "undo");
+            "trends");
 
     private final BatonCommand baton;
     private final String displayName;
@@ -86,18 +85,25 @@ final class EnsembleAnswers implements AutoCloseable {
             case "locks" -> locks(operator);
             case "sessions" -> isApache() ? sessions() : leader(operator).get(withParameters(name, parameters));
             case "configuration" -> configuration(operator);
-            default -> leader(operator).get(withParameters(name, parameters));
+            // Forward only what the pages need. Not every GET is harmless: one of them takes a snapshot.
+            case "backups",
+                    "connections",
+                    "events",
+                    "history",
+                    "last_snapshot",
+                    "limits",
+                    "settings",
+                    "slow",
+                    "trends" -> leader(operator).get(withParameters(name, parameters));
+            default -> throw new CommandException(ExitCode.VERSION, "Unknown command: " + name);
         };
     }
 
-    /**
-     * Runs a modifying command by forwarding it to the leader. Apache ZooKeeper has no {@code release_lock} command, so
-     * that one is emulated with a client.
-     */
+    /** Runs a modifying command by forwarding it to the leader. */
     Map<String, @Nullable Object> change(String name, Map<String, String> parameters, @Nullable AuthInfo operator)
             throws InterruptedException {
-        if (name.equals("release_lock") && isApache()) {
-            return ZnodeAnswers.release(client(operator), parameters);
+        if (!Set.of("expire_session", "log_level", "move_leader").contains(name)) {
+            throw new CommandException(ExitCode.VERSION, "Unknown command: " + name);
         }
         return leader(operator).post(withParameters(name, parameters));
     }

@@ -48,6 +48,7 @@ final class ServiceAnswers {
         String root = request.parameters().getOrDefault("root", "/services");
         List<Object> instances = new ArrayList<>();
         List<String> vacant = new ArrayList<>();
+        List<String> damaged = new ArrayList<>();
         Subtree subtree = new Subtree(client, root, /* withContent= */ true);
         subtree.walk(DEPTH_MAX, (node, depth) -> {
             Map<String, String> fields = fieldsOf(node.data());
@@ -55,9 +56,21 @@ final class ServiceAnswers {
                 instances.add(instance(node.path(), fields));
             } else if (depth == 1 && node.stat().numChildren() == 0) {
                 vacant.add(ZnodePath.name(node.path()));
+            } else if (depth == 2 && node.owner() != 0) {
+                damaged.add(node.path());
             }
         });
-        return Map.of("roots", List.of(root), "instances", instances, "vacant", vacant, "refused", subtree.refused());
+        return Map.of(
+                "roots",
+                List.of(root),
+                "instances",
+                instances,
+                "vacant",
+                vacant,
+                "refused",
+                subtree.refused(),
+                "damaged",
+                damaged);
     }
 
     private static boolean isInstance(Map<String, String> fields) {

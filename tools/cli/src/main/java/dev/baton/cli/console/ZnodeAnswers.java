@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Does with a client what the admin commands for znodes and locks do, and answers in their format. */
+/** Reads and changes znodes and locks with a client. Reads are answered in the format of the admin commands. */
 final class ZnodeAnswers {
     private static final int SEQUENCE_DIGITS = 10;
     private static final Pattern SEQUENTIAL = Pattern.compile(".*[0-9]{" + SEQUENCE_DIGITS + "}");
@@ -156,10 +156,10 @@ final class ZnodeAnswers {
      * Forcibly releases a lock by deleting its holders' znodes. Only those whose fencing tokens the operator has seen
      * are deleted, so a client that has acquired the lock since then keeps it.
      */
-    static Map<String, @Nullable Object> release(BatonClient client, Map<String, String> parameters)
-            throws InterruptedException {
-        String path = parameters.getOrDefault("path", "");
-        List<String> tokens = List.of(parameters.getOrDefault("holders", "").split(",", -1));
+    static Map<String, Object> release(BatonClient client, ConsoleRequest request) throws InterruptedException {
+        String path = request.parameter("path");
+        List<String> tokens = List.of(request.parameter("holders").split(",", -1));
+        client.sync(path); // The leader has listed the holders, and this client's server may not know them yet.
         List<String> queue = client.getChildren(path).names().stream()
                 .filter(name -> SEQUENTIAL.matcher(name).matches())
                 .toList();
@@ -175,7 +175,7 @@ final class ZnodeAnswers {
                 }
             }
         }
-        return new LinkedHashMap<>(Map.of("released", released));
+        return Map.of("released", released);
     }
 
     private static Map<String, Object> aclOf(Acl acl) {

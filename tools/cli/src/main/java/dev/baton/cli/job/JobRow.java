@@ -1,9 +1,16 @@
 package dev.baton.cli.job;
 
 import dev.baton.cli.output.Table;
+import dev.baton.cli.znode.Subtree;
+import dev.baton.client.BatonClient;
+import dev.baton.client.error.NoAuthException;
+import dev.baton.recipes.node.MalformedValueException;
 import dev.baton.recipes.scheduler.JobInspector;
 import dev.baton.recipes.scheduler.JobRun;
 import dev.baton.recipes.scheduler.JobStatus;
+import dev.baton.recipes.scheduler.NoSuchJobException;
+import dev.baton.wire.path.ZnodePath;
+import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -25,12 +32,45 @@ public record JobRow(JobStatus job, int instances) {
         return root == null ? List.of("/jobs", "/scopes") : List.of(root);
     }
 
-    /** Returns the jobs at and below the paths. */
-    public static List<JobRow> find(JobInspector inspector, List<String> roots) {
-        return roots.stream()
-                .flatMap(root -> inspector.jobs(root).stream())
-                .map(job -> new JobRow(job, inspector.instanceCount(job.path())))
-                .toList();
+    /**
+     * The result of a search.
+     *
+     * @param refused the znodes that the client may not read, which may hide jobs
+     * @param damaged the jobs whose state cannot be parsed
+     */
+    public record Listing(List<JobRow> rows, List<String> refused, List<String> damaged) {}
+
+    /** Finds the jobs at and below the paths. Unlike {@link JobInspector#jobs}, it continues after an unreadable one. */
+    public static Listing find(BatonClient client, List<String> roots) throws InterruptedException, IOException {
+        Listing listing = new Listing(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        for (String root : roots) {
+            Subtree subtree = new Subtree(client, root, /* withContent= */ false);
+            subtree.walk(Subtree.ALL_LEVELS, (node, depth) -> {
+                if (depth > 0 && node.path().matches(".+/state")) {
+                    read(client, ZnodePath.parent(node.path()), listing);
+                }
+            });
+            listing.refused().addAll(subtree.refused());
+        }
+        return listing;
+    }
+
+    private static void read(BatonClient client, String path, Listing listing) {
+        JobInspector inspector = JobInspector.on(client);
+        int instances = 0;
+        try {
+            instances = inspector.instanceCount(path);
+            listing.rows().add(new JobRow(inspector.job(path).status(), instances));
+        } catch (NoAuthException e) {
+            listing.refused().add(path);
+        } catch (MalformedValueException e) {
+            // Other programs, such as Kafka, also have znodes named "state".
+            if (instances > 0 || ZnodePath.parent(path).endsWith("/jobs")) {
+                listing.damaged().add(path);
+            }
+        } catch (NoSuchJobException e) {
+            // The job has just been deleted.
+        }
     }
 
     private @Nullable String lastError() {

@@ -3,9 +3,11 @@ package dev.baton.cli.job;
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.output.Printer;
+import dev.baton.cli.znode.Subtree;
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.scheduler.JobInspector;
 import dev.baton.recipes.scheduler.JobRun;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,12 +47,19 @@ public final class JobsCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() throws InterruptedException, IOException {
         BatonClient client = baton.client();
         List<String> roots = JobRow.roots(root);
-        List<JobRow> rows = JobRow.find(JobInspector.on(client), roots);
-        baton.printer().print(JobRow.table(), rows);
-        if (rows.isEmpty()) {
+        JobRow.Listing listing = JobRow.find(client, roots);
+        if (!listing.rows().isEmpty() || listing.refused().isEmpty()) {
+            baton.printer().print(JobRow.table(), listing.rows());
+        }
+        listing.damaged().forEach(job -> baton.printNote("Cannot parse the state of the job " + job + "."));
+        Subtree.requireNone(listing.refused());
+        if (!listing.damaged().isEmpty()) {
+            return ExitCode.FAILED;
+        }
+        if (listing.rows().isEmpty()) {
             baton.printNote(
                     root != null && client.exists(root).isEmpty()
                             ? "No jobs found: " + root + " does not exist."

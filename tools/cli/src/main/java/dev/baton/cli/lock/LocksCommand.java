@@ -4,17 +4,23 @@ import dev.baton.cli.BatonCommand;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.output.Printer;
 import dev.baton.cli.output.Table;
+import dev.baton.cli.znode.Subtree;
 import dev.baton.client.BatonClient;
+import dev.baton.client.error.NoAuthException;
+import dev.baton.client.error.NoNodeException;
 import dev.baton.data.Stat;
 import dev.baton.recipes.lock.LockInspector;
 import dev.baton.recipes.lock.LockInspector.LockStatus;
 import dev.baton.recipes.lock.LockOwner;
 import dev.baton.recipes.lock.LockParticipant;
+import dev.baton.wire.path.ZnodePath;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -77,10 +83,15 @@ public final class LocksCommand implements Callable<Integer> {
         BatonClient client = baton.client();
         LockInspector inspector = LockInspector.on(client, path);
         List<Held> held = new ArrayList<>();
-        for (LockStatus lock : inspector.locks()) {
+        Set<String> refused = new TreeSet<>();
+        for (LockStatus lock : readableLocks(client, path, refused)) {
             long childrenZxid = client.exists(lock.path()).map(Stat::pzxid).orElse(-1L);
             lock.holders().forEach(holder -> held.add(new Held(lock, holder, childrenZxid)));
         }
+        if (!release && !held.isEmpty()) {
+            baton.printer().print(table(), held);
+        }
+        Subtree.requireNone(refused);
         if (held.isEmpty()) {
             baton.printer().print(table(), held);
             baton.printNote(
@@ -89,11 +100,24 @@ public final class LocksCommand implements Callable<Integer> {
                             : "No client holds a lock at or below " + path + ".");
             return ExitCode.OK;
         }
-        if (!release) {
-            baton.printer().print(table(), held);
-            return ExitCode.OK;
+        return release ? release(inspector, held) : ExitCode.OK;
+    }
+
+    /** Returns the locks at and below a path. If an unreadable znode fails the scan, it scans each child separately. */
+    private static List<LockStatus> readableLocks(BatonClient client, String path, Set<String> refused) {
+        try {
+            return LockInspector.on(client, path).locks();
+        } catch (NoAuthException e) {
+            refused.add(Objects.requireNonNullElse(e.path(), path));
         }
-        return release(inspector, held);
+        try {
+            return client.getChildren(path).names().stream()
+                    .sorted()
+                    .flatMap(name -> readableLocks(client, ZnodePath.child(path, name), refused).stream())
+                    .toList();
+        } catch (NoAuthException | NoNodeException e) {
+            return List.of(); // The refusal is recorded above.
+        }
     }
 
     private int release(LockInspector inspector, List<Held> held) {

@@ -6,10 +6,12 @@ import dev.baton.cli.Commands;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.config.Settings;
 import dev.baton.client.BatonClient;
+import dev.baton.server.file.FileOpener;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -92,7 +94,13 @@ public final class ShellCommand implements Callable<Integer> {
     }
 
     /** Returns a reader that saves lines to the history file, except those that contain a password. */
-    static LineReader reader(Terminal terminal, Path history, Completer completer) {
+    static LineReader reader(Terminal terminal, Path history, Completer completer) throws IOException {
+        // The lines contain znode data.
+        try {
+            FileOpener.createPrivate(history);
+        } catch (FileAlreadyExistsException e) {
+            FileOpener.REAL.restrict(history);
+        }
         DefaultParser parser = new DefaultParser();
         parser.setEscapeChars(null);
         parser.setQuoteChars(new char[0]);

@@ -177,8 +177,14 @@ public final class SettingsCommand {
         }
         List<Long> numbers = store.versionNumbers();
         List<ConfigVersion> versions = new ArrayList<>();
+        int exitCode = ExitCode.OK;
         for (long number : numbers.subList(Math.max(0, numbers.size() - last), numbers.size())) {
-            versions.add(store.version(number));
+            try {
+                versions.add(store.version(number));
+            } catch (NoAuthException | ConfigRefusedException e) {
+                baton.printNote("Cannot read version " + number + ": " + e.getMessage());
+                exitCode = ExitCode.of(e);
+            }
         }
         Map<Long, String> refusals = new HashMap<>();
         for (long number : List.of(active, staged)) {
@@ -206,7 +212,7 @@ public final class SettingsCommand {
         if (numbers.size() > last) {
             baton.printNote("Showing " + last + " of " + numbers.size() + " versions. Use --last to show more.");
         }
-        return ExitCode.OK;
+        return exitCode;
     }
 
     @Command(

@@ -310,14 +310,13 @@ class RecoveryToolsTest {
     }
 
     @Test
-    void theConsoleRestoresAnItemWithoutJammingItsQueue() throws IOException, InterruptedException {
-        start("http", WITH_HTTP);
+    void anItemIsRestoredWithoutJammingItsQueue() throws InterruptedException {
         createQueue("/jobs", CreateMode.PERSISTENT);
         String moment = now();
         client.delete("/jobs", DeleteOptions.DEFAULT.withChildren());
 
-        post("undo?path=/jobs&zxid=" + moment, new byte[0]);
-        post("undo?path=/jobs/job-0000000004&zxid=" + moment, new byte[0]);
+        run(0, "undo /jobs --no-children --yes --from DIR/data --at " + moment);
+        run(0, "undo /jobs/job-0000000004 --no-children --yes --from DIR/data --at " + moment);
 
         assertThat(client.getChildren("/jobs").names()).containsExactly("job-0000000004");
         assertThat(nextJob("/jobs")).isGreaterThan("job-0000000004");

@@ -29,6 +29,7 @@ import dev.baton.recipes.scheduler.JobSpec;
 import dev.baton.recipes.scheduler.ScheduledJob;
 import dev.baton.server.BatonServer;
 import dev.baton.server.PortReservation;
+import dev.baton.server.backup.Backup;
 import dev.baton.server.config.ConfigLoader;
 import dev.baton.server.options.ServerOptions;
 import java.io.IOException;
@@ -38,6 +39,7 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -719,5 +721,67 @@ class RunningServerTest {
         assertThatThrownBy(() -> BatonServer.start(options).close())
                 .satisfies(refusal -> assertThat(findings).contains("is damaged at byte", refusal.getMessage()));
         run(0, "doctor DIR/damaged.cfg --no-data");
+    }
+
+    private static void protect(String path) {
+        client.setAcl(path, ADMIN_ONLY.subList(0, 1), BatonClient.ANY_VERSION);
+    }
+
+    @Test
+    void anUnreadableJobDoesNotHideTheOthers() throws InterruptedException {
+        try (ScheduledJob job = DistributedScheduler.on(client, "/teams/jobs", "one")
+                .schedule("ours", Duration.ofHours(1), run -> {})) {
+            job.pause();
+            client.create("/teams/jobs/broken/state", null, CreateOptions.DEFAULT.withParents());
+            client.create("/teams/partitions/0/state", null, CreateOptions.DEFAULT.withParents());
+            assertThat(run(ExitCode.FAILED, "jobs /teams")).contains("/teams/jobs/ours");
+            assertThat(err.toString()).contains("/teams/jobs/broken").doesNotContain("partitions");
+            client.create("/teams/jobs/foreign", null, CreateOptions.DEFAULT.withParents());
+            protect("/teams/jobs/foreign");
+            assertThat(run(ExitCode.NO_RIGHT, "jobs /teams")).contains("/teams/jobs/ours");
+            assertThat(err.toString()).contains("/teams/jobs/foreign");
+        }
+    }
+
+    @Test
+    void anUnreadableLockDoesNotHideTheOthers() throws InterruptedException {
+        client.create("/team-locks/foreign", null, CreateOptions.DEFAULT.withParents());
+        protect("/team-locks/foreign");
+        try (LockHandle unused = Mutex.on(client, "/team-locks/ours").acquire(Duration.ofSeconds(60))) {
+            assertThat(run(ExitCode.NO_RIGHT, "locks /team-locks")).contains("/team-locks/ours");
+            assertThat(err.toString()).contains("/team-locks/foreign");
+        }
+    }
+
+    @Test
+    void anUnreadableVersionDoesNotHideTheOthers() {
+        run(0, "settings publish /team-settings a=1 --reason first --no-wait");
+        run(0, "settings publish /team-settings a=2 --reason second --no-wait");
+        client.setData("/team-settings/versions/0000000001", new byte[] {'{'});
+        assertThat(run(ExitCode.FAILED, "settings list /team-settings")).contains("second");
+        protect("/team-settings/versions/0000000001");
+        assertThat(run(ExitCode.NO_RIGHT, "settings list /team-settings")).contains("second");
+        assertThat(err.toString()).contains("version 1");
+    }
+
+    @Test
+    void backupsArePrivateAndAnUnreadableOneIsReported(@TempDir Path backups) throws IOException {
+        client.create("/backed-up", null);
+        Files.writeString(backups.resolve("truncated.zip"), "PK");
+        Files.writeString(backups.resolve("named.zip.tmp"), "left over");
+        run(0, "backup save --data-dir DIR/data " + backups);
+        run(0, "backup save --data-dir DIR/data " + backups.resolve("named.zip"));
+        assertThat(Backup.list(backups))
+                .map(backup -> PosixFilePermissions.toString(Files.getPosixFilePermissions(backup.file())))
+                .containsExactly("rw-------", "rw-------");
+        assertThat(run(ExitCode.FAILED, "backup list " + backups)).contains("named.zip");
+        assertThat(err.toString()).contains("Cannot read truncated.zip");
+    }
+
+    @Test
+    void noCommandPretendsToBeReadOnly() {
+        run(ExitCode.USAGE, "create /unchanged --read-only");
+        run(ExitCode.USAGE, "console --read-only");
+        assertThat(client.exists("/unchanged")).isEmpty();
     }
 }

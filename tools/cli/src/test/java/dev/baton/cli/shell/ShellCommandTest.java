@@ -8,6 +8,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import org.jline.reader.LineReader;
 import org.jline.reader.impl.completer.NullCompleter;
 import org.jline.terminal.Terminal;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ShellCommandTest {
     @Test
-    void theHistoryHasNoPasswords(@TempDir Path dir) throws IOException {
+    void theHistoryIsPrivateAndHasNoPasswords(@TempDir Path dir) throws IOException {
         Path history = dir.resolve("history");
         String lines = "addauth digest bob:secret\nls / --auth digest:bob:secret\nls /\n";
         try (Terminal terminal = new DumbTerminal(
@@ -28,5 +29,7 @@ class ShellCommandTest {
             }
         }
         assertThat(Files.readString(history)).contains("ls /").doesNotContain("secret");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(history)))
+                .isEqualTo("rw-------");
     }
 }

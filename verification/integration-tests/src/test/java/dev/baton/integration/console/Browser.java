@@ -226,13 +226,13 @@ final class Browser implements AutoCloseable {
     void signIn() {
         click("Read-only");
         submitSignIn();
-        awaitText("Changes enabled");
     }
 
     void submitSignIn() {
-        type("input[type=password]", "secret");
+        fill("input[type=password]", "secret");
         run("document.querySelector('dialog input[type=checkbox]').click()");
         type("input[type=password]", Keys.ENTER.toString());
+        awaitText("Changes enabled");
     }
 
     /** Replaces the text of a field. */

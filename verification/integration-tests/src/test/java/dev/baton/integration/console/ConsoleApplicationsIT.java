@@ -9,6 +9,7 @@ import dev.baton.client.CreateOptions;
 import dev.baton.client.DataCodec;
 import dev.baton.data.Acl;
 import dev.baton.data.AclId;
+import dev.baton.data.CreateMode;
 import dev.baton.data.Perms;
 import dev.baton.integration.harness.Terminal;
 import dev.baton.recipes.discovery.InstanceState;
@@ -29,6 +30,10 @@ import dev.baton.testing.harness.ServerProduct;
 import dev.baton.testing.harness.ServerSettings;
 import dev.baton.testing.harness.ServerUnderTest;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -46,6 +51,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.openqa.selenium.Keys;
 
 /** Tests the pages of {@code baton console} that show the work of applications, against both servers. */
 @ExtendWith({Browser.Needed.class, ServerLogs.class})
@@ -53,6 +59,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class ConsoleApplicationsIT {
     private static final int LETTERS = 1_000;
     private static final int MARGIN = 16;
+    private static final Acl OPERATOR =
+            new Acl(Perms.ALL, new AclId("digest", "operator:7jWRZ6rRChO2XKqMVWLii1hb7YQ="));
 
     @Nested
     class OnApache extends Pages {
@@ -89,6 +97,7 @@ class ConsoleApplicationsIT {
                             .withConfig("admin.serverPort", admin))
                     .start();
             client = BatonClient.connect(server.connectString());
+            client.setAcl("/", List.of(new Acl(Perms.ALL, AclId.ANYONE), OPERATOR), BatonClient.ANY_VERSION);
             console = new LocalConsole(
                     new Terminal(Map.of("CONNECT", server.connectString(), "ADMIN", "http://127.0.0.1:" + admin)),
                     "shop");
@@ -265,15 +274,54 @@ class ConsoleApplicationsIT {
 
         @Test
         void whatTheOperatorMayNotReadIsNotShownAsEmpty() {
-            var operatorOnly =
-                    List.of(new Acl(Perms.ALL, new AclId("digest", "operator:7jWRZ6rRChO2XKqMVWLii1hb7YQ=")));
-            client.create("/vault", "secret".getBytes(UTF_8), CreateOptions.DEFAULT.withAcl(operatorOnly));
+            client.create("/vault", "secret".getBytes(UTF_8), CreateOptions.DEFAULT.withAcl(List.of(OPERATOR)));
             for (String page : List.of("jobs", "queues", "services")) {
                 browser.open(page + "?root=/vault", "Sign in");
                 assertThat(browser.text()).contains("/vault").doesNotContain("No " + page + " were found");
                 browser.signIn();
                 browser.awaitText("No " + page + " were found below /vault.");
             }
+        }
+
+        @Test
+        void damagedEntriesAreNamed() {
+            client.transaction()
+                    .create("/jobs", null)
+                    .create("/jobs/broken", null)
+                    .commit();
+            client.create("/jobs/broken/state", "{".getBytes(UTF_8), CreateOptions.of(CreateMode.EPHEMERAL));
+            browser.open("jobs", "cannot parse /jobs/broken.");
+            browser.open("services?root=/jobs", "cannot parse /jobs/broken/state.");
+            client.delete("/jobs/broken/state");
+        }
+
+        @Test
+        void aWrongPasswordDoesNotEnableChanges() {
+            browser.open("tree", "Modified");
+            browser.click("Read-only");
+            browser.run("document.querySelector('dialog input[type=checkbox]').click()");
+            browser.type("input[name=user]", "super");
+            browser.type("input[type=password]", "wrong" + Keys.ENTER);
+            browser.awaitText("The password is wrong");
+            assertThat(browser.text()).doesNotContain("Changes enabled");
+            browser.fill("input[type=password]", "secret" + Keys.ENTER);
+            browser.awaitText("Changes enabled");
+        }
+
+        @Test
+        void anotherSiteCanLinkToAPageButCannotRunACommand() throws IOException, InterruptedException {
+            assertThat(statusOf("/", "cross-site")).isEqualTo(200);
+            assertThat(statusOf("/commands/znode", "cross-site")).isEqualTo(403);
+            assertThat(statusOf("/commands/snapshot?streaming=false", "none")).isEqualTo(404);
+        }
+
+        private int statusOf(String path, String site) throws IOException, InterruptedException {
+            HttpRequest request = HttpRequest.newBuilder(URI.create(console.url() + path))
+                    .header("Sec-Fetch-Site", site)
+                    .build();
+            return HttpClient.newHttpClient()
+                    .send(request, HttpResponse.BodyHandlers.discarding())
+                    .statusCode();
         }
 
         @Test

@@ -7,8 +7,6 @@ import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
-import dev.baton.cli.net.AdminClient;
-import dev.baton.client.AuthInfo;
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
 import dev.baton.client.Transaction;
@@ -117,6 +115,7 @@ class ConsoleIT {
         });
         ensemble.start();
         client = BatonClient.connect(ensemble.member(LEADER).connectString());
+        client.setAcl("/", List.of(new Acl(Perms.ALL, AclId.ANYONE), OPERATOR_ONLY.get(0)), BatonClient.ANY_VERSION);
         browser = new Browser("http://127.0.0.1:" + ADMIN_PORTS.get(LEADER - 1));
         browser.open("overview", EVENTS);
     }
@@ -150,7 +149,7 @@ class ConsoleIT {
                         "settings", "tickTime")
                 .forEach((page, text) -> {
                     browser.follow(page, text);
-                    assertThat(header()).as(page).contains("orders-production");
+                    assertThat(header()).as(page).contains("orders-production").doesNotContain("Jobs");
                     browser.awaitText("Healthy: tolerates one failure");
                     browser.check("empty-" + page);
                 });
@@ -430,6 +429,8 @@ class ConsoleIT {
         browser.open("tree?path=/euro", "permission");
         browser.click("Read-only");
         browser.type("input[type=password]", "pässword€" + Keys.ENTER);
+        browser.awaitText("The password is wrong, or");
+        browser.click("Continue unverified");
         browser.awaitText("only for the owner");
         client.delete("/euro");
     }
@@ -659,57 +660,46 @@ class ConsoleIT {
                 .contains("−   \"limit\": 5000,", "+   \"limit\": 50,", "Created", "session 0x", "127.0.0.1");
         assertThat(browser.errors()).isEmpty();
         browser.save(IMAGES.resolve("console-history.png"), ".history", MARGIN);
-        browser.signIn();
 
-        browser.click("Restore…");
-        browser.awaitText("baton undo /limits --at 0x");
-        client.setData("/limits", text("another client"));
-        browser.click("Restore this version");
-        browser.awaitText("Another client has changed /limits in the meantime.");
-        assertThat(client.getData("/limits").data()).isEqualTo(text("another client"));
-        browser.click("Close");
-
-        browser.awaitText("+ another client");
-        browser.click("Restore…");
-        browser.click("Restore this version");
-        browser.awaitText("Done.");
-        assertThat(client.getData("/limits").data()).isEqualTo(text(limits.formatted(50)));
-        browser.click("Close");
+        runShownCommand("baton undo ");
+        assertThat(client.getData("/limits").data()).isEqualTo(text(limits.formatted(5000)));
         client.delete("/limits");
         browser.awaitText("This znode does not exist.");
         browser.awaitText("Deleted");
-        browser.click("Restore…");
-        browser.click("Restore this version");
-        browser.awaitText("Done.");
-        assertThat(client.getData("/limits").data()).isEqualTo(text(limits.formatted(50)));
+        runShownCommand("baton undo ");
+        assertThat(client.getData("/limits").data()).isEqualTo(text(limits.formatted(5000)));
+    }
+
+    /** Runs the first command on the page that starts with the given text. */
+    private static void runShownCommand(String start) {
+        browser.run("document.querySelectorAll('details').forEach(one => { one.open = true; })");
+        browser.checkOnEachScreen("command-" + start.split(" ", -1)[1]);
+        String line = browser.text()
+                .lines()
+                .filter(one -> one.startsWith(start))
+                .findFirst()
+                .orElseThrow();
+        String confirmed = start.matches("baton (undo|locks) ") ? line + " --yes" : line;
+        Terminal terminal =
+                new Terminal(Map.of("CONNECT", ensemble.member(LEADER).connectString()));
+        String output = terminal.run(confirmed.substring("baton ".length()).split(" ", -1));
+        assertThat(terminal.exitCode()).as(output).isZero();
     }
 
     @Test
     @Order(2)
-    void aFollowerPassesTheChangesOfAnOperatorToTheLeader() throws InterruptedException {
-        client.create("/passed", text("1"));
-        String first = "0x" + Long.toHexString(client.getData("/passed").stat().czxid());
-        client.setData("/passed", text("2"));
-        String follower = "http://127.0.0.1:" + ADMIN_PORTS.get(VICTIM - 1);
-        AdminClient admin = new AdminClient(follower, AuthInfo.digest("operator", "secret"), null, 30_000);
-        try (BatonClient other = BatonClient.connect(ensemble.member(VICTIM).connectString())) {
-            other.sync("/");
-            assertThat(admin.post("undo?path=/passed&zxid=" + first)).containsEntry("changed", true);
-            assertThat(client.getData("/passed").data()).isEqualTo(text("1"));
+    void aServerShowsTheCommandForAChangeInsteadOfAButton() throws InterruptedException {
+        client.create("/shown", text("1"));
+        browser.open("tree?path=/shown", "Change this znode");
+        assertThat(browser.text()).doesNotContain("Edit…");
+        runShownCommand("baton set ");
+        assertThat(client.getData("/shown").data()).isEqualTo(text("DATA"));
 
-            LockHandle held = Mutex.on(client, "/locks/passed").acquire(Duration.ofSeconds(30));
-            other.sync("/");
-            String token = "0x" + Long.toHexString(held.fencingToken());
-            assertThat(admin.post("release_lock?path=/locks/passed&holders=" + token))
-                    .containsEntry("released", 1L);
-            assertThat(held.lost().orTimeout(30, TimeUnit.SECONDS).join()).isEqualTo(LostReason.NODE_DELETED);
-        }
-    }
-
-    @Test
-    @Order(2)
-    void anOperatorEditsTheTreeThroughAFollower() {
-        TreeEditing.run(browser.at(adminOf(VICTIM)), client);
+        LockHandle held = Mutex.on(client, "/locks/shown").acquire(Duration.ofSeconds(30));
+        browser.open("locks?path=/locks/shown", "baton locks --release");
+        assertThat(browser.text()).doesNotContain("Release…");
+        runShownCommand("baton locks ");
+        assertThat(held.lost().orTimeout(30, TimeUnit.SECONDS).join()).isEqualTo(LostReason.NODE_DELETED);
     }
 
     /** Operators copy commands from the console while clients choose the znode names, so the names must be quoted. */
@@ -731,10 +721,13 @@ class ConsoleIT {
     @Order(2)
     void anOperatorTakesALockFromItsHolder() throws InterruptedException {
         String path = "/locks/stock";
-        try (BatonClient other = BatonClient.connect(ensemble.member(VICTIM).connectString())) {
+        Terminal terminal =
+                new Terminal(Map.of("CONNECT", ensemble.member(LEADER).connectString(), "ADMIN", adminOf(LEADER)));
+        try (LocalConsole console = new LocalConsole(terminal, "orders");
+                BatonClient other = BatonClient.connect(ensemble.member(VICTIM).connectString())) {
             LockHandle held = Mutex.on(client, path).acquire(Duration.ofSeconds(30));
             CompletableFuture<LockHandle> next = Mutex.on(other, path).acquireAsync(Duration.ofSeconds(30));
-            browser.open("locks", path);
+            browser.at(console.url()).open("locks", path);
             browser.signIn();
             browser.clickInRow(path, "Release…");
             browser.awaitText("The holder loses the lock");
@@ -746,6 +739,7 @@ class ConsoleIT {
             assertThat(next.orTimeout(30, TimeUnit.SECONDS).join().isHeld()).isTrue();
             assertThat(held.lost().orTimeout(30, TimeUnit.SECONDS).join()).isEqualTo(LostReason.NODE_DELETED);
             assertThat(browser.errors()).isEmpty();
+            leaveLocalConsole();
         }
     }
 
@@ -835,7 +829,12 @@ class ConsoleIT {
 
                 local.follow("tree?path=/apache/vault", "Sign in");
                 local.follow("locks", path);
-                browser.signIn();
+                browser.click("Read-only");
+                browser.run("document.querySelector('dialog input[type=checkbox]').click()");
+                browser.type("input[type=password]", "secret" + Keys.ENTER);
+                browser.awaitText("Continue unverified");
+                browser.click("Continue unverified");
+                browser.awaitText("Unverified user");
                 browser.clickInRow(path, "Release…");
                 local.click("Release " + path);
                 local.awaitText("Done.");

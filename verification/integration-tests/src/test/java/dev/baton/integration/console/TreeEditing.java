@@ -11,7 +11,7 @@ import dev.baton.data.Perms;
 import java.util.List;
 import org.openqa.selenium.Keys;
 
-/** An operator edits, creates and deletes znodes while another client changes them. Both consoles must pass this. */
+/** An operator edits, creates and deletes znodes while another client changes them. */
 final class TreeEditing {
     private static final String PATH = "/edited";
     private static final String LIMITS = "{\r\n  \"limit\": %d,\r\n  \"currency\": \"€\"\r\n}";

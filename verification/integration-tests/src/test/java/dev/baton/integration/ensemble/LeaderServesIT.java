@@ -4,9 +4,6 @@ import static dev.baton.testing.harness.EnsembleUnderTest.Part.BATON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.baton.data.CreateMode;
-import dev.baton.integration.harness.ClientKind;
-import dev.baton.integration.harness.ClientUnderTest;
 import dev.baton.integration.harness.Terminal;
 import dev.baton.testing.harness.EnsembleUnderTest;
 import dev.baton.testing.harness.Ports;
@@ -30,11 +27,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class LeaderServesIT {
     private final List<Integer> adminPorts = new ArrayList<>();
 
-    private HttpResponse<String> ask(int member, String method, String path) throws IOException, InterruptedException {
+    private HttpResponse<String> ask(int member, String path) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(
                         URI.create("http://127.0.0.1:" + adminPorts.get(member - 1) + path))
-                .header("Authorization", "digest operator:any")
-                .method(method, HttpRequest.BodyPublishers.noBody())
                 .build();
         return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
     }
@@ -42,20 +37,18 @@ class LeaderServesIT {
     @Test
     void theLeaderRefusesClientsAndServesOperators() throws IOException, InterruptedException {
         try (EnsembleUnderTest ensemble = EnsembleUnderTest.of(List.of(BATON, BATON), settings -> {
-                            adminPorts.add(Ports.free());
-                            return settings.withConfig("leaderServes", "no")
-                                    .withConfig("admin.enableServer", "true")
-                                    .withConfig("admin.serverAddress", "127.0.0.1")
-                                    .withConfig(
-                                            "admin.serverPort", String.valueOf(adminPorts.get(adminPorts.size() - 1)));
-                        })
-                        .start();
-                ClientUnderTest client = ClientKind.APACHE.connect(ensemble.connectString())) {
+                    adminPorts.add(Ports.free());
+                    return settings.withConfig("leaderServes", "no")
+                            .withConfig("admin.enableServer", "true")
+                            .withConfig("admin.serverAddress", "127.0.0.1")
+                            .withConfig("admin.serverPort", String.valueOf(adminPorts.get(adminPorts.size() - 1)));
+                })
+                .start()) {
             int leader = ensemble.leader().orElseThrow();
-            HttpResponse<String> ready = ask(leader, "GET", "/health/ready");
+            HttpResponse<String> ready = ask(leader, "/health/ready");
             assertThat(ready.statusCode()).isEqualTo(200);
             assertThat(ready.body()).containsPattern("\"accepts_clients\" ?: ?false");
-            assertThat(ask(3 - leader, "GET", "/health/ready").body()).doesNotContain("accepts_clients");
+            assertThat(ask(3 - leader, "/health/ready").body()).doesNotContain("accepts_clients");
 
             Terminal terminal = new Terminal(Map.of(
                     "CONNECT",
@@ -70,16 +63,6 @@ class LeaderServesIT {
                         .contains("is serving as leader")
                         .doesNotContain("ERROR");
             });
-
-            client.create("/lock", new byte[0], CreateMode.PERSISTENT);
-            client.create("/lock/holder-", new byte[0], CreateMode.EPHEMERAL_SEQUENTIAL);
-            long token = client.getData("/lock/holder-0000000000").stat().czxid();
-            HttpResponse<String> released =
-                    ask(leader, "POST", "/commands/release_lock?path=/lock&holders=0x" + Long.toHexString(token));
-            assertThat(released.statusCode()).as(released.body()).isEqualTo(200);
-            await("the release")
-                    .atMost(Duration.ofSeconds(60))
-                    .until(() -> client.getData("/lock").stat().numChildren() == 0);
         }
     }
 }

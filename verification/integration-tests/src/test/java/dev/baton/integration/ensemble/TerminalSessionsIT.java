@@ -392,7 +392,7 @@ class TerminalSessionsIT {
         ensemble.kill(4);
         await("reads without a quorum")
                 .atMost(Duration.ofSeconds(60))
-                .untilAsserted(() -> assertThat(terminal.run("get", "/followed", "--read-only", "--timeout", "5"))
+                .untilAsserted(() -> assertThat(terminal.run("get", "/followed", "--allow-stale", "--timeout", "5"))
                         .isEqualTo("2\n"));
     }
 }
