@@ -20,8 +20,8 @@ final class UnsupportedKeys {
             + " writes overall. When it reaches a limit it stops reading from connections; requests"
             + " never fail for having waited too long";
     private static final String REQUEST_BYTES = BECAUSE
-            + "the server limits writes in flight to 16 MiB per member, plus 16 MiB per learner on the"
-            + " leader. jute.maxbuffer limits a single request";
+            + "the server limits queued requests and writes in flight to shares of its"
+            + " heap. jute.maxbuffer limits a single request";
     private static final String CONNECTIONS = BECAUSE
             + "the server does not limit the rate of new connections. maxClientCnxns and maxCnxns limit their number,"
             + " and localSessionsEnabled avoids their transactions";
