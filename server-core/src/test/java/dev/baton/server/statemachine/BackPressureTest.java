@@ -54,6 +54,32 @@ class BackPressureTest {
     }
 
     @Test
+    void theQueuesOfAllConnectionsShareOneLimitThatSparesALightClient() {
+        TestServer crowded = new TestServer(TestServer.config()
+                .withLimits(new ServerLimits(100, SOFT, HARD, 1, 1 << 20, 8, 100)
+                        .withMemory(ServerLimits.DEFAULTS.memory().with(MemoryBudget.Share.QUEUED_REQUESTS, 25_000))));
+        TestClient first = crowded.connect();
+        TestClient second = crowded.connect();
+        TestClient light = crowded.connect();
+        crowded.autoPersist = false;
+        for (TestClient writer : List.of(first, first, first, second)) {
+            writer.send(new SetData.Request("/", new byte[10_000], -1));
+        }
+        light.send(TestClient.createRequest("/lock", 0));
+        assertThat(crowded.pauses).containsExactly(second.channel);
+
+        crowded.step(s -> s.closed(first.channel));
+        assertThat(light.channel.isBacklogFull())
+                .as("a closed connection gives its memory back")
+                .isFalse();
+        crowded.autoPersist = true;
+        crowded.persist();
+        assertThat(crowded.resumes).containsExactly(second.channel);
+        assertThat(second.receive()).hasSize(1);
+        assertThat(light.receive()).hasSize(1);
+    }
+
+    @Test
     void writesBeyondTheRoomForProposalsWaitInOrderAndReadsGoOn() {
         server.autoPersist = false;
         for (int i = 0; i < 6; i++) {

@@ -1,5 +1,6 @@
 package dev.baton.server.net.tls;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslHandler;
 import javax.net.ssl.SSLEngine;
@@ -17,6 +18,20 @@ public final class TlsHandler extends SslHandler {
         super(engine, false, limiter.workers());
         setHandshakeTimeoutMillis(Math.max(1, handshakeMillis));
         setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_MILLIS);
+    }
+
+    /** Shrinks the buffer for an incomplete record when reading pauses, since thousands of clients may be waiting. */
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ctx) {
+        ByteBuf rest = internalBuffer();
+        if (!ctx.channel().config().isAutoRead() && rest.isReadable() && rest.refCnt() == 1) {
+            rest.discardReadBytes().capacity(rest.readableBytes());
+        }
+        try {
+            super.channelReadComplete(ctx);
+        } catch (Exception e) {
+            ctx.fireExceptionCaught(e);
+        }
     }
 
     @Override

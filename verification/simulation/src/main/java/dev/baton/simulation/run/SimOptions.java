@@ -329,8 +329,13 @@ public record SimOptions(
         long counterMax = random.oneIn(4) ? random.between(100, 600) : Zxid.COUNTER_MAX - 1;
         int snapshotEvery = random.oneIn(3) ? 100_000 : random.between(20, 200);
         long purge = tick * random.between(20, 100);
-        ServerLimits limits =
-                limits(random).withMemory(ServerLimits.DEFAULTS.memory().with(Share.SNAPSHOTS, 20L * snapshotEvery));
+        // In some runs, a few queued requests fill the backlog.
+        long backlogBytes = snapshotEvery % 3 == 0 ? 500 : 1 << 20;
+        ServerLimits limits = limits(random)
+                .withMemory(ServerLimits.DEFAULTS
+                        .memory()
+                        .with(Share.SNAPSHOTS, 20L * snapshotEvery)
+                        .with(Share.QUEUED_REQUESTS, backlogBytes));
         List<ServerConfig> nodes = new ArrayList<>();
         for (long sid = 1; sid <= count; sid++) {
             int version = random.oneIn(4) ? PeerVersion.APACHE : PeerVersion.CURRENT;
