@@ -99,12 +99,12 @@ groups:
         annotations:
           summary: This member refuses clients that have seen newer data than it has. Its log names them.
           runbook_url: docs/runbook/limits.md#clients-are-ahead
-      - alert: PortBlocked
-        expr: baton_condition{condition="port-blocked"} == 1
+      - alert: LinkFailing
+        expr: baton_condition{condition="link-failing"} == 1
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: This member cannot reach the quorum or election port of a running member. baton status names the address.
+          summary: This member cannot connect to a running member. baton status names the address and the reason.
           runbook_url: docs/runbook/no-quorum.md
       - alert: HeapFull
         expr: jvm_memory_bytes_used{area="heap"} / jvm_memory_bytes_max{area="heap"} > 0.9

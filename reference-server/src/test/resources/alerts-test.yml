@@ -137,10 +137,10 @@ tests:
   - name: a port is blocked
     interval: 1m
     input_series:
-      - {series: 'baton_condition{job="zk",instance="1",condition="port-blocked"}', values: 0x9 1x10}
+      - {series: 'baton_condition{job="zk",instance="1",condition="link-failing"}', values: 0x9 1x10}
     promql_expr_test:
       - {expr: *firing, eval_time: 11m, exp_samples: []}
-      - {expr: *firing, eval_time: 13m, exp_samples: [{labels: '{alertname="PortBlocked"}', value: 1}]}
+      - {expr: *firing, eval_time: 13m, exp_samples: [{labels: '{alertname="LinkFailing"}', value: 1}]}
   - name: clients have seen newer data
     interval: 1m
     input_series:

@@ -172,6 +172,11 @@ public final class LocalServerInfo implements ServerInfo {
     }
 
     @Override
+    public String fileConfiguration() {
+        return options.ensembleConfig().map(EnsembleConfig::text).orElse("");
+    }
+
+    @Override
     public @Nullable String initialConfiguration() {
         return options.get(OptionTable.RECONFIG_ENABLED)
                 ? options.ensembleConfig().map(EnsembleConfig::text).orElse(null)

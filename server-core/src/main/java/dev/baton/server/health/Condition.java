@@ -28,8 +28,8 @@ public record Condition(int number, String label) implements Comparable<Conditio
     /** The member is a leader with {@code leaderServes=no}. This is not a fault. */
     public static final Condition NO_CLIENTS = new Condition(4, "no-clients");
 
-    /** The member knows that another one is running, but cannot reach its quorum port or its election port. */
-    public static final Condition PORT_BLOCKED = new Condition(5, "port-blocked");
+    /** The member knows that another one is running, but cannot connect to it: TCP, TLS or the login fails. */
+    public static final Condition LINK_FAILING = new Condition(5, "link-failing");
 
     /** One of the member's TLS certificates is due for renewal. */
     public static final Condition CERTIFICATE_EXPIRING = new Condition(6, "certificate-expiring");
@@ -49,7 +49,7 @@ public record Condition(int number, String label) implements Comparable<Conditio
                             DATA_DIFFERS,
                             NO_CONTACT,
                             NO_CLIENTS,
-                            PORT_BLOCKED,
+                            LINK_FAILING,
                             CERTIFICATE_EXPIRING,
                             CERTIFICATE_EXPIRED,
                             CLIENTS_AHEAD),

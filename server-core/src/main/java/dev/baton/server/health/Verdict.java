@@ -86,15 +86,6 @@ public record Verdict(List<Finding> findings, @Nullable Integer spare) {
      * @param members all members, including the calling one
      */
     public static Verdict of(List<MemberHealth> members, QuorumVerifier quorum) {
-        return of(members, quorum, List.of());
-    }
-
-    /**
-     * Assesses the health of an ensemble that has a leader, as seen from outside the ensemble.
-     *
-     * @param observed problems that the members cannot detect themselves
-     */
-    public static Verdict of(List<MemberHealth> members, QuorumVerifier quorum, List<Finding> observed) {
         List<MemberHealth> unknown = select(members, member -> member.presence() == Presence.UNKNOWN);
         List<MemberHealth> joining = select(members, member -> member.presence() == Presence.JOINING);
         List<MemberHealth> missing = select(
@@ -118,7 +109,6 @@ public record Verdict(List<Finding> findings, @Nullable Integer spare) {
                     "A member serves clients once it has received the leader's data."));
         }
         findings.addAll(ofConditions(members));
-        findings.addAll(observed);
         if (!unknown.isEmpty()) {
             findings.add(
                     new Finding(Level.UNKNOWN, "The state of " + names(unknown) + " is unknown.", problems(unknown)));
@@ -127,7 +117,7 @@ public record Verdict(List<Finding> findings, @Nullable Integer spare) {
         if (!unknownVoters.isEmpty()
                 || members.stream()
                         .anyMatch(member ->
-                                member.voter() && member.isAvailable() && member.has(Condition.PORT_BLOCKED))) {
+                                member.voter() && member.isAvailable() && member.has(Condition.LINK_FAILING))) {
             return new Verdict(sorted(findings), null);
         }
         int spare = spareOf(quorum, available);
@@ -186,13 +176,14 @@ public record Verdict(List<Finding> findings, @Nullable Integer spare) {
                     "The limit on " + limit.subject + " is nearly reached on %s.",
                     "At the limit, " + limit.effect + ". " + limit.remedy);
         }
-        List<MemberHealth> blocked = select(members, member -> member.has(Condition.PORT_BLOCKED));
+        // The cause may be the network, TLS or a login. Only the reason that the member gives can tell.
+        List<MemberHealth> failing = select(members, member -> member.has(Condition.LINK_FAILING));
         add(
                 findings,
-                blocked,
+                failing,
                 Level.WARNING,
-                "A port between the members is blocked for %s.",
-                (problems(blocked) + " Check the firewall and the server.N entries with 'baton doctor'.").strip());
+                "Connections to other members are failing on %s.",
+                (problems(failing) + " See 'No quorum' in the runbook.").strip());
         add(
                 findings,
                 select(members, member -> member.has(Condition.CERTIFICATE_EXPIRED)),

@@ -566,11 +566,11 @@ final class MemberMonitor {
 
     /** Returns why and where this member, which is not serving, cannot reach another one, or null if it can. */
     private @Nullable String failureWithoutLeader(long member) {
-        return isReachable(peer(member)) ? blockedPortOf(member) : electionFailureOf(member);
+        return isReachable(peer(member)) ? linkFailureOf(member) : electionFailureOf(member);
     }
 
     /** Returns why and where this member cannot reach another one that it knows to be running, or null. */
-    private @Nullable String blockedPortOf(long member) {
+    private @Nullable String linkFailureOf(long member) {
         Peer peer = peer(member);
         if (isServing()) {
             // Clients notice nothing yet, but these two voters cannot elect the next leader together.
@@ -622,7 +622,7 @@ final class MemberMonitor {
             // Observers do not reply to votes, and a member whose disk hangs sends none.
             boolean expectsVotes =
                     isStuck() && !context.isDiskHung() && zab.ensembleConfig().isVoter(member);
-            String failure = expectsVotes ? failureWithoutLeader(member) : blockedPortOf(member);
+            String failure = expectsVotes ? failureWithoutLeader(member) : linkFailureOf(member);
             if (failure != null) {
                 problems.add("cannot reach member " + member + ": " + failure);
             }
@@ -802,8 +802,8 @@ final class MemberMonitor {
         if (context.refusesClients()) {
             conditions.add(Condition.NO_CLIENTS);
         }
-        if (others().stream().anyMatch(member -> blockedPortOf(member) != null)) {
-            conditions.add(Condition.PORT_BLOCKED);
+        if (others().stream().anyMatch(member -> linkFailureOf(member) != null)) {
+            conditions.add(Condition.LINK_FAILING);
         }
         if (context.wallMillis >= certificateExpiryMillis) {
             conditions.add(Condition.CERTIFICATE_EXPIRED);

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.net.Proxy;
 import java.net.Socket;
 import java.util.List;
@@ -16,6 +17,10 @@ import org.jspecify.annotations.Nullable;
  * @param host a name or an IP address, without the brackets of an IPv6 address
  */
 public record ServerAddress(String host, int port) {
+    /** The port of a server of which only the host is known. */
+    public static final int NO_PORT = 0;
+
+    private static final String HERE = "";
     private static final int REFUSAL_MILLIS = 500;
 
     /** Parses the servers of a connect string. Ignores its chroot. */
@@ -53,6 +58,31 @@ public record ServerAddress(String host, int port) {
         }
     }
 
+    /** Returns whether the host is this machine. */
+    public boolean isLocal() {
+        return machine().equals(HERE);
+    }
+
+    /** Returns whether the host is this machine, but is not given as a loopback address. */
+    public boolean hasLoopbackAlias() {
+        return !host.matches("127\\.[\\d.]+|::1") && isLocal();
+    }
+
+    /** Returns whether both hosts resolve to the same machine. */
+    public boolean sharesMachineWith(ServerAddress other) {
+        return host.equals(other.host) || machine().equals(other.machine());
+    }
+
+    private String machine() {
+        try {
+            InetAddress address = InetAddress.getByName(host);
+            boolean here = address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
+            return here ? HERE : address.getHostAddress();
+        } catch (IOException e) {
+            return host;
+        }
+    }
+
     // Handwritten, because bootstrapping a record's generated methods takes 10% of the run time of 'baton status'.
     @Override
     public boolean equals(@Nullable Object other) {
@@ -66,6 +96,6 @@ public record ServerAddress(String host, int port) {
 
     @Override
     public String toString() {
-        return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;
+        return (host.indexOf(':') < 0 ? host : "[" + host + "]") + (port == NO_PORT ? "" : ":" + port);
     }
 }

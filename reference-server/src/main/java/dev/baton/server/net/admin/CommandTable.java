@@ -7,6 +7,7 @@ import static dev.baton.server.net.admin.AdminCommand.Access.OPEN;
 import static dev.baton.server.net.admin.AdminCommand.Access.SESSIONS;
 import static dev.baton.server.net.admin.AdminCommand.Access.ZNODES;
 
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.statemachine.ServerView.Mode;
 import java.util.HashMap;
 import java.util.List;
@@ -152,7 +153,7 @@ public final class CommandTable {
         return command.access() == ZNODES || ZNODE_CHANGES.contains(command.name());
     }
 
-    /** Describes this member for tools that cannot reach its client port or read its response headers. */
+    /** Describes this member and its view of the ensemble, for {@code baton status}. */
     private static JsonObject memberSummary(AdminContext context) {
         String srvr;
         try {
@@ -160,10 +161,21 @@ public final class CommandTable {
         } catch (AdminException notServing) {
             srvr = notServing.getMessage();
         }
+        Map<String, Object> settings = context.info().configuration(context.files());
+        EnsembleConfig config = context.view().ensembleConfig();
         return new JsonObject()
                 .with("server_id", context.info().serverId())
                 .with("time_millis", System.currentTimeMillis())
-                .with("srvr", srvr);
+                .with("srvr", srvr)
+                .with("client_port", settings.get("clientPort"))
+                .with("secure_client_port", settings.get("secureClientPort"))
+                .with("config", config == null ? "" : config.text())
+                .with("file_config", context.info().fileConfiguration())
+                .withAll(HealthCommands.json(context.view().verdict()))
+                .withAll(
+                        config == null
+                                ? new JsonObject()
+                                : EnsembleCommands.members(EnsembleCommands.ensemble(context)));
     }
 
     /** Returns the command with this four-letter word, or null. */

@@ -90,11 +90,7 @@ final class EnsembleCommands {
                                 .with("learner_type", "participant"));
             }
         }
-        JsonObject view = new JsonObject().with("current_config", voters);
-        // With groups, include the configuration, since the list of voters alone does not show how many may fail.
-        return ensemble.config().groups().isEmpty()
-                ? view
-                : view.with("hierarchical_config", ensemble.config().text());
+        return new JsonObject().with("current_config", voters);
     }
 
     private static String clientAddress(Ensemble ensemble, EnsembleMember member) {

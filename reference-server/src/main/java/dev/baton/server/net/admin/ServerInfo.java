@@ -27,6 +27,9 @@ public interface ServerInfo {
      */
     String clientAddress();
 
+    /** Returns the member list in this server's own file; empty for a standalone server. */
+    String fileConfiguration();
+
     /** Returns all options with their values. */
     List<Setting> settings();
 

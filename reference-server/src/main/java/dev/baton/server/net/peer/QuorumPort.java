@@ -185,6 +185,14 @@ final class QuorumPort extends PeerPort {
         reportDown(leader);
     }
 
+    /** With TLS 1.3, a member learns only after the handshake that the leader rejects its certificate. */
+    @Override
+    void onTlsFailure(PeerConnection connection, String reason) {
+        if (connection == toLeader) {
+            reportUnreachable(connection.peer(), reason);
+        }
+    }
+
     // Connections from learners
 
     @Override

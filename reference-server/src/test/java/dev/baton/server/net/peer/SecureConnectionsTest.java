@@ -187,6 +187,18 @@ class SecureConnectionsTest extends PeerSuite {
         }
     }
 
+    @Test
+    void aLearnerReportsThatTheLeaderRejectsItsCertificate() throws IOException {
+        member(3, withTls("member.pem")).accepting();
+        TestPeer learner = member(1, withTls("stranger.pem"));
+
+        learner.order(new PeerCommand.Connect(3));
+
+        learner.awaitTold(told -> told.stream()
+                .anyMatch(input -> input.is("unreachable")
+                        && input.arguments().get(2).toString().contains("TLS")));
+    }
+
     private static PeerSecurity withRevocationList(String key) {
         TlsMaterial material = material(key, "authority.pem", Revocation.LISTS);
         return new PeerSecurity(

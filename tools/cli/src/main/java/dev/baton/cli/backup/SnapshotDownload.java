@@ -4,18 +4,18 @@ import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.ServerAddress;
-import dev.baton.cli.ensemble.EnsembleProbe;
 import dev.baton.cli.net.AdminClient;
 import dev.baton.client.AuthInfo;
 import dev.baton.server.backup.Backup;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.ConnectException;
 import java.net.HttpURLConnection;
+import java.net.SocketException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import javax.net.ssl.SSLException;
 
 /** Downloads a snapshot from a server's admin HTTP endpoint, using Apache ZooKeeper's {@code snapshot} command. */
 final class SnapshotDownload {
@@ -36,10 +36,10 @@ final class SnapshotDownload {
             // this machine, retry through localhost.
             String local = baton.adminUrls("localhost").get(0);
             boolean unreachable = e.exitCode() == ExitCode.NO_RIGHT || e.exitCode() == ExitCode.NOT_CONNECTED;
-            if (!unreachable || local.equals(url) || servers.stream().noneMatch(EnsembleProbe::hasLoopbackAlias)) {
+            if (!unreachable || local.equals(url) || servers.stream().noneMatch(ServerAddress::hasLoopbackAlias)) {
                 throw e;
             }
-            baton.printNote("Cannot download from " + url + ". Trying the member on this machine.");
+            baton.printNote(e.getMessage() + " Trying the member on this machine.");
             return save(baton, local, target);
         }
     }
@@ -81,11 +81,10 @@ final class SnapshotDownload {
                         Instant.now(),
                         baton.progress());
             }
-        } catch (ConnectException e) {
+        } catch (SocketException | SSLException e) {
             throw new CommandException(
                     ExitCode.NOT_CONNECTED,
-                    "Cannot connect to " + url + ": " + e.getMessage()
-                            + ". Set the address with --admin, or back up a member's files with --data-dir.");
+                    admin.explain(e) + " You can also back up a member's files with --data-dir.");
         }
     }
 }

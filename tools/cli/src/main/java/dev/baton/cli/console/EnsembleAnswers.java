@@ -17,7 +17,6 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.server.health.Condition;
 import dev.baton.server.health.Verdict;
-import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -39,7 +38,6 @@ import org.jspecify.annotations.Nullable;
 final class EnsembleAnswers implements AutoCloseable {
     private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int OPERATORS_MAX = 8;
-    private static final Duration WORD_WAIT = Duration.ofSeconds(5);
     private static final Duration CONNECTION_WAIT = Duration.ofSeconds(2);
 
     /** The console commands that Apache ZooKeeper lacks and that this class cannot emulate. */
@@ -199,20 +197,7 @@ final class EnsembleAnswers implements AutoCloseable {
         if (leading == null || leading.admin() != null) {
             return leader(operator).get("configuration");
         }
-        String text;
-        try {
-            text = FourLetterWord.ask(leading.address(), "conf", baton.tls(), (int)
-                    baton.timeout(WORD_WAIT).toMillis());
-        } catch (IOException e) {
-            throw new CommandException(
-                    ExitCode.NOT_CONNECTED, "Cannot read the settings of " + leading.address() + ": " + e);
-        }
-        if (FourLetterWord.isRefused(text)) {
-            throw new CommandException(
-                    ExitCode.NOT_CONNECTED,
-                    "Cannot read the settings of " + leading.address() + ". Add conf to its 4lw.commands.whitelist, or"
-                            + " set the address of its admin HTTP API with --admin.");
-        }
+        String text = FourLetterWord.require(baton, leading.address(), "conf");
         Map<String, @Nullable Object> settings = new LinkedHashMap<>();
         text.lines()
                 .map(line -> line.split("=", 2))
@@ -233,8 +218,10 @@ final class EnsembleAnswers implements AutoCloseable {
                     ExitCode.NOT_CONNECTED,
                     leading == null
                             ? "No leader is reachable. The Overview page shows the state of each member."
-                            : "Cannot reach the admin HTTP API of the leader " + leading.address()
-                                    + ". Set its address with --admin.");
+                            : "Cannot reach the admin HTTP API of the leader " + leading.address() + ". "
+                                    + (ensemble.notes().isEmpty()
+                                            ? "Set its address with --admin."
+                                            : String.join(" ", ensemble.notes())));
         }
         return operator == null ? admin : admin.withAuth(operator);
     }
@@ -297,9 +284,8 @@ final class EnsembleAnswers implements AutoCloseable {
     }
 
     private @Nullable String problemOf(MemberState state) {
-        if (state.isSeparate(ensemble.members()) || ensemble.isForeign(state)) {
-            return (state.isStandalone() ? "running standalone" : "in another ensemble")
-                    + ", with data that the others do not have";
+        if (state.isSeparate(ensemble.members())) {
+            return "running standalone, with data that the others do not have";
         }
         if (state.isWithoutQuorum() && !state.isCatchingUp()) {
             return state.reasonForAbsence();
@@ -307,7 +293,7 @@ final class EnsembleAnswers implements AutoCloseable {
         if (state.isOutOfContact()) {
             return "no contact with the others";
         }
-        return state.isServingOutOfReach() ? "serving, but unreachable from this machine" : state.problem();
+        return state.problem();
     }
 
     private Map<String, @Nullable Object> monitor() throws InterruptedException {

@@ -57,8 +57,6 @@ final class EnsembleCheck {
         String dataProblem = state.dataProblem();
         if (state.isSeparate(members)) {
             findings.add(Finding.error(name, MemberState.SEPARATE));
-        } else if (ensemble.isForeign(state)) {
-            findings.add(Finding.error("server " + state.address(), MemberState.FOREIGN));
         } else if (dataProblem != null) {
             findings.add(Finding.error(name, dataProblem));
         } else if (state.isOutOfContact()) {
@@ -70,8 +68,8 @@ final class EnsembleCheck {
                     "server " + state.address(),
                     "is running, but is not a member of the ensemble. Stop it, or add it with 'baton member add'."
                             + " If you are adding it to the server.N entries, finish the rolling restart."));
-        } else if (state.isServingOutOfReach()) {
-            findings.add(Finding.warn(name, state.outOfReach()));
+        } else if (state.isServing() && state.networkProblem() != null) {
+            findings.add(Finding.warn(name, "is serving as " + state.role() + ", but " + state.networkProblem()));
         } else if (state.isServing() && state.isDiskFull()) {
             findings.add(Finding.ofLowDisk(name, "has less than 10% free disk space.", state.diskFreeBytes()));
         } else if (state.isServing()) {
@@ -113,11 +111,6 @@ final class EnsembleCheck {
         Map<Object, List<String>> lists = new TreeMap<>();
         List<String> silent = new ArrayList<>();
         for (MemberState state : members) {
-            if (ensemble.isForeign(state)) {
-                // Skip a server from another ensemble, whose ID and member list would be reported as mistakes in this
-                // one.
-                continue;
-            }
             AdminClient admin = state.admin();
             if (admin == null) {
                 silent.add(state.address().toString());
@@ -128,8 +121,7 @@ final class EnsembleCheck {
                 add(lists, voters(admin), state);
                 checkClock(state, admin);
             } catch (CommandException e) {
-                // The member has stopped since the probe.
-                silent.add(state.address().toString());
+                findings.add(Finding.skipped("admin HTTP", state.address() + " was not checked. " + e.getMessage()));
             }
         }
         numbers.forEach((number, addresses) -> {
@@ -159,7 +151,7 @@ final class EnsembleCheck {
         if (!silent.isEmpty()) {
             findings.add(Finding.skipped(
                     "admin HTTP",
-                    "No response from " + String.join(", ", silent)
+                    "No admin port is usable for " + String.join(", ", silent)
                             + ". Their member lists, server IDs, settings and clocks were not"
                             + " checked. Set the admin address with --admin."));
         }
@@ -179,17 +171,15 @@ final class EnsembleCheck {
 
     /** Returns the server IDs and addresses of the voters that a member knows. */
     private static @Nullable String voters(AdminClient admin) {
-        try {
-            if (admin.get("voting_view").get("current_config") instanceof Map<?, ?> voters) {
-                Map<String, Object> list = new TreeMap<>();
-                voters.forEach((id, voter) -> list.put(
-                        String.valueOf(id),
-                        voter instanceof Map<?, ?> map ? String.valueOf(map.get("server_addresses")) : ""));
-                return list.toString();
-            }
-        } catch (CommandException e) {
-            // A standalone server has no member list.
+        // A standalone server has no member list.
+        if (admin.tryGet("voting_view").orElse(Map.of()).get("current_config") instanceof Map<?, ?> voters) {
+            Map<String, Object> list = new TreeMap<>();
+            voters.forEach((id, voter) -> list.put(
+                    String.valueOf(id),
+                    voter instanceof Map<?, ?> map ? String.valueOf(map.get("server_addresses")) : ""));
+            return list.toString();
         }
+
         return null;
     }
 

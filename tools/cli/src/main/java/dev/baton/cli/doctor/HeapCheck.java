@@ -5,6 +5,7 @@ import dev.baton.cli.CommandException;
 import dev.baton.cli.ensemble.Ephemerals;
 import dev.baton.cli.ensemble.MemberState;
 import dev.baton.cli.net.AdminClient;
+import dev.baton.cli.net.Connections;
 import dev.baton.cli.net.FourLetterWord;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.statemachine.MemoryBudget;
@@ -78,8 +79,8 @@ final class HeapCheck {
         try {
             values = valuesOf(baton, member);
         } catch (IOException | CommandException e) {
-            // The member has stopped since the probe, or it is reachable only through another one.
-            return null;
+            return Finding.skipped(
+                    NAME, "Cannot read the metrics of " + member.address() + ": " + Connections.reasonOf(e));
         }
         long znodes = number(values, "znode_count");
         if (znodes == 0) {

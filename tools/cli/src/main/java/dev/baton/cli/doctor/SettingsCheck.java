@@ -5,6 +5,7 @@ import dev.baton.cli.CommandException;
 import dev.baton.cli.ensemble.EnsembleState;
 import dev.baton.cli.ensemble.MemberState;
 import dev.baton.cli.net.AdminClient;
+import dev.baton.cli.net.Connections;
 import dev.baton.cli.net.ShortSession;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.ServerOption;
@@ -52,7 +53,7 @@ final class SettingsCheck {
     SettingsCheck(BatonCommand baton, EnsembleState ensemble) {
         this.baton = baton;
         this.members = ensemble.members().stream()
-                .filter(state -> !ensemble.isForeign(state) && !state.isSeparate(ensemble.members()))
+                .filter(state -> !state.isSeparate(ensemble.members()))
                 .toList();
     }
 
@@ -105,7 +106,7 @@ final class SettingsCheck {
             OF_ALL_SERVERS.forEach((option, name) -> values.put(option, String.valueOf(configuration.get(name))));
             settings.put(state, values);
         } catch (CommandException e) {
-            // The member has stopped since the probe, which the missing entry shows.
+            findings.add(Finding.skipped("settings", state.address() + " was not checked. " + e.getMessage()));
         }
     }
 
@@ -167,8 +168,7 @@ final class SettingsCheck {
     private void compareSessionSecrets() {
         String name = OptionTable.SESSION_SECRET.key();
         List<MemberState> serving = members.stream()
-                .filter(state ->
-                        state.isServing() && !state.isBlocked() && !state.isRelayed() && !state.refusesClients())
+                .filter(state -> state.isServing() && !state.isBlocked() && !state.refusesClients())
                 .toList();
         List<String> localSessions = settings.values().stream()
                 .map(values -> values.getOrDefault(OptionTable.LOCAL_SESSIONS.key(), ""))
@@ -177,8 +177,7 @@ final class SettingsCheck {
             return;
         }
         if (serving.size() < 2 || localSessions.contains("true")) {
-            findings.add(Finding.skipped(
-                    name, "Comparing it needs two serving members that this machine reaches, without local sessions."));
+            findings.add(Finding.skipped(name, "Comparing it needs two serving members without local sessions."));
             return;
         }
         try {
@@ -196,7 +195,8 @@ final class SettingsCheck {
                             ? Finding.error(name, text)
                             : Finding.warn(name, text + " With localSessionsEnabled, this result is normal."));
         } catch (IOException e) {
-            findings.add(Finding.skipped(name, "Cannot move a session between the members: " + e.getMessage() + "."));
+            findings.add(Finding.skipped(
+                    name, "Cannot move a session between the members: " + Connections.reasonOf(e) + "."));
         }
     }
 

@@ -2,11 +2,8 @@ package dev.baton.cli.ensemble;
 
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
-import dev.baton.cli.ExitCode;
 import dev.baton.cli.net.AdminClient;
 import dev.baton.cli.net.FourLetterWord;
-import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -17,7 +14,6 @@ import java.util.Map;
  * Reads each session's ephemeral znodes from the output of {@code dump}, obtained over HTTP or as a four-letter word.
  */
 public final class Ephemerals {
-    private static final Duration WORD_WAIT = Duration.ofSeconds(5);
 
     private Ephemerals() {}
 
@@ -28,23 +24,7 @@ public final class Ephemerals {
      */
     public static Map<Long, List<String>> of(BatonCommand baton, MemberState member) {
         AdminClient admin = member.admin();
-        if (admin != null) {
-            return of(admin);
-        }
-        try {
-            int millis = (int) baton.timeout(WORD_WAIT).toMillis();
-            String dump = FourLetterWord.ask(member.address(), "dump", baton.tls(), millis);
-            if (!FourLetterWord.isRefused(dump)) {
-                return of(dump);
-            }
-        } catch (IOException e) {
-            // Fall through to the exception below, which explains the fix.
-        }
-        throw new CommandException(
-                ExitCode.NOT_CONNECTED,
-                "Cannot list the ephemeral znodes: the leader " + member.address()
-                        + " responds neither on its admin port nor to the"
-                        + " four-letter word dump. Set the admin address with --admin.");
+        return admin == null ? of(FourLetterWord.require(baton, member.address(), "dump")) : of(admin);
     }
 
     /** Returns the ephemeral paths by session ID, from a server's admin HTTP endpoint. */

@@ -1,7 +1,6 @@
 package dev.baton.cli.ensemble;
 
 import dev.baton.cli.ExitCode;
-import dev.baton.cli.ServerAddress;
 import dev.baton.server.health.MemberHealth;
 import dev.baton.server.health.Presence;
 import dev.baton.server.health.Verdict;
@@ -19,16 +18,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The health of a probed ensemble, for {@code status}, {@code doctor} and {@code console}. This class detects the faults
- * that are only visible from outside, such as two leaders. Otherwise it uses the same {@link Verdict} as the servers.
+ * The health of a probed ensemble, for {@code status}, {@code doctor} and {@code console}. It is the verdict of
+ * the member that was asked, or else the same {@link Verdict} applied to the responses to {@code srvr}.
  *
  * @param exitCode the exit code of {@code baton status}
  */
 public record Health(Verdict verdict, int exitCode) {
     private static final String ADD_MISSING = " If a member is missing here, add it to --connect.";
-
-    /** The placeholder ID for a server that is not in the member list. */
-    private static final long NO_ID = -1;
 
     /** Returns the most important finding. */
     public String sentence() {
@@ -37,13 +33,25 @@ public record Health(Verdict verdict, int exitCode) {
 
     /** Returns the findings about the conditions that the members report. They are also part of the verdict. */
     public static List<Verdict.Finding> conditionsOf(EnsembleState ensemble) {
-        return Verdict.ofConditions(membersOf(ensemble));
+        Verdict reported = ensemble.verdict();
+        // A standalone server reports nothing but its conditions, and does not know itself by our address.
+        return reported != null && ensemble.namedMembers().isEmpty()
+                ? reported.findings()
+                : Verdict.ofConditions(membersOf(ensemble));
     }
 
     /** Assesses the ensemble's health from the result of a probe. */
     public static Health of(EnsembleState ensemble) {
         List<MemberState> states = ensemble.members();
         List<MemberHealth> members = membersOf(ensemble);
+        // A monitoring script must not mistake an unknown state for a healthy one.
+        boolean isComplete = members.stream().allMatch(member -> !member.voter() || member.isAvailable());
+        int exitCode = isComplete ? ExitCode.OK : ExitCode.VOTER_MISSING;
+        Verdict reported = ensemble.verdict();
+        if (reported != null) {
+            return withExitCode(
+                    reported, states.stream().anyMatch(MemberState::isServing) ? exitCode : ExitCode.FAILED);
+        }
         if (states.stream().noneMatch(MemberState::isAnswering)) {
             return stating(Level.ERROR, "No server is reachable.", members, ExitCode.NOT_CONNECTED);
         }
@@ -56,50 +64,27 @@ public record Health(Verdict verdict, int exitCode) {
         if (fault != null) {
             return stating(Level.ERROR, fault, members, ExitCode.FAILED);
         }
-        if (states.size() == 1 && states.get(0).isStandalone()) {
-            MemberState server = states.get(0);
-            return new Health(
-                    Verdict.ofStandalone(
-                            healthOf(server, NO_ID, server.address().toString(), true)),
-                    ExitCode.OK);
+        if (members.size() == 1 && states.get(0).isStandalone()) {
+            return withExitCode(Verdict.ofStandalone(members.get(0)), exitCode);
         }
         if (ensemble.namedMembers().isEmpty()) {
-            boolean voterMissing = members.stream().anyMatch(member -> member.voter() && !member.isAvailable());
             return stating(
-                    voterMissing ? Level.WARNING : Level.UNKNOWN,
+                    isComplete ? Level.UNKNOWN : Level.WARNING,
                     "Clients can write, but the member list could not be read. Pass"
                             + " credentials with --auth, or the address of an admin port with --admin.",
                     members,
                     ExitCode.VOTER_MISSING);
         }
-        List<MemberState> outOfReach = select(states, MemberState::isServingOutOfReach);
-        // A monitoring script must not mistake an unknown state for a healthy one.
-        boolean isComplete = members.stream().allMatch(member -> !member.voter() || member.isAvailable())
-                && outOfReach.stream().allMatch(Health::isObserver);
-        int exitCode = isComplete ? ExitCode.OK : ExitCode.VOTER_MISSING;
         QuorumVerifier quorum = quorumOf(ensemble);
         if (!quorum.isQuorum(id -> members.stream()
                 .anyMatch(member ->
                         member.id() == id && (member.isAvailable() || member.presence() == Presence.UNKNOWN)))) {
             // The reachable voters are not a quorum, yet some server has a quorum. So the other voters must be up, and
             // only this machine cannot reach them.
-            return stating(
-                    Level.WARNING,
-                    "Clients can write, but only " + ensemble.servingVoters() + " of " + ensemble.voters()
-                            + " voters are reachable from this machine.",
-                    members,
-                    exitCode);
+            String sentence = "Clients can write, but too few voters for a quorum are reachable from this machine.";
+            return stating(Level.WARNING, sentence, members, exitCode);
         }
-        List<Verdict.Finding> observed =
-                outOfReach.stream().map(Health::findingOfOutOfReach).toList();
-        return withExitCode(Verdict.of(members, quorum, observed), exitCode);
-    }
-
-    private static Verdict.Finding findingOfOutOfReach(MemberState state) {
-        return new Verdict.Finding(
-                Level.WARNING,
-                "Member " + MemberMatch.number(state) + " is serving, but is unreachable from this machine.",
-                "Clients here cannot connect to " + state.address() + ".");
+        return withExitCode(Verdict.of(members, quorum), exitCode);
     }
 
     private static Health stating(Level level, String sentence, List<MemberHealth> members, int exitCode) {
@@ -112,9 +97,10 @@ public record Health(Verdict verdict, int exitCode) {
     }
 
     /** Returns why clients cannot write, or cannot rely on their writes, or null if they can. */
-    private static @Nullable String faultOf(EnsembleState ensemble) {
+    public static @Nullable String faultOf(EnsembleState ensemble) {
         List<MemberState> serving = select(ensemble.members(), MemberState::isServing);
-        boolean isPartial = ensemble.namedMembers().isEmpty() || ensemble.votersWithoutAddress() > 0;
+        boolean isPartial = ensemble.namedMembers().isEmpty()
+                || ensemble.members().size() < ensemble.namedMembers().size();
         if (serving.isEmpty()) {
             return isPartial
                     ? "No quorum: clients of these servers cannot write." + ADD_MISSING
@@ -134,18 +120,12 @@ public record Health(Verdict verdict, int exitCode) {
             return "Clients" + (blocked.size() == serving.size() ? "" : " of " + addresses(blocked))
                     + " cannot write, or their writes are very slow." + (isPartial ? ADD_MISSING : "");
         }
-        // Check for servers of an unrelated ensemble before reporting two leaders. In that case usually only the
-        // connect string is wrong, and the operator should not be told to stop anything.
-        List<ServerAddress> foreign = ensemble.foreignServers();
-        if (!foreign.isEmpty()) {
-            return foreign.get(0) + " " + MemberState.FOREIGN;
-        }
         // Two leaders mean that the ensemble has split. A deposed leader that has not noticed yet does not count: it
         // either fails to create sessions, which is handled above, or is out of contact.
         List<MemberState> leaders = select(serving, state -> state.isLeader() && !state.isOutOfContact());
         if (leaders.size() > 1) {
             return addresses(leaders) + " each lead a separate ensemble, so their data is diverging."
-                    + " Stop the members of the ensemble that you do not want.";
+                    + " Check the connect string. If it is right, stop the members whose data you do not want.";
         }
         return null;
     }
@@ -153,7 +133,7 @@ public record Health(Verdict verdict, int exitCode) {
     /**
      * Returns the health of each listed member. If no server was matched to a member, a remaining server with an
      * unknown ID stands in for it, and is shown under its address. If there is no such server, the member's state is
-     * unknown, except that a voter counts as serving if the leader reports that all voters are in sync.
+     * unknown.
      */
     private static List<MemberHealth> membersOf(EnsembleState ensemble) {
         List<MemberHealth> members = new ArrayList<>();
@@ -161,15 +141,15 @@ public record Health(Verdict verdict, int exitCode) {
         unnamed.sort(Comparator.comparing(state -> !state.isServing()));
         if (ensemble.namedMembers().isEmpty()) {
             // Without a member list, count every server that is not an observer as a voter.
-            unnamed.forEach(
-                    state -> members.add(healthOf(state, NO_ID, state.address().toString(), !isObserver(state))));
+            unnamed.forEach(state ->
+                    members.add(healthOf(state, state.id(), state.address().toString(), !isObserver(state))));
         }
         List<Member> votersFirst = new ArrayList<>(ensemble.namedMembers());
         votersFirst.sort(Comparator.comparing(member -> !member.voter()));
         for (Member member : votersFirst) {
             String name = Long.toString(member.id());
             Optional<MemberState> named = ensemble.members().stream()
-                    .filter(state -> state.member() != null && state.member().id() == member.id())
+                    .filter(state -> state.id() == member.id())
                     .findFirst();
             Optional<MemberState> standIn = unnamed.stream()
                     .filter(state -> !state.isServing() || isObserver(state) != member.voter())
@@ -180,25 +160,12 @@ public record Health(Verdict verdict, int exitCode) {
                 MemberState state = standIn.get();
                 unnamed.remove(state);
                 members.add(healthOf(state, member.id(), state.address().toString(), member.voter()));
-            } else if (member.voter() && areAllVotersSynced(ensemble)) {
-                members.add(new MemberHealth(member.id(), name, true, Presence.SERVING, null, null));
             } else {
                 String problem = "its client address is unknown; add it to --connect";
                 members.add(new MemberHealth(member.id(), name, member.voter(), Presence.UNKNOWN, null, problem));
             }
         }
         return members;
-    }
-
-    /** Returns whether the leader reports that all other voters follow it. */
-    private static boolean areAllVotersSynced(EnsembleState ensemble) {
-        return select(ensemble.members(), MemberState::isLeader).stream().anyMatch(leader -> {
-            Double synced = leader.metric("synced_followers");
-            // Apache ZooKeeper also counts followers that are waiting to be added, which must not be mistaken for
-            // voters.
-            Double nonVoting = leader.metric("synced_non_voting_followers");
-            return synced != null && nonVoting != null && synced - nonVoting >= ensemble.voters() - 1;
-        });
     }
 
     private static MemberHealth healthOf(MemberState state, long id, String name, boolean voter) {

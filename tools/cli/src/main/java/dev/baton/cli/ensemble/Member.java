@@ -3,7 +3,6 @@ package dev.baton.cli.ensemble;
 import dev.baton.cli.ServerAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -56,25 +55,25 @@ public record Member(
     }
 
     /**
-     * Returns the voters as listed by the admin HTTP endpoint.
-     *
-     * @param view the {@code current_config} field of the response to {@code voting_view}
+     * Returns the member that accepts clients at an address, or null if the list does not tell. The host alone decides if
+     * the port is not listed, as is always the case with TLS.
      */
-    static List<Member> ofVotingView(Map<?, ?> view) {
-        List<Member> members = new ArrayList<>();
-        view.forEach((id, value) -> {
-            if (value instanceof Map<?, ?> voter
-                    && voter.get("server_addresses") instanceof List<?> quorum
-                    && voter.get("election_addresses") instanceof List<?> election
-                    && !quorum.isEmpty()
-                    && !election.isEmpty()) {
-                String address = String.valueOf(election.get(0));
-                String client = voter.get("client_address") instanceof String text ? text : "";
-                members.add(parse("server." + id + "=" + quorum.get(0) + address.substring(address.lastIndexOf(':'))
-                        + ":participant" + (client.isEmpty() ? "" : ";" + client)));
+    static @Nullable Member at(ServerAddress server, List<Member> list, boolean tls) {
+        List<Member> candidates = new ArrayList<>();
+        for (Member member : list) {
+            ServerAddress client = member.client;
+            if (server.equals(client)) {
+                return member;
             }
-        });
-        return members;
+            if ((client == null || tls || client.port() == server.port())
+                    && server.sharesMachineWith(new ServerAddress(member.hostForClients(), server.port()))) {
+                candidates.add(member);
+            }
+        }
+        if (candidates.size() > 1) {
+            candidates.removeIf(member -> !member.hostForClients().equals(server.host()));
+        }
+        return candidates.size() == 1 ? candidates.get(0) : null;
     }
 
     /** Returns a copy with a client address that its configuration line does not contain. */

@@ -4,6 +4,7 @@ import dev.baton.cli.ServerAddress;
 import dev.baton.cli.net.AdminClient;
 import dev.baton.server.health.Condition;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,9 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param problem why the server is not serving clients or is degraded; otherwise null
  * @param metrics the metrics from its admin HTTP endpoint; empty if that did not respond
  * @param admin a client for its admin HTTP endpoint, or null if that did not respond
- * @param isRelayed whether the response was relayed by another member
- * @param unreachable why this machine cannot reach the client port although it reaches those of other members; null
- *     unless the response was relayed
+ * @param isRelayed whether the response came through an admin port
  */
 public record MemberState(
         ServerAddress address,
@@ -30,15 +29,10 @@ public record MemberState(
         @Nullable String problem,
         Map<String, @Nullable Object> metrics,
         @Nullable AdminClient admin,
-        boolean isRelayed,
-        @Nullable String unreachable) {
+        boolean isRelayed) {
     /** Explains {@link #isSeparate} to the operator. The text follows the server's address. */
     public static final String SEPARATE = "is running standalone, so its clients write data that the other servers do"
             + " not have. Stop it, and correct the server.N entries in its zoo.cfg.";
-
-    /** Explains {@link EnsembleState#isForeign} to the operator. The text follows the server's address. */
-    public static final String FOREIGN = "belongs to another ensemble, not the one listed here, so clients see"
-            + " different data. Check the connect string, and the server.N entries in each zoo.cfg.";
 
     /** Explains {@link #isCatchingUp} to the operator. The text follows the server's address. */
     public static final String CATCHING_UP = "is catching up, and serves clients once it has the leader's data.";
@@ -56,18 +50,48 @@ public record MemberState(
             @Nullable String problem,
             Map<String, @Nullable Object> metrics,
             @Nullable AdminClient admin) {
-        this(address, member, answer, problem, metrics, admin, false, null);
+        this(address, member, answer, problem, metrics, admin, false);
     }
 
-    /** Returns whether the member is serving clients but cannot be reached from this machine. */
-    public boolean isServingOutOfReach() {
-        return isServing() && unreachable != null;
+    /** Parses the response to {@code srvr}. */
+    static MemberState parse(ServerAddress server, String text, boolean isRelayed) {
+        Map<String, String> lines = new HashMap<>();
+        text.lines()
+                .map(line -> line.split(": ", 2))
+                .filter(pair -> pair.length == 2)
+                .forEach(pair -> lines.put(pair[0], pair[1]));
+        String problem = lines.containsKey("Mode") ? null : text.strip();
+        return new MemberState(server, null, lines, problem, Map.of(), null, isRelayed);
     }
 
-    /** Explains {@link #isServingOutOfReach} to the operator. The text follows the server's address. */
-    public String outOfReach() {
-        return "is serving as " + role() + ", but is unreachable from this machine: " + unreachable
-                + ". Check DNS and the firewall.";
+    static MemberState unreachable(ServerAddress server, String problem) {
+        return new MemberState(server, null, Map.of(), problem, Map.of(), null);
+    }
+
+    MemberState withMember(@Nullable Member entry) {
+        return new MemberState(address, entry, answer, problem, metrics, admin, isRelayed);
+    }
+
+    MemberState withProblem(@Nullable String text) {
+        return new MemberState(address, member, answer, text, metrics, admin, isRelayed);
+    }
+
+    MemberState withAdmin(AdminClient client, Map<String, @Nullable Object> values) {
+        return new MemberState(address, member, answer, problem, values, client, isRelayed);
+    }
+
+    /** Returns the server ID, or -1 if the member list does not name this server. */
+    public long id() {
+        return member == null ? -1 : member.id();
+    }
+
+    /** Returns whether another state describes the same server, perhaps at another address. */
+    public boolean isSameServer(MemberState other) {
+        return id() == other.id() && (member != null || isAt(other.address));
+    }
+
+    boolean hasTimedOut() {
+        return problem != null && problem.contains("timed out");
     }
 
     /** Returns the number of client connections, or null if that is unknown. */
@@ -186,13 +210,15 @@ public record MemberState(
 
     /** Returns whether this member is the server at an address, which may use a different name for the same host. */
     public boolean isAt(ServerAddress server) {
-        return address.equals(server)
-                || address.port() == server.port()
-                        && EnsembleProbe.machineOf(address).equals(EnsembleProbe.machineOf(server));
+        return address.port() == server.port() && address.sharesMachineWith(server);
     }
 
     /** Returns how many transactions the member lags behind the leader, or -1 if that is unknown. */
     public long lag(MemberState leader) {
+        if (isServing() && leader.zxid() > 0 && (leader.zxid() & COUNTER) == 0) {
+            // Until the first write under a new leader, a member that is in sync still shows the previous epoch.
+            return 0;
+        }
         if (zxid() < 0 || leader.zxid() < 0 || zxid() >>> 32 != leader.zxid() >>> 32) {
             return -1;
         }
@@ -265,7 +291,7 @@ public record MemberState(
     }
 
     /** Parses the conditions from the lines of a {@code srvr} response. */
-    static Set<Condition> conditionsOf(Map<String, String> lines) {
+    private static Set<Condition> conditionsOf(Map<String, String> lines) {
         List<String> labels = List.of(lines.getOrDefault("Conditions", "").split(" "));
         Set<Condition> conditions = new TreeSet<>(Condition.all());
         conditions.removeIf(condition -> !labels.contains(condition.label()));

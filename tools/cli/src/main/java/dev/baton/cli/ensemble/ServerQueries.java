@@ -1,211 +1,167 @@
 package dev.baton.cli.ensemble;
 
 import dev.baton.cli.BatonCommand;
-import dev.baton.cli.CommandException;
 import dev.baton.cli.ServerAddress;
-import dev.baton.cli.net.AdminClient;
+import dev.baton.cli.net.Connections;
 import dev.baton.cli.net.FourLetterWord;
 import dev.baton.cli.net.ShortSession;
 import dev.baton.client.AuthInfo;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
-import java.util.LinkedHashMap;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionService;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** Individual queries to a server. Each method blocks, and returns a result even if the server does not respond. */
+/** Sends the queries of one probe, and decides how long to wait for them. */
 final class ServerQueries {
+    private static final Duration WAIT = Duration.ofSeconds(5);
+    private static final Duration BRIEF_WAIT = Duration.ofMillis(500);
+
     private final @Nullable SSLContext tls;
     private final @Nullable AuthInfo auth;
     private final int timeoutMillis;
+    private final long patienceMillis;
+    private final Set<String> notes = new ConcurrentSkipListSet<>();
 
-    /** A server's response to a query. */
-    sealed interface Answer permits Srvr, Config, Admin {}
+    /** The servers that have not answered. Asking them again would take another timeout. */
+    private final Map<ServerAddress, MemberState> silent = new HashMap<>();
 
-    /**
-     * The response to {@code srvr}.
-     *
-     * @param lines the response lines; empty if the server is not serving clients
-     * @param problem why the server is not serving, or null
-     */
-    record Srvr(
-            ServerAddress from,
-            Map<String, String> lines,
-            @Nullable String problem) implements Answer {
-        /** Returns whether the server responded, with or without a quorum. */
-        boolean isFromServer() {
-            return !lines.isEmpty() || problem != null && problem.contains("not currently serving");
-        }
-    }
+    /** The longest time that a server took to answer {@code srvr}, or -1 until one has. */
+    private final AtomicLong slowestMillis = new AtomicLong(-1);
 
     /**
      * The ensemble configuration, as read through a session.
      *
-     * @param text the configuration, or null if the server did not provide it
+     * @param text the configuration; empty if the server did not provide it
      * @param problem why the server created no session, or null
-     * @param serverIdByte the low byte of the ID of the server that created the session, or -1
      */
-    record Config(
-            ServerAddress from,
-            @Nullable String text,
-            @Nullable String problem,
-            int serverIdByte) implements Answer {
-        Config(ServerAddress from, @Nullable String text, @Nullable String problem) {
-            this(from, text, problem, -1);
-        }
-    }
+    record Config(String text, @Nullable String problem) {}
 
-    /**
-     * The responses from the admin HTTP endpoint.
-     *
-     * @param clientPorts the server's plaintext and TLS client ports
-     * @param voters the voting members; empty for a standalone server
-     * @param hierarchicalConfig the configuration if the server reports groups or weights; otherwise empty
-     * @param metrics the server's metrics, or null if the endpoint did not respond
-     */
-    record Admin(
-            String url,
-            long id,
-            List<Long> clientPorts,
-            List<Member> voters,
-            String hierarchicalConfig,
-            @Nullable Map<String, @Nullable Object> metrics)
-            implements Answer {}
-
-    ServerQueries(BatonCommand baton, Duration timeout) {
+    ServerQueries(BatonCommand baton, boolean isBrief) {
         this.tls = baton.tls();
         this.auth = baton.auth();
-        this.timeoutMillis = (int) timeout.toMillis();
+        this.timeoutMillis = (int) baton.timeout(WAIT).toMillis();
+        this.patienceMillis = baton.timeout(isBrief ? BRIEF_WAIT : WAIT).toMillis();
     }
 
     boolean usesTls() {
         return tls != null;
     }
 
-    Srvr srvr(ServerAddress server) {
+    /** Records something for {@link EnsembleState#notes}. Any thread can call this method. */
+    void note(String text) {
+        notes.add(text);
+    }
+
+    List<String> notes() {
+        return List.copyOf(notes);
+    }
+
+    /** Returns how long to wait for a server that may be down. It is longer on a slow network or a busy machine. */
+    private int patienceMillis() {
+        long slowest = slowestMillis.get();
+        return slowest < 0 ? timeoutMillis : (int) Math.min(timeoutMillis, patienceMillis + 2 * slowest);
+    }
+
+    /**
+     * Runs a query for each key concurrently, and returns the results that have arrived in time.
+     *
+     * @param mayHang whether to wait for {@link #patienceMillis} instead of the full timeout
+     */
+    <K, V> Map<K, V> askAll(Collection<K> keys, boolean mayHang, Function<K, V> query) throws InterruptedException {
+        ExecutorService threads = Executors.newCachedThreadPool(task -> {
+            Thread thread = new Thread(task, "baton-probe");
+            thread.setDaemon(true);
+            return thread;
+        });
         try {
-            return parseSrvr(server, FourLetterWord.ask(server, "srvr", tls, timeoutMillis));
-        } catch (IOException e) {
-            return new Srvr(server, Map.of(), String.valueOf(e.getMessage()));
+            CompletionService<Map.Entry<K, V>> answers = new ExecutorCompletionService<>(threads);
+            long start = System.nanoTime();
+            for (K key : keys) {
+                var unused = answers.submit(() -> Map.entry(key, query.apply(key)));
+            }
+            Map<K, V> results = new HashMap<>();
+            for (int i = 0; i < keys.size(); i++) {
+                long left = (mayHang ? patienceMillis() : timeoutMillis) - millisSince(start);
+                Future<Map.Entry<K, V>> answer = answers.poll(left, TimeUnit.MILLISECONDS);
+                if (answer != null) {
+                    results.put(answer.get().getKey(), answer.get().getValue());
+                }
+            }
+            return results;
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("Cannot query a server: " + e.getCause(), e);
+        } finally {
+            threads.shutdownNow();
         }
     }
 
-    Srvr parseSrvr(ServerAddress server, String text) {
-        Map<String, String> lines = new LinkedHashMap<>();
-        text.lines().filter(line -> line.contains(": ")).forEach(line -> {
-            int colon = line.indexOf(": ");
-            lines.put(line.substring(0, colon), line.substring(colon + 2));
-        });
-        String problem = FourLetterWord.isRefused(text) ? "srvr is not in 4lw.commands.whitelist" : text.strip();
-        if (problem.isEmpty()) {
-            problem = "the server closed the connection" + (tls == null ? ". If this is a TLS port, add --tls" : "")
-                    + ". It may have reached maxClientCnxns, maxCnxns or its open file limit";
+    private static long millisSince(long nanos) {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
+    }
+
+    /** Returns the state of each distinct server, in the given order. */
+    List<MemberState> srvr(List<ServerAddress> servers) throws InterruptedException {
+        Set<ServerAddress> asked = new HashSet<>(servers);
+        asked.removeAll(silent.keySet());
+        Map<ServerAddress, MemberState> answers = askAll(asked, true, this::srvr);
+        answers.putAll(silent);
+        List<MemberState> states = servers.stream()
+                .distinct()
+                .map(server -> answers.getOrDefault(server, MemberState.unreachable(server, "timed out")))
+                .toList();
+        states.stream().filter(state -> !state.isAnswering()).forEach(state -> silent.put(state.address(), state));
+        return states;
+    }
+
+    MemberState srvr(ServerAddress server) {
+        long start = System.nanoTime();
+        try {
+            String text = FourLetterWord.ask(server, "srvr", tls, timeoutMillis);
+            if (text.isBlank()) {
+                throw new IOException(
+                        "the server closed the connection" + (tls == null ? ". If this is a TLS port, add --tls" : "")
+                                + ". It may have reached maxClientCnxns, maxCnxns or its open file limit");
+            }
+            slowestMillis.accumulateAndGet(millisSince(start), Math::max);
+            return MemberState.parse(server, text, false);
+        } catch (IOException e) {
+            return MemberState.unreachable(server, Connections.reasonOf(e));
         }
-        return new Srvr(server, lines, lines.containsKey("Mode") ? null : problem);
     }
 
     Config config(ServerAddress server) {
+        // A server may refuse the login or the read, although it accepts writes.
+        boolean mayRefuse = false;
         try (ShortSession session = ShortSession.open(server, tls, timeoutMillis)) {
-            if (!authenticate(session)) {
-                return new Config(server, null, null);
-            }
-            session.sync();
-            return new Config(server, configOf(session), null, session.serverIdByte());
-        } catch (IOException | RuntimeException e) {
-            return new Config(server, null, "cannot create a session: " + e.getMessage());
-        }
-    }
-
-    /** Authenticates the session, and returns false if the server rejects the operator's credentials. */
-    private boolean authenticate(ShortSession session) {
-        try {
+            mayRefuse = true;
             if (auth != null) {
                 session.authenticate(auth);
             }
-            return true;
-        } catch (IOException e) {
-            return false;
-        }
-    }
-
-    /**
-     * Reads the ensemble configuration. Returns null if the server refuses, for example because it requires a login.
-     */
-    private static @Nullable String configOf(ShortSession session) {
-        try {
-            return session.config();
-        } catch (IOException e) {
-            return null;
-        }
-    }
-
-    Admin admin(String url) {
-        try {
-            AdminClient admin = new AdminClient(url, auth, tls, timeoutMillis);
-            Map<String, @Nullable Object> configuration = admin.get("configuration");
-            long id = number(configuration, "server_id");
-            // Pin the following requests to this member, because a load balancer could send each to a different one.
-            AdminClient same = id < 0 ? admin : admin.forMember(id);
-            Map<String, @Nullable Object> view = votingView(admin);
-            return new Admin(
-                    url,
-                    id,
-                    clientPorts(admin, number(configuration, "client_port")),
-                    votersOf(view),
-                    view.get("hierarchical_config") instanceof String text ? text : "",
-                    same.get("monitor"));
-        } catch (CommandException e) {
-            return new Admin(url, -1, List.of(), List.of(), "", null);
-        }
-    }
-
-    /**
-     * Returns a server's plaintext client port and, if this command uses TLS, its TLS port, which only Baton reports.
-     */
-    private List<Long> clientPorts(AdminClient admin, long plain) {
-        try {
-            return tls == null ? List.of(plain) : List.of(plain, securePort(admin.get("settings")));
-        } catch (CommandException e) {
-            return List.of(plain);
-        }
-    }
-
-    /**
-     * Returns the TLS client port, or -1 if there is none.
-     *
-     * @param answer the response to the {@code settings} command
-     */
-    static long securePort(Map<String, @Nullable Object> answer) {
-        if (answer.get("settings") instanceof List<?> settings) {
-            for (Object item : settings) {
-                if (item instanceof Map<?, ?> setting && "secureClientPort".equals(setting.get("name"))) {
-                    return Long.parseLong(String.valueOf(setting.get("value")));
-                }
+            session.sync();
+            return new Config(session.config(), null);
+        } catch (IOException | RuntimeException e) {
+            if (!mayRefuse || e instanceof SocketTimeoutException) {
+                return new Config("", "cannot create a session: " + Connections.reasonOf(e));
             }
+            note("Cannot read the member list from " + server + ": " + Connections.reasonOf(e) + ".");
+            return new Config("", null);
         }
-        return -1;
-    }
-
-    private static Map<String, @Nullable Object> votingView(AdminClient admin) {
-        try {
-            return admin.get("voting_view");
-        } catch (CommandException e) {
-            // A standalone server has no voters.
-            return Map.of();
-        }
-    }
-
-    private static List<Member> votersOf(Map<String, @Nullable Object> view) {
-        try {
-            return view.get("current_config") instanceof Map<?, ?> voters ? Member.ofVotingView(voters) : List.of();
-        } catch (IllegalArgumentException e) {
-            return List.of();
-        }
-    }
-
-    private static long number(Map<String, @Nullable Object> object, String name) {
-        return object.get(name) instanceof Number number ? number.longValue() : -1;
     }
 }

@@ -8,6 +8,7 @@ import dev.baton.cli.ensemble.EnsembleState;
 import dev.baton.cli.ensemble.MemberState;
 import dev.baton.cli.net.AdminClient;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * The leader of an ensemble, or a standalone server.
@@ -32,8 +33,12 @@ public record Leader(MemberState state, List<MemberState> members) {
                 .orElseThrow(() -> new CommandException(
                         ExitCode.NOT_CONNECTED,
                         "Cannot find a leader through " + baton.servers() + ". See 'baton status'."
+                                + members.stream()
+                                        .filter(state -> !state.isAnswering())
+                                        .map(state -> " " + state.address() + ": " + state.problem() + ".")
+                                        .collect(Collectors.joining())
                                 + (members.stream().anyMatch(MemberState::isServing)
-                                        ? " If you use a tunnel or a load balancer, forward the admin port (8080) too,"
+                                        ? " List all members in --connect. If you use a tunnel or a load balancer, forward the admin port (8080) too,"
                                                 + " or set its address with --admin."
                                         : "")));
     }

@@ -6,6 +6,7 @@ import dev.baton.cli.ExitCode;
 import dev.baton.cli.ServerAddress;
 import dev.baton.cli.ensemble.Member;
 import dev.baton.cli.net.AdminClient;
+import dev.baton.cli.net.Connections;
 import dev.baton.cli.net.FourLetterWord;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -104,7 +105,8 @@ public final class LeaderCommand implements Callable<Integer> {
             return false;
         } catch (IOException e) {
             throw new CommandException(
-                    ExitCode.NOT_CONNECTED, "Cannot tell whether " + server + " is the leader: " + e.getMessage());
+                    ExitCode.NOT_CONNECTED,
+                    "Cannot tell whether " + server + " is the leader: " + Connections.reasonOf(e));
         }
     }
 }

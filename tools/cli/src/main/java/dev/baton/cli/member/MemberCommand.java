@@ -12,6 +12,7 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.Reconfiguration;
 import dev.baton.client.error.NoAuthException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -145,14 +146,17 @@ public final class MemberCommand implements Callable<Integer> {
         long start = System.nanoTime();
         Member joining = change.joining();
         ServerAddress address = joining == null ? null : joining.client();
-        List<ServerAddress> others = address == null ? List.of() : List.of(address);
         String joined = "the new member to join, for up to " + wait.toSeconds() + " s";
         if (!wait.isZero()) {
             // The first probe may lead to a refusal, or wait for an unresponsive server as long as --timeout allows.
             baton.progress().begin("Waiting for " + joined);
         }
         while (true) {
-            List<MemberState> states = EnsembleProbe.run(baton, others).members();
+            List<MemberState> states = new ArrayList<>(
+                    EnsembleProbe.runBriefly(baton, change.members()).members());
+            if (address != null) {
+                states.add(EnsembleProbe.ask(baton, address));
+            }
             String reason = change.refusal(states);
             if (reason == null) {
                 baton.progress().begin("Waiting for the ensemble to commit the change");

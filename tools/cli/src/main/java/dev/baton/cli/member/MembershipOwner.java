@@ -57,7 +57,7 @@ public final class MembershipOwner {
     }
 
     private static @Nullable String find(BatonCommand baton) throws InterruptedException {
-        for (MemberState state : EnsembleProbe.runPatiently(baton).members()) {
+        for (MemberState state : EnsembleProbe.require(baton).members()) {
             AdminClient admin = state.admin();
             try {
                 if (admin != null && admin.get("settings").get("settings") instanceof List<?> settings) {

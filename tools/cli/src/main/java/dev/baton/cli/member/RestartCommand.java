@@ -4,9 +4,9 @@ import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.Interval;
-import dev.baton.cli.ServerAddress;
 import dev.baton.cli.ensemble.EnsembleProbe;
 import dev.baton.cli.ensemble.EnsembleState;
+import dev.baton.cli.ensemble.Health;
 import dev.baton.cli.ensemble.Member;
 import dev.baton.cli.ensemble.MemberState;
 import dev.baton.cli.net.AdminClient;
@@ -20,7 +20,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -71,13 +70,18 @@ public final class RestartCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException, IOException {
-        List<MemberState> members = membersOf(askLeader(EnsembleProbe.require(baton)));
+        // The first probe finds the leader, so that the second one reads the list that is in force.
+        EnsembleState ensemble = probe(EnsembleProbe.require(baton).members());
+        List<MemberState> members = membersOf(ensemble);
+        String obstacle = dryRun ? unknownOf(ensemble) : obstacleOf(ensemble);
+        if (obstacle != null) {
+            throw new CommandException(ExitCode.FAILED, "Refused: " + obstacle + " See 'baton status'.");
+        }
         members.sort(Comparator.comparing(MemberState::isLeader));
         if (dryRun) {
             members.forEach(member -> baton.printLine(commandOf(member)));
             return ExitCode.OK;
         }
-        requireSpare(members);
         List<MemberState> removed = List.of();
         int done = 0;
         for (MemberState member : members) {
@@ -115,7 +119,7 @@ public final class RestartCommand implements Callable<Integer> {
         Map<Long, Set<Long>> lists = new TreeMap<>();
         for (MemberState state : members) {
             Member member = state.member();
-            if (member != null && member.voter() && !state.isRelayed()) {
+            if (member != null && member.voter()) {
                 lists.put(member.id(), EnsembleProbe.votersInFileOf(baton, state.address()));
             }
         }
@@ -161,24 +165,8 @@ public final class RestartCommand implements Callable<Integer> {
 
     /** Also queries the given members, because a restarted server may no longer list the leader. */
     private EnsembleState probe(List<MemberState> members) throws InterruptedException {
-        Stream<ServerAddress> known = members.stream().map(MemberState::address);
-        return askLeader(EnsembleProbe.runPatiently(
-                baton,
-                Stream.concat(ServerAddress.parse(baton.servers()).stream(), known)
-                        .toList()));
-    }
-
-    /**
-     * Repeats a probe through the leader, if that is possible. Each server lists the members in its own file, and while
-     * the files differ, only the leader's list is in force.
-     */
-    private EnsembleState askLeader(EnsembleState ensemble) throws InterruptedException {
-        MemberState leader = MemberState.findLeader(ensemble.members()).orElse(null);
-        if (leader == null || leader.isRelayed() || leader.isStandalone()) {
-            return ensemble;
-        }
-        EnsembleState again = EnsembleProbe.runPatiently(baton, List.of(leader.address()));
-        return again.namedMembers().isEmpty() ? ensemble : again;
+        return EnsembleProbe.runPatiently(
+                baton, members.stream().map(MemberState::address).toList());
     }
 
     /**
@@ -199,20 +187,29 @@ public final class RestartCommand implements Callable<Integer> {
                 .replace("{member}", member == null ? "" : Long.toString(member.id()));
     }
 
-    /** Refuses to start if a member is missing, because restarting another one could then stop all writes. */
-    private static void requireSpare(List<MemberState> members) {
-        for (MemberState member : members) {
-            if (member.isServingOutOfReach()) {
-                // Refuse, because clients may be unable to fail over to this member while another one restarts.
-                throw new CommandException(ExitCode.FAILED, "Refused: " + member.address() + " " + member.outOfReach());
+    /** Returns why it is not known which servers are the members, or null if it is. */
+    private static @Nullable String unknownOf(EnsembleState ensemble) {
+        if (ensemble.namedMembers().isEmpty() && !ensemble.members().stream().allMatch(MemberState::isStandalone)) {
+            return "the member list could not be read.";
+        }
+        return ensemble.unlocated().isEmpty()
+                ? null
+                : "the state of the members " + ensemble.unlocated()
+                        + " is unknown. Add their hosts to --connect, or set an admin address with --admin.";
+    }
+
+    /** Returns why restarting a member now could stop all writes, or null if all members are known to be serving. */
+    static @Nullable String obstacleOf(EnsembleState ensemble) {
+        for (MemberState state : membersOf(ensemble)) {
+            if (!state.isServing()) {
+                return state.address() + " is not serving: " + state.reasonForAbsence() + ".";
             }
-            if (!member.isServing() || member.isBlocked() || member.isSeparate(members)) {
-                throw new CommandException(
-                        ExitCode.FAILED,
-                        "Refused: " + member.address()
-                                + " is not serving as part of the ensemble. See 'baton status'.");
+            if (state.isOutOfContact()) {
+                return state.address() + " " + MemberState.NO_CONTACT;
             }
         }
+        String fault = Health.faultOf(ensemble);
+        return fault == null ? unknownOf(ensemble) : fault;
     }
 
     /**
@@ -237,10 +234,7 @@ public final class RestartCommand implements Callable<Integer> {
     }
 
     private static @Nullable MemberState find(MemberState member, List<MemberState> states) {
-        return states.stream()
-                .filter(state -> state.isAt(member.address()))
-                .findFirst()
-                .orElse(null);
+        return states.stream().filter(member::isSameServer).findFirst().orElse(null);
     }
 
     /**
@@ -254,7 +248,7 @@ public final class RestartCommand implements Callable<Integer> {
         long deadline = System.nanoTime() + maxWait.toNanos();
         while (true) {
             EnsembleState ensemble = probe(members);
-            String awaited = awaitedForSync(ensemble, members);
+            String awaited = awaitedForSync(ensemble);
             if (awaited == null) {
                 return removedFrom(ensemble, members);
             }
@@ -280,10 +274,11 @@ public final class RestartCommand implements Callable<Integer> {
             MemberState now = find(member, membersOf(ensemble));
             // The member has restarted if it was seen down or has a later start time. An unknown start time is NaN,
             // which makes that comparison false.
-            restarted = restarted || now == null || !now.isServing() || startOf(now, begun) > started;
-            String awaited = restarted || Double.isNaN(started)
-                    ? awaitedForSync(ensemble, members)
-                    : member.address() + " to restart";
+            restarted |= now == null
+                    ? removedFrom(ensemble, members).contains(member)
+                    : !now.isServing() || startOf(now, begun) > started;
+            String awaited =
+                    restarted || Double.isNaN(started) ? awaitedForSync(ensemble) : member.address() + " to restart";
             if (awaited != null) {
                 steady = 0;
                 keepWaiting(awaited, deadline);
@@ -336,14 +331,14 @@ public final class RestartCommand implements Callable<Integer> {
     }
 
     /** Returns what must still happen before another member can restart safely, or null if nothing. */
-    private static @Nullable String awaitedForSync(EnsembleState ensemble, List<MemberState> members) {
+    private static @Nullable String awaitedForSync(EnsembleState ensemble) {
         List<MemberState> states = membersOf(ensemble);
         MemberState leader = MemberState.findLeader(states).orElse(null);
         if (leader == null) {
             return "a leader";
         }
         for (MemberState state : states) {
-            if (!state.isServing() || state.isBlocked() || state.isServingOutOfReach()) {
+            if (!state.isServing() || state.isBlocked()) {
                 return state.address() + " to serve clients";
             }
             long lag = state.lag(leader);
@@ -351,8 +346,7 @@ public final class RestartCommand implements Callable<Integer> {
                 return state.address() + " to catch up with the leader";
             }
         }
-        // A probe that could not read the list does not know of every member.
-        int expected = members.size() - removedFrom(ensemble, members).size();
-        return states.size() < expected ? "a response from all " + expected + " members" : null;
+        String obstacle = obstacleOf(ensemble);
+        return obstacle == null ? null : "a healthy ensemble (" + obstacle + ")";
     }
 }

@@ -2,6 +2,7 @@ package dev.baton.cli.net;
 
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.ServerAddress;
 import dev.baton.client.AuthInfo;
 import dev.baton.server.net.admin.JsonReader;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -27,15 +29,13 @@ import org.jspecify.annotations.Nullable;
  * @param tls the TLS context for an {@code https} URL, or null to use the JDK's default trust store
  * @param member the server ID of the member that is to execute the commands, or null for whichever server receives
  *     them. Baton servers relay a command to that member; Apache ZooKeeper ignores this
- * @param fallback another route to the same member to use if this one denies permission, or null
  */
 public record AdminClient(
         String url,
         @Nullable AuthInfo auth,
         @Nullable SSLContext tls,
         int timeoutMillis,
-        @Nullable Long member,
-        @Nullable AdminClient fallback) {
+        @Nullable Long member) {
     /** A command may take minutes, but a host that is up accepts the connection within seconds. */
     private static final int CONNECT_MILLIS_MAX = 5_000;
 
@@ -43,23 +43,57 @@ public record AdminClient(
      * Creates a client whose commands run on the server that receives them, without being relayed to a specific member.
      */
     public AdminClient(String url, @Nullable AuthInfo auth, @Nullable SSLContext tls, int timeoutMillis) {
-        this(url, auth, tls, timeoutMillis, null, null);
+        this(url, auth, tls, timeoutMillis, null);
     }
 
     /** Returns a copy with another operator's credentials. */
     public AdminClient withAuth(AuthInfo operator) {
-        return new AdminClient(
-                url, operator, tls, timeoutMillis, member, fallback == null ? null : fallback.withAuth(operator));
+        return new AdminClient(url, operator, tls, timeoutMillis, member);
     }
 
     /** Returns a copy whose commands run on a specific member, even if the URL belongs to a load balancer. */
     public AdminClient forMember(long id) {
-        return new AdminClient(url, auth, tls, timeoutMillis, id, fallback);
+        return new AdminClient(url, auth, tls, timeoutMillis, id);
     }
 
-    /** Returns a copy that retries through another client if permission is denied. */
-    public AdminClient withFallback(AdminClient other) {
-        return new AdminClient(url, auth, tls, timeoutMillis, member, other);
+    /** Returns the host and the port of the URL. */
+    public ServerAddress address() {
+        try {
+            // Unlike URI, URL accepts the underscores that are common in the names of containers.
+            URL target = URI.create(url).toURL();
+            return new ServerAddress(
+                    target.getHost().replaceAll("[\\[\\]]", ""),
+                    target.getPort() < 0 ? target.getDefaultPort() : target.getPort());
+        } catch (IOException e) {
+            throw new IllegalArgumentException("Cannot parse --admin '" + url + "': " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns whether the port accepts connections. */
+    public boolean isListening() {
+        try {
+            knock();
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private void knock() throws IOException {
+        ServerAddress address = address();
+        Connections.open(
+                        new InetSocketAddress(address.host(), address.port()),
+                        Math.min(timeoutMillis, CONNECT_MILLIS_MAX))
+                .close();
+    }
+
+    /** Sends a read-only command for a caller that has another way to go on if it fails. */
+    public Optional<Map<String, @Nullable Object>> tryGet(String command) {
+        try {
+            return Optional.of(get(command));
+        } catch (CommandException e) {
+            return Optional.empty();
+        }
     }
 
     /** Sends a read-only command. */
@@ -104,11 +138,9 @@ public record AdminClient(
         // server uses the first value.
         String query = member == null ? "" : (command.contains("?") ? "&" : "?") + "member=" + member;
         URL target = URI.create(url + "/commands/" + command + query).toURL();
-        int port = target.getPort() < 0 ? target.getDefaultPort() : target.getPort();
         // Check first that the host responds, because the connection below cannot be interrupted.
         try {
-            Connections.open(new InetSocketAddress(target.getHost(), port), Math.min(timeoutMillis, CONNECT_MILLIS_MAX))
-                    .close();
+            knock();
         } catch (IOException e) {
             throw (ConnectException) new ConnectException(e.getMessage()).initCause(e);
         }
@@ -142,12 +174,15 @@ public record AdminClient(
             Map<String, @Nullable Object> answer;
             try (InputStream in = body == null ? InputStream.nullInputStream() : body) {
                 answer = JsonReader.readObject(in);
+            } catch (IOException e) {
+                if (status < HttpURLConnection.HTTP_BAD_REQUEST) {
+                    throw e;
+                }
+                // A proxy refuses a request with a page of its own.
+                answer = Map.of("error", "HTTP status " + status);
             }
             Object error = answer.get("error");
             if (error != null || status >= HttpURLConnection.HTTP_BAD_REQUEST) {
-                if (exitCode(status) == ExitCode.NO_RIGHT && fallback != null) {
-                    return fallback.send(method, command);
-                }
                 // A host name that is not in admin.allowedHosts is rejected with the same status as missing
                 // credentials, but credentials would not help.
                 boolean needsCredentials = exitCode(status) == ExitCode.NO_RIGHT
@@ -162,11 +197,19 @@ public record AdminClient(
             }
             return answer;
         } catch (IOException e) {
-            throw new CommandException(
-                    ExitCode.NOT_CONNECTED,
-                    "Cannot reach the admin HTTP API at " + url + ": " + e.getMessage()
-                            + ". Set its address with --admin, or run this command on a member's machine.");
+            throw new CommandException(ExitCode.NOT_CONNECTED, explain(e));
         }
+    }
+
+    /** Returns the message for a failed connection, with its remedy. */
+    public String explain(IOException failure) {
+        String remedy = "Set its address with --admin, or run this command on a member's machine.";
+        if (!(failure instanceof ConnectException)) {
+            remedy = url.startsWith("https:")
+                    ? "For TLS, check --tls, BATON_TLS_TRUST and BATON_TLS_CERTIFICATE."
+                    : "If it requires TLS, pass an https URL with --admin.";
+        }
+        return "Cannot reach the admin HTTP API at " + url + ": " + Connections.reasonOf(failure) + ". " + remedy;
     }
 
     private int awaitStatus(HttpURLConnection http) throws IOException {

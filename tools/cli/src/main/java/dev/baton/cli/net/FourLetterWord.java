@@ -1,10 +1,14 @@
 package dev.baton.cli.net;
 
+import dev.baton.cli.BatonCommand;
+import dev.baton.cli.CommandException;
+import dev.baton.cli.ExitCode;
 import dev.baton.cli.ServerAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -13,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Sends four-letter words to the client port of a server. */
 public final class FourLetterWord {
     private static final int ANSWER_BYTES_MAX = 64 << 20;
+    private static final Duration WAIT = Duration.ofSeconds(5);
 
     private FourLetterWord() {}
 
@@ -35,8 +40,33 @@ public final class FourLetterWord {
         }
     }
 
+    /**
+     * Sends a four-letter word in place of an admin command, and returns the response.
+     *
+     * @throws CommandException if the server cannot be reached or refuses the word
+     */
+    public static String require(BatonCommand baton, ServerAddress server, String word) {
+        String problem;
+        try {
+            String answer =
+                    ask(server, word, baton.tls(), (int) baton.timeout(WAIT).toMillis());
+            if (!answer.isEmpty() && !isRefused(answer)) {
+                return answer;
+            }
+            problem = answer.isEmpty()
+                    ? "the server closed the connection."
+                    : answer.strip().replace("the whitelist", "4lw.commands.whitelist");
+        } catch (IOException e) {
+            problem = Connections.reasonOf(e) + ".";
+        }
+        throw new CommandException(
+                ExitCode.NOT_CONNECTED,
+                "No admin port answers for " + server + ", and the four-letter word " + word + " failed: " + problem
+                        + " Run this command on a member's machine, or set an admin address with --admin.");
+    }
+
     /** Returns whether a response says that the word is not allowed or that the list is too long. */
-    public static boolean isRefused(String answer) {
+    private static boolean isRefused(String answer) {
         return answer.contains("not in the whitelist")
                 || answer.contains(" lists at most ")
                 || answer.startsWith("The server is still sending large responses");

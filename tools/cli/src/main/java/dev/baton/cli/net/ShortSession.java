@@ -94,11 +94,6 @@ public final class ShortSession implements AutoCloseable {
         return GetAcl.Response.read(call(new GetAcl.Request("/"))).acl();
     }
 
-    /** Returns the low byte of the ID of the server that created this session, taken from the session ID. */
-    public int serverIdByte() {
-        return (int) (id >>> (Long.SIZE - Byte.SIZE));
-    }
-
     /** Creates a session, or resumes the one in {@link #id}. Returns whether the server has granted it. */
     private boolean begin() throws IOException {
         WireWriter out = new WireWriter();

@@ -9,13 +9,9 @@ import dev.baton.cli.ensemble.Member;
 import dev.baton.cli.ensemble.MemberState;
 import dev.baton.cli.net.AdminClient;
 import dev.baton.cli.net.FourLetterWord;
-import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  * @param member that member's server ID or address
  */
 public record SessionInfo(long id, String client, String member, long timeout, long ephemerals, long maxLatency) {
-    private static final Duration WORD_WAIT = Duration.ofSeconds(5);
 
     /** Matches a line of {@code cons} output that has a session: address, session ID, timeout and maximum latency. */
     private static final Pattern CONNECTION =
@@ -65,8 +60,7 @@ public record SessionInfo(long id, String client, String member, long timeout, l
     public static Listing list(BatonCommand baton, EnsembleState ensemble) {
         List<SessionInfo> sessions = new ArrayList<>();
         List<String> missing = new ArrayList<>();
-        Set<Long> unseen = new TreeSet<>();
-        ensemble.namedMembers().forEach(member -> unseen.add(member.id()));
+        List<Long> unseen = ensemble.unlocated();
         CommandException refusal = null;
         int answers = 0;
         int unnamedAnswers = 0;
@@ -76,12 +70,9 @@ public record SessionInfo(long id, String client, String member, long timeout, l
                     && !state.isAnswering()
                     && unseen.isEmpty()
                     && !ensemble.namedMembers().isEmpty()) {
-                // Skip an unresponsive server that is not a member. Servers without an ID are sorted last, so every
-                // member has already been seen at another address, and this address must be obsolete.
+                // Skip an unresponsive server that is not a member. Every member is known at another address,
+                // so this one must be obsolete.
                 continue;
-            }
-            if (member != null) {
-                unseen.remove(member.id());
             }
             try {
                 add(baton, state, sessions);
@@ -113,45 +104,25 @@ public record SessionInfo(long id, String client, String member, long timeout, l
             addFromAdminHttp(admin, name, out);
         } else if (!state.isAnswering()) {
             throw new CommandException(ExitCode.NOT_CONNECTED, "The server is unreachable: " + state.problem() + ".");
-        } else if (!addFromFourLetterWords(baton, state, name, out)) {
-            throw new CommandException(
-                    ExitCode.NOT_CONNECTED,
-                    "The server cannot be reached through any admin port, and it"
-                            + " does not allow the four-letter words cons and dump. "
-                            + (state.isApache()
-                                    ? "Allow them in 4lw.commands.whitelist, or set its admin address with --admin."
-                                    : "Run this command on a member's machine, or set an admin address with --admin."));
+        } else {
+            addFromFourLetterWords(baton, state, name, out);
         }
     }
 
-    /**
-     * Reads the sessions from the responses to {@code cons} and {@code dump}. Returns false if the server does not
-     * provide them.
-     */
-    private static boolean addFromFourLetterWords(
+    private static void addFromFourLetterWords(
             BatonCommand baton, MemberState state, String member, List<SessionInfo> out) {
-        try {
-            int millis = (int) baton.timeout(WORD_WAIT).toMillis();
-            String connections = FourLetterWord.ask(state.address(), "cons", baton.tls(), millis);
-            String dump = FourLetterWord.ask(state.address(), "dump", baton.tls(), millis);
-            if (FourLetterWord.isRefused(connections) || FourLetterWord.isRefused(dump)) {
-                return false;
-            }
-            Map<Long, List<String>> ephemerals = Ephemerals.of(dump);
-            Matcher matcher = CONNECTION.matcher(connections);
-            while (matcher.find()) {
-                long id = Long.parseUnsignedLong(matcher.group(2), 16);
-                out.add(new SessionInfo(
-                        id,
-                        matcher.group(1),
-                        member,
-                        Long.parseLong(matcher.group(3)),
-                        ephemerals.getOrDefault(id, List.of()).size(),
-                        Long.parseLong(matcher.group(4))));
-            }
-            return true;
-        } catch (IOException e) {
-            return false;
+        String connections = FourLetterWord.require(baton, state.address(), "cons");
+        Map<Long, List<String>> ephemerals = Ephemerals.of(baton, state);
+        Matcher matcher = CONNECTION.matcher(connections);
+        while (matcher.find()) {
+            long id = Long.parseUnsignedLong(matcher.group(2), 16);
+            out.add(new SessionInfo(
+                    id,
+                    matcher.group(1),
+                    member,
+                    Long.parseLong(matcher.group(3)),
+                    ephemerals.getOrDefault(id, List.of()).size(),
+                    Long.parseLong(matcher.group(4))));
         }
     }
 

@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
         name = "status",
         description = {
             "Shows the role, state, lag and version of each member.",
-            "Discovers the other members from the given servers. Also works with Apache ZooKeeper.",
+            "Asks a Baton admin port, or else each server with srvr, which also works with Apache ZooKeeper.",
             "Exits with 0 if all voters are serving, 7 if one is missing, unreachable or unknown, 1 if clients cannot write or a limit refuses them all, and 3 if no server is reachable."
         },
         footer = {"", "Examples:", "  baton status --connect zk1:2181", "  baton status --watch"})
@@ -92,7 +92,7 @@ public final class StatusCommand implements Callable<Integer> {
                 .column("ADDRESS", "address", state -> state.address().toString())
                 .column("STATE", "state", state -> stateIn(ensemble, state))
                 .colour(state -> colourOf(stateIn(ensemble, state)))
-                .column("LAG", "lagTransactions", state -> ensemble.isForeign(state) ? null : lagOf(state, leader))
+                .column("LAG", "lagTransactions", state -> lagOf(state, leader))
                 .optionalColumns()
                 .column(
                         "SYNC P99",
@@ -109,6 +109,7 @@ public final class StatusCommand implements Callable<Integer> {
                 .field("zxid", state -> state.zxid() < 0 ? null : "0x" + Long.toHexString(state.zxid()))
                 .field("problem", StatusCommand::problemOf)
                 .field("waiting", MemberState::waiting);
+        ensemble.notes().forEach(baton::printNote);
         printer.print(table, members);
         Health health = Health.of(ensemble);
         if (printer.format() == OutputFormat.TABLE) {
@@ -122,16 +123,17 @@ public final class StatusCommand implements Callable<Integer> {
                     baton.printLine(state.address() + " " + state.problem() + ".");
                 } else if (state.isOutOfContact()) {
                     baton.printLine(state.address() + " " + MemberState.NO_CONTACT);
-                } else if (state.isServingOutOfReach()) {
-                    baton.printLine(state.address() + " " + state.outOfReach());
                 } else if (stateOf(state).equals(UNREACHABLE)) {
                     baton.printLine(state.address() + " is unreachable: " + state.problem());
-                } else if (state.networkProblem() != null && !state.has(Condition.PORT_BLOCKED)) {
+                } else if (state.networkProblem() != null && !state.has(Condition.LINK_FAILING)) {
                     baton.printLine(state.address() + " " + state.networkProblem() + ".");
                 }
             }
             for (Verdict.Finding finding : Health.conditionsOf(ensemble)) {
-                baton.printLine(health.sentence().startsWith(finding.sentence()) ? finding.detail() : finding.text());
+                String text = health.sentence().startsWith(finding.sentence()) ? finding.detail() : finding.text();
+                if (!text.isEmpty()) {
+                    baton.printLine(text);
+                }
             }
         }
         return health.exitCode();
@@ -167,19 +169,14 @@ public final class StatusCommand implements Callable<Integer> {
     private static Colour colourOf(String state) {
         return switch (state) {
             case "ok" -> Colour.NONE;
-            case "SLOW DISK",
-                    "DISK FULL",
-                    "NO MEMBER",
-                    "CATCHING UP",
-                    "OUT OF REACH",
-                    "PORT BLOCKED",
-                    "CERTIFICATE EXPIRING" -> Colour.YELLOW;
+            case "SLOW DISK", "DISK FULL", "NO MEMBER", "CATCHING UP", "LINK FAILING", "CERTIFICATE EXPIRING" ->
+                Colour.YELLOW;
             default -> state.endsWith("NEAR LIMIT") ? Colour.YELLOW : Colour.RED;
         };
     }
 
     private static String stateIn(EnsembleState ensemble, MemberState state) {
-        if (state.isSeparate(ensemble.members()) || ensemble.isForeign(state)) {
+        if (state.isSeparate(ensemble.members())) {
             return "SEPARATE";
         }
         return ensemble.isRemoved(state) ? "NO MEMBER" : stateOf(state);
@@ -198,9 +195,6 @@ public final class StatusCommand implements Callable<Integer> {
         if (state.isBlocked() || state.isOutOfContact()) {
             return "NO WRITES";
         }
-        if (state.isServingOutOfReach()) {
-            return "OUT OF REACH";
-        }
         if (state.isDiskFull()) {
             return "DISK FULL";
         }
@@ -217,10 +211,7 @@ public final class StatusCommand implements Callable<Integer> {
         if (state.dataProblem() != null) {
             return state.dataProblem();
         }
-        if (state.problem() != null) {
-            return state.problem();
-        }
-        return state.networkProblem() == null ? state.unreachable() : state.networkProblem();
+        return state.problem() == null ? state.networkProblem() : state.problem();
     }
 
     private static @Nullable Object lagOf(MemberState state, @Nullable MemberState leader) {

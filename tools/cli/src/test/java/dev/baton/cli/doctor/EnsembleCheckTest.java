@@ -124,23 +124,4 @@ class EnsembleCheckTest {
     private static MemberState serving(String host, @Nullable Member member) {
         return new MemberState(new ServerAddress(host, 2181), member, Map.of("Mode", "follower"), null, Map.of(), null);
     }
-
-    @Test
-    void aMemberThatOnlyThisMachineCannotReachIsAWarning() {
-        MemberState state = new MemberState(
-                new ServerAddress("zk1", 2181),
-                null,
-                Map.of("Mode", "follower"),
-                null,
-                Map.of(),
-                null,
-                true,
-                "timed out");
-
-        assertThat(new EnsembleCheck(new EnsembleState(List.of(), List.of(state))).findings())
-                .contains(
-                        Finding.warn(
-                                "member zk1:2181",
-                                "is serving as follower, but is unreachable from this machine: timed out. Check DNS and the firewall."));
-    }
 }

@@ -1,12 +1,17 @@
 package dev.baton.cli.ensemble;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.config.Settings;
+import dev.baton.cli.config.TlsSettings;
+import dev.baton.server.BatonServer;
+import dev.baton.server.options.AdminOptions;
+import dev.baton.server.options.ServerOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -25,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class EnsembleProbeTest {
     private static final Duration NEVER = Duration.ofDays(1);
@@ -102,47 +108,74 @@ class EnsembleProbeTest {
         }
     }
 
-    /**
-     * An admin URL without {@code {host}} must be attributed to a single member, even if all members use the same
-     * client port.
-     */
     @Test
-    void oneAdminHttpBelongsToOneMember() throws IOException, InterruptedException {
+    void theAdminPortOfAnotherServerOnTheSameHostIsNotUsed(@TempDir Path dir) throws IOException, InterruptedException {
+        ServerOptions options = ServerOptions.DEFAULT
+                .withDataDir(dir)
+                .withClientPort(0)
+                .with(AdminOptions.ENABLED, true)
+                .with(AdminOptions.HOST, "127.0.0.1")
+                .with(AdminOptions.PORT, 0);
+        try (BatonServer other = BatonServer.start(options);
+                BlockedServer wanted = new BlockedServer("standalone", Duration.ZERO)) {
+            String admin = "http://{host}:" + other.adminPort();
+
+            assertThat(probe(other.connectString(), admin, false).verdict()).isNotNull();
+            EnsembleState ensemble = probe(wanted.address(), admin, false);
+            assertThat(ensemble.verdict()).isNull();
+            assertThat(ensemble.members().get(0).admin()).isNull();
+        }
+    }
+
+    @Test
+    void anAdminPortThatRefusesIsNamed() throws IOException, InterruptedException {
         HttpServer http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        String voter =
-                "{'server_addresses':['%1$s:2888'],'election_addresses':['%1$s:3888'],'client_address':'%1$s:2181'}";
-        Map.of(
-                        "configuration", "{'server_id':2,'client_port':2181}",
-                        "monitor", "{'num_alive_connections':7}",
-                        "voting_view",
-                                "{'current_config':{'1':" + voter.formatted("zk1.invalid") + ",'2':"
-                                        + voter.formatted("zk2.invalid") + "}}")
-                .forEach((command, answer) -> http.createContext("/commands/" + command, exchange -> {
-                    byte[] json = answer.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
-                    exchange.sendResponseHeaders(200, json.length);
-                    exchange.getResponseBody().write(json);
-                    exchange.close();
-                }));
+        http.createContext("/", exchange -> {
+            exchange.sendResponseHeaders(403, -1);
+            exchange.close();
+        });
         http.start();
-        String admin = "http://127.0.0.1:" + http.getAddress().getPort();
-        try (BatonCommand baton = new BatonCommand(new Settings(
-                Map.of("BATON_CONNECT", "zk1.invalid:2181", "BATON_ADMIN", admin), Path.of("/nonexistent")))) {
-            assertThat(EnsembleProbe.run(baton).members())
-                    .extracting(
-                            state -> state.address().host(),
-                            state -> state.metrics().size())
-                    .containsExactly(tuple("zk1.invalid", 0), tuple("zk2.invalid", 1));
+        try {
+            String admin = "http://127.0.0.1:" + http.getAddress().getPort();
+            assertThat(probe("127.0.0.1:1", admin, false).notes())
+                    .singleElement()
+                    .asString()
+                    .contains(admin, "403", "--auth");
         } finally {
             http.stop(0);
         }
     }
 
     @Test
-    void theSettingsOfAServerNameItsPortForTls() {
-        List<Map<String, String>> settings = List.of(
-                Map.of("name", "clientPort", "value", "2181"), Map.of("name", "secureClientPort", "value", "2281"));
-        assertThat(ServerQueries.securePort(Map.of("settings", settings))).isEqualTo(2281);
-        assertThat(ServerQueries.securePort(Map.of())).isEqualTo(-1);
+    void anUntrustedCertificateIsNamedForBothPorts() throws IOException, InterruptedException {
+        HttpsServer https = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        https.setHttpsConfigurator(new HttpsConfigurator(TlsSettings.context(
+                Map.of("tls.certificate", "../../reference-server/src/test/resources/tls/member.pem")::get)));
+        https.start();
+        try {
+            String address = "127.0.0.1:" + https.getAddress().getPort();
+            EnsembleState ensemble = probe(address, "https://" + address, true);
+
+            assertThat(ensemble.notes()).singleElement().asString().contains("TLS failed: ", "BATON_TLS_TRUST");
+            assertThat(ensemble.members().get(0).problem()).startsWith("TLS failed: ");
+        } finally {
+            https.stop(0);
+        }
+    }
+
+    private static EnsembleState probe(String connect, String admin, boolean tls) throws InterruptedException {
+        Map<String, String> variables = Map.of(
+                "BATON_CONNECT",
+                connect,
+                "BATON_ADMIN",
+                admin,
+                "BATON_TLS",
+                Boolean.toString(tls),
+                "BATON_TIMEOUT",
+                "60");
+        try (BatonCommand baton = new BatonCommand(new Settings(variables, Path.of("/nonexistent")))) {
+            return EnsembleProbe.runPatiently(baton, List.of());
+        }
     }
 
     /**
@@ -164,7 +197,7 @@ class EnsembleProbeTest {
     @Test
     void aBriefRunWaitsLongerWhileAllServersAnswer() throws IOException, InterruptedException {
         for (String role : List.of("leader", "standalone", "follower")) {
-            assertThat(problemOf(role, Duration.ofSeconds(1))).startsWith("cannot create a session: ");
+            assertThat(problemOf(role, Duration.ofSeconds(1))).startsWith("cannot create a session: the server closed");
         }
     }
 
@@ -229,7 +262,7 @@ class EnsembleProbeTest {
                         assertThat(ensemble.members().subList(0, 2)).allSatisfy(state -> {
                             assertThat(state.role()).isEqualTo("follower");
                             assertThat(state.isBlocked()).isTrue();
-                            assertThat(state.problem()).startsWith("did not create a session within ");
+                            assertThat(state.problem()).isEqualTo("cannot create a session: timed out");
                         });
                     }
                 });

@@ -93,6 +93,7 @@ class HealthTest {
                 Member.ofConfig(config),
                 List.of(state(1, "leader"), state(2, "follower"), state(3, "follower")),
                 QuorumVerifier.of(EnsembleConfig.parse(config)),
+                null,
                 List.of());
         assertThat(resultOf(ensemble).sentence()).isEqualTo("Healthy: tolerates no failure");
     }
@@ -125,7 +126,7 @@ class HealthTest {
         Result health = healthOf(state(1, "follower"), state(2, null), state(3, null));
         assertThat(health)
                 .isEqualTo(new Result(
-                        "Clients can write, but only 1 of 3 voters are reachable from this machine.",
+                        "Clients can write, but too few voters for a quorum are reachable from this machine.",
                         ExitCode.VOTER_MISSING));
     }
 
@@ -199,14 +200,6 @@ class HealthTest {
         assertThat(members).extracting(one -> one.isSeparate(members)).containsExactly(true, false, false);
     }
 
-    @Test
-    void theLeaderOfAnUnrelatedEnsembleIsNoReasonToStopMembers() {
-        MemberState stranger = state(5, "leader");
-        List<MemberState> states = List.of(state(1, "follower"), state(3, "leader"), stranger);
-        Health health = Health.of(new EnsembleState(List.of(), states, null, List.of(stranger.address())));
-        assertThat(health.sentence()).contains("Check the connect string").doesNotContain("Stop");
-    }
-
     /**
      * Two leaders can arise after a backup is restored onto only some of the members, if the others still form a quorum
      * of their old member list.
@@ -273,25 +266,5 @@ class HealthTest {
     void aReadOnlyServerHasNoQuorum() {
         assertThat(healthOf(state(1, "read-only"), state(2, null), state(3, null)))
                 .isEqualTo(new Result("No quorum: clients cannot write.", ExitCode.FAILED));
-    }
-
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {
-                "2 | 0 | Available: tolerates one failure | 0",
-                "1 | 0 | The state of members 2 and 3 is unknown. | 7",
-                "2 | 1 | The state of members 2 and 3 is unknown. | 7"
-            })
-    void onlyTheLeaderCanVouchForVotersWithoutAnAddress(int synced, int nonVoting, String sentence, int exitCode) {
-        List<Member> list = Member.ofConfig("server.1=h:1:2\nserver.2=h:3:4\nserver.3=h:5:6");
-        MemberState leader = new MemberState(
-                new ServerAddress("h", 7),
-                list.get(0),
-                Map.of("Mode", "leader"),
-                null,
-                Map.of("synced_followers", synced, "synced_non_voting_followers", nonVoting),
-                null);
-        assertThat(resultOf(new EnsembleState(list, List.of(leader)))).isEqualTo(new Result(sentence, exitCode));
     }
 }

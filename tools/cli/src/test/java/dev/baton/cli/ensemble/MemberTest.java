@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.baton.cli.ServerAddress;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class MemberTest {
@@ -50,30 +49,14 @@ class MemberTest {
                 .hasMessageContaining("server.N=host:quorumPort:electionPort");
     }
 
-    /** The response is that of an Apache ZooKeeper 3.9 follower with a static member list. */
     @Test
-    void theAdminHttpNamesTheVoters() {
-        Map<String, Object> self = Map.of(
-                "server_addresses",
-                List.of("zk1:2888"),
-                "election_addresses",
-                List.of("zk1:3888"),
-                "client_address",
-                "0.0.0.0:2181",
-                "learner_type",
-                "participant");
-        Map<String, Object> other = Map.of(
-                "server_addresses",
-                List.of("[::1]:2888"),
-                "election_addresses",
-                List.of("[::1]:3888"),
-                "client_address",
-                "",
-                "learner_type",
-                "participant");
-        assertThat(Member.ofVotingView(Map.of("1", self)))
-                .containsExactly(Member.parse("server.1=zk1:2888:3888:participant;0.0.0.0:2181"));
-        assertThat(Member.ofVotingView(Map.of("2", other)))
-                .containsExactly(Member.parse("server.2=[::1]:2888:3888:participant"));
+    void anAddressNamesAMemberOnlyIfTheListLeavesNoDoubt() {
+        List<Member> list =
+                Member.ofConfig("server.1=127.0.0.1:1:2;3\nserver.2=127.0.0.1:4:5;6\nserver.3=192.0.2.3:1:2");
+
+        assertThat(Member.at(new ServerAddress("localhost", 6), list, false)).isEqualTo(list.get(1));
+        assertThat(Member.at(new ServerAddress("192.0.2.3", 9), list, false)).isEqualTo(list.get(2));
+        assertThat(Member.at(new ServerAddress("localhost", 9), list, false)).isNull();
+        assertThat(Member.at(new ServerAddress("localhost", 9), list, true)).isNull();
     }
 }

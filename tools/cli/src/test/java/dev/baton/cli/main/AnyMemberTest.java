@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -323,27 +324,77 @@ class AnyMemberTest {
         }
     }
 
-    /**
-     * A connect string may mix servers of two ensembles. Its clients then see different data, depending on the server
-     * that they pick.
-     */
     @Test
     @Tag("extended")
-    void aFollowerOfAnotherEnsembleIsAnError() throws IOException {
+    void twoLeadersShowWithAndWithoutAnAdminPort() throws IOException {
         start(Place.MEMBER, "");
-        String otherConnect = connect;
-        String otherAdmin = admin;
+        String others = allServers();
         start(Place.MEMBER, "");
-        connect += "," + otherConnect;
+        connect = allServers() + "," + others;
 
-        // The foreign server must be reported even if its admin port reveals a server ID that also exists in this
-        // ensemble.
-        for (String admins : List.of(admin, admin + "," + otherAdmin)) {
-            admin = admins;
-            assertThat(run(ExitCode.FAILED, "status")).contains("SEPARATE", "belongs to another ensemble");
-            assertThat(run(ExitCode.FAILED, "doctor"))
-                    .contains(connect.split(","))
-                    .contains("belongs to another ensemble");
+        assertFault(ExitCode.FAILED, "each lead a separate ensemble");
+    }
+
+    @Test
+    @Tag("extended")
+    void aMissingMemberAndALostQuorumShowWithAndWithoutAnAdminPort() throws IOException {
+        start(Place.MEMBER, "");
+        connect = allServers();
+        admin = "http://127.0.0.1:" + servers.get(1).adminPort();
+
+        servers.get(2).close();
+        assertFault(ExitCode.VOTER_MISSING, "UNREACHABLE", "Member 2 is missing");
+        servers.get(3).close();
+        assertFault(ExitCode.FAILED, "UNREACHABLE", "NO QUORUM", "No quorum");
+    }
+
+    /** The member that the others reject has no leader, but its view must not pass for that of the ensemble. */
+    @Test
+    @Tag("extended")
+    void aMemberWithAnUntrustedCertificateIsMissingBecauseOfTls() throws IOException {
+        String files = "../../reference-server/src/test/resources/tls/";
+        String tls = "sslQuorum=true\nssl.quorum.trustStore.location=" + files + "%s.pem\nssl.quorum.keyStore.location="
+                + files + "%s.pem\n";
+        start(Place.MEMBER, tls.formatted("trusted", "member"));
+        servers.get(1).close();
+        servers.put(1, startServer(1, EnsembleConfig.of(members), tls.formatted("stranger", "stranger")));
+        connect = allServers();
+        admin = "http://127.0.0.1:" + servers.get(1).adminPort();
+
+        assertFault(ExitCode.VOTER_MISSING, "Member 1 is missing", "cannot reach member 2: TLS: ");
+    }
+
+    /** Otherwise a rolling restart would run {@code ssh 0.0.0.0}, and restart the member on the operator's machine. */
+    @Test
+    @Tag("extended")
+    void membersThatListThemselvesWithAWildcardAreShownByName() throws IOException {
+        for (int id = 1; id <= 3; id++) {
+            members.add(EnsembleMember.of(id, "127.0.0.1", freePort(), freePort()));
+        }
+        for (int id = 1; id <= 3; id++) {
+            String own = EnsembleConfig.of(members).text().replace(id + "=127.0.0.1", id + "=0.0.0.0");
+            servers.put(id, startServer(id, EnsembleConfig.parse(own), ""));
+        }
+        BatonServer follower = servers.get(awaitFollower());
+        connect = follower.connectString();
+        admin = "http://127.0.0.1:" + follower.adminPort();
+
+        assertThat(run(0, "restart --rolling --dry-run --exec {member}@{host}"))
+                .contains("1@127.0.0.1", "2@127.0.0.1", "3@127.0.0.1");
+    }
+
+    private String allServers() {
+        return servers.values().stream().map(BatonServer::connectString).collect(Collectors.joining(","));
+    }
+
+    /** Checks that the status shows a fault, and that a rolling restart is refused. */
+    private void assertFault(int exitCode, String... texts) {
+        for (String url : List.of(admin, "http://127.0.0.1:1")) {
+            await().atMost(LIMIT)
+                    .untilAsserted(() ->
+                            assertThat(run(exitCode, "status --admin " + url)).contains(texts));
+            assertThat(run(ExitCode.FAILED, "restart --rolling --exec false --admin " + url))
+                    .contains("Refused: ");
         }
     }
 

@@ -112,7 +112,7 @@ class RestartCommandTest {
         try (BatonServer server =
                 BatonServer.start(ServerOptions.DEFAULT.withDataDir(dir).withClientPort(0))) {
             int port = ServerAddress.parse(server.connectString()).get(0).port();
-            answer(admin, "configuration", "{\"client_port\":" + port + "}", () -> {});
+            answer(admin, "configuration", "{\"server_id\":2,\"client_port\":" + port + "}", () -> {});
             long start = System.nanoTime();
             admin.createContext("/commands/monitor", exchange -> {
                 long uptime = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
@@ -156,12 +156,16 @@ class RestartCommandTest {
         AtomicReference<BatonServer> follower = new AtomicReference<>(start(members, 1));
         AtomicInteger probesWithoutFollower = new AtomicInteger();
         HttpServer admin = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        answer(admin, "configuration", "{\"client_port\":" + members.member(2).clientPort() + "}", () -> {
-            if (follower.get() == null && probesWithoutFollower.incrementAndGet() == 2) {
-                Files.writeString(events, "1 is back\n", StandardOpenOption.APPEND);
-                follower.set(start(members, 1));
-            }
-        });
+        answer(
+                admin,
+                "configuration",
+                "{\"server_id\":2,\"client_port\":" + members.member(2).clientPort() + "}",
+                () -> {
+                    if (follower.get() == null && probesWithoutFollower.incrementAndGet() == 2) {
+                        Files.writeString(events, "1 is back\n", StandardOpenOption.APPEND);
+                        follower.set(start(members, 1));
+                    }
+                });
         answer(admin, "monitor", "{\"znode_count\":5}", () -> {});
         answer(
                 admin,
@@ -251,6 +255,26 @@ class RestartCommandTest {
 
         assertThat(RestartCommand.membersOf(new EnsembleState(List.of(member), List.of(first, removed))))
                 .containsExactly(first);
+    }
+
+    @Test
+    void aMemberThatIsUnknownOrCutOffPreventsARestart() {
+        List<Member> list = Member.ofConfig("server.1=zk1:2888:3888\nserver.2=zk2:2888:3888");
+        MemberState first = serving("zk1", list.get(0));
+        MemberState cutOff = new MemberState(
+                new ServerAddress("zk2", 2181),
+                list.get(1),
+                Map.of("Mode", "leader", "Conditions", "no-contact"),
+                null,
+                Map.of(),
+                null);
+
+        assertThat(RestartCommand.obstacleOf(new EnsembleState(list, List.of(first))))
+                .contains("[2] is unknown");
+        assertThat(RestartCommand.obstacleOf(new EnsembleState(list, List.of(first, cutOff))))
+                .contains("lost contact");
+        assertThat(RestartCommand.obstacleOf(new EnsembleState(List.of(), List.of(serving("zk1", null)))))
+                .contains("list could not be read");
     }
 
     private static MemberState serving(String host, @Nullable Member member) {

@@ -291,7 +291,7 @@ class HealthUnderFaultsIT {
                 for (int id : MEMBERS) {
                     scraped.put(id, metrics(id));
                 }
-                assertThat(scraped.get(1)).containsEntry("baton_condition{condition=\"port-blocked\"}", "1.0");
+                assertThat(scraped.get(1)).containsEntry("baton_condition{condition=\"link-failing\"}", "1.0");
             });
             // Leave out the members' opinions of each other, which depend on the moment of the election.
             scraped.values().forEach(metrics -> metrics.keySet().removeIf(name -> name.startsWith("baton_member_")));
@@ -301,7 +301,7 @@ class HealthUnderFaultsIT {
                             Level.ERROR,
                             "",
                             ExitCode.FAILED,
-                            List.of("NoQuorum", "MemberNotReady", "PortBlocked")),
+                            List.of("NoQuorum", "MemberNotReady", "LinkFailing")),
                     scraped);
         } finally {
             ensemble.links().heal();

@@ -36,6 +36,11 @@ enum NoServerInfo implements ServerInfo {
     }
 
     @Override
+    public String fileConfiguration() {
+        return "";
+    }
+
+    @Override
     public String clientAddress() {
         return "";
     }

@@ -44,8 +44,8 @@ final class QuorumAlonePhase {
         CANNOT_SEND,
         CANNOT_RECEIVE,
         ALL_PORTS_BLOCKED,
-        QUORUM_PORT_BLOCKED,
-        ELECTION_PORT_BLOCKED,
+        QUORUM_LINK_FAILING,
+        ELECTION_LINK_FAILING,
         /** Its connections keep working, and it can open new ones, but nobody can connect to it. */
         NO_NEW_INBOUND,
         NO_NEW_OUTBOUND,
@@ -234,8 +234,8 @@ final class QuorumAlonePhase {
                 case PAUSED -> server.pause(FOREVER_NANOS);
                 case ISOLATED, CANNOT_SEND, CANNOT_RECEIVE -> cutOff(server, fate);
                 case ALL_PORTS_BLOCKED -> network.block(traffic -> traffic.involves(server));
-                case QUORUM_PORT_BLOCKED -> blockPort(server, Network.QUORUM_PORT);
-                case ELECTION_PORT_BLOCKED -> blockPort(server, Network.ELECTION_PORT);
+                case QUORUM_LINK_FAILING -> blockPort(server, Network.QUORUM_PORT);
+                case ELECTION_LINK_FAILING -> blockPort(server, Network.ELECTION_PORT);
                 case NO_NEW_INBOUND -> network.block(traffic -> traffic.connecting() && traffic.listener() == server);
                 case NO_NEW_OUTBOUND -> network.block(traffic -> traffic.connecting() && traffic.dialler() == server);
                 case SOME_PORTS_BLOCKED ->

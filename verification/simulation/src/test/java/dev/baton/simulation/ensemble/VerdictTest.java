@@ -226,21 +226,23 @@ class VerdictTest {
                 .containsOnly("A certificate has expired on member 2: new TLS connections fail.");
     }
 
-    @Test
-    void followersThatCannotVoteTogetherAreNoSpare() {
+    @ParameterizedTest
+    @ValueSource(strings = {"no answer", "TLS: bad_certificate", "login refused"})
+    void followersThatCannotVoteTogetherAreNoSpare(String reason) {
         Ensemble ensemble = started(3, 0, zab -> zab);
         SimServer follower = ensemble.follower(0);
         long other = ensemble.follower(1).address();
         follower.step(server -> {
             server.peerDown(other, PeerConnectionType.ELECTION);
-            server.unreachable(other, PeerConnectionType.ELECTION, "no answer");
+            server.unreachable(other, PeerConnectionType.ELECTION, reason);
         });
         ensemble.run(FAILOVER_NANOS);
 
         assertThat(sentences(ensemble))
-                .containsOnly("A port between the members is blocked for member " + follower.address() + ".");
+                .containsOnly("Connections to other members are failing on member " + follower.address() + ".");
         assertThat(follower.view().verdict().findings().get(0).detail())
-                .contains("election port host" + other + ":3888");
+                .contains(reason, "election port host" + other + ":3888")
+                .doesNotContain("firewall");
         assertThat(ensemble.leader().view().verdict().spare()).isNull();
     }
 

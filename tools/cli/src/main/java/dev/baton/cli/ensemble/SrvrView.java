@@ -1,0 +1,98 @@
+package dev.baton.cli.ensemble;
+
+import dev.baton.cli.ServerAddress;
+import dev.baton.cli.ensemble.ServerQueries.Config;
+import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.health.Condition;
+import dev.baton.server.health.Limit;
+import dev.baton.server.quorum.QuorumVerifier;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The ensemble as its client ports show it, which also works with Apache ZooKeeper. Each address in the connect string
+ * and in the member list is asked with {@code srvr}. Reading that list takes a session, which also shows whether clients
+ * can write.
+ */
+final class SrvrView {
+    private SrvrView() {}
+
+    /**
+     * @param given the servers in the connect string
+     * @param knownConfig the member list to use if no session can read it
+     */
+    static EnsembleState read(ServerQueries queries, List<MemberState> given, String knownConfig)
+            throws InterruptedException {
+        List<MemberState> sources = sourcesOf(given);
+        boolean leaderMayHang =
+                MemberState.findLeader(given).isEmpty() && given.stream().anyMatch(MemberState::hasTimedOut);
+        Map<MemberState, Config> sessions =
+                queries.askAll(sources, leaderMayHang, source -> queries.config(source.address()));
+        Map<ServerAddress, String> problems = new HashMap<>();
+        List<Member> list = Member.ofConfig(knownConfig);
+        String text = knownConfig;
+        for (MemberState source : sources) {
+            Config config = sessions.getOrDefault(source, new Config("", "cannot create a session: timed out"));
+            String problem = config.problem();
+            if (!config.text().isEmpty()) {
+                list = Member.ofConfig(config.text()).stream()
+                        .map(member -> member.listedBy(source.address()))
+                        .toList();
+                text = config.text();
+            } else if (problem != null
+                    && (problem.contains("timed out") || !source.has(Condition.at(Limit.CONNECTIONS_PER_ADDRESS)))) {
+                // A refusal at that limit concerns only this machine.
+                problems.put(source.address(), problem);
+            }
+        }
+        List<MemberState> states =
+                ask(queries, given.stream().map(MemberState::address).toList(), list);
+        states.replaceAll(state -> state.isServing() ? state.withProblem(problems.get(state.address())) : state);
+        QuorumVerifier groups = text.contains("group.") ? QuorumVerifier.of(EnsembleConfig.parse(text)) : null;
+        return new EnsembleState(list, states, groups, null, List.of());
+    }
+
+    /** Returns the servers to read the list from. While the members' files differ, only the leader's is in force. */
+    private static List<MemberState> sourcesOf(List<MemberState> given) {
+        List<MemberState> open = given.stream()
+                .filter(state -> state.role() != null && !state.refusesClients())
+                .toList();
+        List<MemberState> leaders = open.stream().filter(MemberState::isLeader).toList();
+        return leaders.isEmpty() ? open : leaders;
+    }
+
+    /** Returns one state per server, ordered by server ID. Servers that the list does not name come last. */
+    private static List<MemberState> ask(ServerQueries queries, List<ServerAddress> given, List<Member> list)
+            throws InterruptedException {
+        List<ServerAddress> addresses = new ArrayList<>(given);
+        for (Member member : list) {
+            ServerAddress client = member.client();
+            if (client != null && !member.hasWildcardHost()) {
+                addresses.add(client);
+            }
+        }
+        // The given servers are asked again. The session was a transaction, so they would otherwise appear to lag.
+        List<MemberState> answers = queries.srvr(addresses).stream()
+                .map(state -> state.withMember(Member.at(state.address(), list, queries.usesTls())))
+                // Of two addresses of one server, keep the one that answers, or else the one that is valid elsewhere.
+                .sorted(Comparator.comparing((MemberState state) -> !state.isAnswering())
+                        .thenComparing(state -> state.address().host().equals("localhost")))
+                .toList();
+        // Silence at a listed address means nothing with TLS, whose ports are not listed, or from behind a tunnel.
+        boolean listApplies = !queries.usesTls()
+                && answers.stream()
+                        .anyMatch(state -> state.id() >= 0 && (state.isAnswering() || given.contains(state.address())));
+        List<MemberState> states = new ArrayList<>();
+        for (MemberState state : answers) {
+            boolean counts = listApplies || state.isAnswering() || given.contains(state.address());
+            if (counts && states.stream().noneMatch(state::isSameServer)) {
+                states.add(state);
+            }
+        }
+        states.sort(Comparator.comparing(MemberState::id, Long::compareUnsigned));
+        return states;
+    }
+}
