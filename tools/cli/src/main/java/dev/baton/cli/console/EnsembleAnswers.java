@@ -337,8 +337,12 @@ final class EnsembleAnswers implements AutoCloseable {
                 voters.put(
                         Long.toString(member.id()),
                         Map.of(
-                                "server_addresses", List.of(member.host() + ":" + member.quorumPort()),
-                                "election_addresses", List.of(member.host() + ":" + member.electionPort()),
+                                "server_addresses",
+                                        List.of(member.entry().host() + ":"
+                                                + member.entry().quorumPort()),
+                                "election_addresses",
+                                        List.of(member.entry().host() + ":"
+                                                + member.entry().electionPort()),
                                 "client_address", clientAddress));
             }
         }

@@ -1,6 +1,7 @@
 package dev.baton.cli.doctor;
 
 import dev.baton.cli.CommandException;
+import dev.baton.cli.ensemble.Diagnosis;
 import dev.baton.cli.ensemble.EnsembleState;
 import dev.baton.cli.ensemble.Health;
 import dev.baton.cli.ensemble.MemberState;
@@ -12,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -33,69 +35,43 @@ final class EnsembleCheck {
     }
 
     List<Finding> findings() {
-        checkHealth();
+        for (Verdict.Finding finding : Health.of(ensemble).verdict().findings()) {
+            findings.add(new Finding(levelOf(finding.level()), "health", finding.text()));
+        }
         members.forEach(this::checkAnswer);
         checkVersions();
         checkAdmins();
         return findings;
     }
 
-    private void checkHealth() {
-        for (Verdict.Finding finding : Health.of(ensemble).verdict().findings()) {
-            Finding.Level level = switch (finding.level()) {
-                case GOOD -> Finding.Level.OK;
-                case UNKNOWN -> Finding.Level.SKIPPED;
-                case WARNING -> Finding.Level.WARN;
-                case ERROR -> Finding.Level.ERROR;
-            };
-            findings.add(new Finding(level, "health", finding.text()));
-        }
+    private static Finding.Level levelOf(Verdict.Level level) {
+        return switch (level) {
+            case GOOD -> Finding.Level.OK;
+            case UNKNOWN -> Finding.Level.SKIPPED;
+            case WARNING -> Finding.Level.WARN;
+            case ERROR -> Finding.Level.ERROR;
+        };
     }
 
     private void checkAnswer(MemberState state) {
-        String name = "member " + state.address();
-        String dataProblem = state.dataProblem();
-        if (state.isSeparate(members)) {
-            findings.add(Finding.error(name, MemberState.SEPARATE));
-        } else if (dataProblem != null) {
-            findings.add(Finding.error(name, dataProblem));
-        } else if (state.isOutOfContact()) {
-            findings.add(Finding.error(name, MemberState.NO_CONTACT));
-        } else if (state.isBlocked()) {
-            findings.add(Finding.error(name, "is serving as " + state.role() + ", but " + state.problem()));
-        } else if (ensemble.isRemoved(state)) {
-            findings.add(Finding.warn(
-                    "server " + state.address(),
-                    "is running, but is not a member of the ensemble. Stop it, or add it with 'baton member add'."
-                            + " If you are adding it to the server.N entries, finish the rolling restart."));
-        } else if (state.isServing() && state.networkProblem() != null) {
-            findings.add(Finding.warn(name, "is serving as " + state.role() + ", but " + state.networkProblem()));
-        } else if (state.isServing() && state.isDiskFull()) {
+        String name = (ensemble.isRemoved(state) ? "server " : "member ") + state.address();
+        Diagnosis diagnosis = Diagnosis.of(state, ensemble);
+        String text = diagnosis.text();
+        if (text == null && state.has(Condition.DISK_LOW)) {
             findings.add(Finding.ofLowDisk(name, "has less than 10% free disk space.", state.diskFreeBytes()));
-        } else if (state.isServing()) {
-            // The health rows explain the conditions.
-            Condition condition = state.mainCondition();
-            String text = "is serving as " + state.role();
-            findings.add(
-                    condition == null
-                            ? Finding.ok(name, text)
-                            : Finding.warn(name, text + ", with the condition " + condition.label()));
-        } else if (state.isCatchingUp()) {
-            findings.add(Finding.warn(name, MemberState.CATCHING_UP));
-        } else if (state.isReadOnly() && !state.isDiskSlow() && state.networkProblem() == null) {
-            findings.add(Finding.error(name, "has no leader, and serves only reads."));
-        } else {
-            findings.add(Finding.error(name, "is not serving: " + state.reasonForAbsence()));
+            return;
         }
+        // The health rows explain the conditions.
+        Condition condition = state.mainCondition();
+        String serving =
+                "is serving as " + state.role() + (condition == null ? "" : ", with the condition " + condition.label())
+                        + (state.networkProblem() == null ? "" : ": it " + state.networkProblem());
+        findings.add(new Finding(levelOf(diagnosis.level()), name, text == null ? serving : text));
     }
 
     private void checkVersions() {
         TreeSet<String> versions = new TreeSet<>();
-        members.stream().map(MemberState::version).forEach(version -> {
-            if (version != null) {
-                versions.add(version);
-            }
-        });
+        members.stream().map(MemberState::version).filter(Objects::nonNull).forEach(versions::add);
         if (versions.isEmpty()) {
             findings.add(Finding.skipped("versions", "No server reports its version."));
             return;
@@ -117,7 +93,7 @@ final class EnsembleCheck {
                 continue;
             }
             try {
-                add(numbers, number(admin), state);
+                add(numbers, Objects.toString(admin.get("configuration").get("server_id"), null), state);
                 add(lists, voters(admin), state);
                 checkClock(state, admin);
             } catch (CommandException e) {
@@ -162,11 +138,6 @@ final class EnsembleCheck {
             groups.computeIfAbsent(value, key -> new ArrayList<>())
                     .add(state.address().toString());
         }
-    }
-
-    private static @Nullable String number(AdminClient admin) {
-        Object id = admin.get("configuration").get("server_id");
-        return id == null ? null : id.toString();
     }
 
     /** Returns the server IDs and addresses of the voters that a member knows. */

@@ -107,7 +107,7 @@ final class HeapCheck {
         if (admin != null) {
             values.putAll(admin.get("environment"));
             if (!member.isApache()) {
-                values.putAll(SettingsCheck.valuesOf(admin));
+                values.putAll(admin.settings());
             }
             return values;
         }

@@ -59,15 +59,7 @@ final class PortCheck {
     /** @param state the member's state if it is known to be running, or null */
     private void checkMember(Member member, @Nullable MemberState state) {
         String name = "member " + member.id();
-        List<EnsembleMember.Address> addresses;
-        try {
-            addresses = EnsembleMember.parse(member.id(), member.line().split("=", 2)[1])
-                    .addresses();
-        } catch (IllegalArgumentException e) {
-            findings.add(Finding.warn(name, "Its entry is invalid, so its ports were not checked."));
-            return;
-        }
-        for (EnsembleMember.Address address : addresses) {
+        for (EnsembleMember.Address address : member.entry().addresses()) {
             String host =
                     address.isWildcard() && state != null ? state.address().host() : address.host();
             try {

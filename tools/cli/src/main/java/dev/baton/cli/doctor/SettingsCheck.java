@@ -101,26 +101,13 @@ final class SettingsCheck {
             return;
         }
         try {
-            Map<String, String> values = new HashMap<>(state.isApache() ? Map.of() : valuesOf(admin));
+            Map<String, String> values = new HashMap<>(state.isApache() ? Map.of() : admin.settings());
             Map<String, ?> configuration = admin.get("configuration");
             OF_ALL_SERVERS.forEach((option, name) -> values.put(option, String.valueOf(configuration.get(name))));
             settings.put(state, values);
         } catch (CommandException e) {
             findings.add(Finding.skipped("settings", state.address() + " was not checked. " + e.getMessage()));
         }
-    }
-
-    /** Returns the value of each option of a Baton server. */
-    static Map<String, String> valuesOf(AdminClient admin) {
-        Map<String, String> values = new HashMap<>();
-        if (admin.get("settings").get("settings") instanceof List<?> items) {
-            for (Object item : items) {
-                if (item instanceof Map<?, ?> setting) {
-                    values.put(String.valueOf(setting.get("name")), String.valueOf(setting.get("value")));
-                }
-            }
-        }
-        return values;
     }
 
     private void compare(ServerOption<?> option) {

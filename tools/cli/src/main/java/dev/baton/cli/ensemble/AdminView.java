@@ -54,7 +54,7 @@ record AdminView(AdminClient admin, Map<String, @Nullable Object> summary) {
                 return null;
             }
             source = Objects.requireNonNull(views.get(number("leader")));
-            List<Long> serving = source.objects("members")
+            List<Long> serving = AdminClient.objects(source.summary, "members")
                     .filter(other -> Presence.SERVING.label().equals(other.get("state")))
                     .map(other -> Long.valueOf(String.valueOf(other.get("id"))))
                     .toList();
@@ -104,7 +104,7 @@ record AdminView(AdminClient admin, Map<String, @Nullable Object> summary) {
                 .filter(server -> member.equals(Member.at(server, list, tls)))
                 .findFirst()
                 .orElse(Objects.requireNonNullElse(
-                        member.client(), new ServerAddress(member.host(), ServerAddress.NO_PORT)));
+                        member.client(), new ServerAddress(member.entry().host(), ServerAddress.NO_PORT)));
     }
 
     private int clientPort(boolean tls) {
@@ -118,7 +118,7 @@ record AdminView(AdminClient admin, Map<String, @Nullable Object> summary) {
     }
 
     private MemberState stateOfAbsent(Member member, ServerAddress address) {
-        Map<?, ?> seen = objects("members")
+        Map<?, ?> seen = AdminClient.objects(summary, "members")
                 .filter(other -> Long.valueOf(member.id()).equals(other.get("id")))
                 .findFirst()
                 .orElseThrow();
@@ -135,7 +135,7 @@ record AdminView(AdminClient admin, Map<String, @Nullable Object> summary) {
                 own.isWithoutQuorum() && !own.isCatchingUp() && !members().isEmpty();
         // The operator may not know which member has answered.
         String subject = (lacksQuorum ? "No quorum: member " : "Member ") + number("server_id");
-        List<Verdict.Finding> findings = objects("findings")
+        List<Verdict.Finding> findings = AdminClient.objects(summary, "findings")
                 .map(finding -> new Verdict.Finding(
                         Verdict.Level.valueOf(
                                 String.valueOf(finding.get("level")).toUpperCase(Locale.ROOT)),
@@ -144,10 +144,6 @@ record AdminView(AdminClient admin, Map<String, @Nullable Object> summary) {
                 .toList();
         long spare = number("spare_voters");
         return new Verdict(findings, spare < 0 ? null : (int) spare);
-    }
-
-    private Stream<Map<?, ?>> objects(String name) {
-        return summary.get(name) instanceof List<?> items ? items.stream().map(item -> (Map<?, ?>) item) : Stream.of();
     }
 
     /** Returns a number in the summary, or -1. */

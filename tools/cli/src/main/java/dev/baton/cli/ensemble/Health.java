@@ -10,11 +10,11 @@ import dev.baton.server.quorum.QuorumVerifier;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,7 +57,7 @@ public record Health(Verdict verdict, int exitCode) {
         }
         if (states.stream().allMatch(MemberState::isCatchingUp)) {
             // These servers have a leader, so this is not a lost quorum, although their clients cannot write yet.
-            String sentence = states.get(0).address() + " " + MemberState.CATCHING_UP + ADD_MISSING;
+            String sentence = states.get(0).address() + " " + Diagnosis.CATCHING_UP + ADD_MISSING;
             return stating(Level.WARNING, sentence, members, ExitCode.FAILED);
         }
         String fault = faultOf(ensemble);
@@ -106,11 +106,9 @@ public record Health(Verdict verdict, int exitCode) {
                     ? "No quorum: clients of these servers cannot write." + ADD_MISSING
                     : "No quorum: clients cannot write.";
         }
-        Optional<MemberState> separate = serving.stream()
-                .filter(state -> state.isSeparate(ensemble.members()))
-                .findFirst();
-        if (separate.isPresent()) {
-            return separate.get().address() + " " + MemberState.SEPARATE;
+        List<MemberState> separate = select(serving, state -> state.isSeparate(ensemble.members()));
+        if (!separate.isEmpty()) {
+            return separate.get(0).address() + " " + Diagnosis.SEPARATE;
         }
         List<MemberState> blocked = select(serving, state -> state.isBlocked() || state.isOutOfContact());
         // Report a fault if any server fails to create sessions, or if all servers have lost contact with the other
@@ -141,26 +139,21 @@ public record Health(Verdict verdict, int exitCode) {
         unnamed.sort(Comparator.comparing(state -> !state.isServing()));
         if (ensemble.namedMembers().isEmpty()) {
             // Without a member list, count every server that is not an observer as a voter.
-            unnamed.forEach(state ->
-                    members.add(healthOf(state, state.id(), state.address().toString(), !isObserver(state))));
+            unnamed.forEach(state -> members.add(healthOf(state, state.id(), !isObserver(state))));
         }
         List<Member> votersFirst = new ArrayList<>(ensemble.namedMembers());
         votersFirst.sort(Comparator.comparing(member -> !member.voter()));
         for (Member member : votersFirst) {
-            String name = Long.toString(member.id());
-            Optional<MemberState> named = ensemble.members().stream()
-                    .filter(state -> state.id() == member.id())
-                    .findFirst();
-            Optional<MemberState> standIn = unnamed.stream()
-                    .filter(state -> !state.isServing() || isObserver(state) != member.voter())
-                    .findFirst();
-            if (named.isPresent()) {
-                members.add(healthOf(named.get(), member.id(), name, member.voter()));
-            } else if (standIn.isPresent()) {
-                MemberState state = standIn.get();
+            MemberState state = Stream.concat(
+                            ensemble.members().stream().filter(one -> one.id() == member.id()),
+                            unnamed.stream().filter(one -> !one.isServing() || isObserver(one) != member.voter()))
+                    .findFirst()
+                    .orElse(null);
+            if (state != null) {
                 unnamed.remove(state);
-                members.add(healthOf(state, member.id(), state.address().toString(), member.voter()));
+                members.add(healthOf(state, member.id(), member.voter()));
             } else {
+                String name = Long.toString(member.id());
                 String problem = "its client address is unknown; add it to --connect";
                 members.add(new MemberHealth(member.id(), name, member.voter(), Presence.UNKNOWN, null, problem));
             }
@@ -168,9 +161,9 @@ public record Health(Verdict verdict, int exitCode) {
         return members;
     }
 
-    private static MemberHealth healthOf(MemberState state, long id, String name, boolean voter) {
+    private static MemberHealth healthOf(MemberState state, long id, boolean voter) {
         if (state.isCatchingUp()) {
-            return new MemberHealth(id, name, voter, Presence.JOINING, state.conditions(), "synchronizing");
+            return new MemberHealth(id, state.name(), voter, Presence.JOINING, state.conditions(), "synchronizing");
         }
         String problem = !state.isServing()
                 ? state.reasonForAbsence()
@@ -178,7 +171,12 @@ public record Health(Verdict verdict, int exitCode) {
                         ? "it has lost contact with the others"
                         : state.problem() == null ? state.networkProblem() : state.problem();
         return new MemberHealth(
-                id, name, voter, state.isServing() ? Presence.SERVING : Presence.MISSING, state.conditions(), problem);
+                id,
+                state.name(),
+                voter,
+                state.isServing() ? Presence.SERVING : Presence.MISSING,
+                state.conditions(),
+                problem);
     }
 
     private static QuorumVerifier quorumOf(EnsembleState ensemble) {

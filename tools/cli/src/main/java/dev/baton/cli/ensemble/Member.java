@@ -1,6 +1,7 @@
 package dev.baton.cli.ensemble;
 
 import dev.baton.cli.ServerAddress;
+import dev.baton.server.ensemble.EnsembleMember;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -10,22 +11,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * A member as listed in the ensemble's configuration.
  *
- * @param id the N in {@code server.N}
- * @param host the host that other members connect to
  * @param client the address for clients, or null if the configuration does not contain it
- * @param line the member's whole configuration line
  */
-public record Member(
-        long id,
-        String host,
-        int quorumPort,
-        int electionPort,
-        boolean voter,
-        @Nullable ServerAddress client,
-        String line) {
-    private static final Pattern LINE = Pattern.compile("server\\.(\\d{1,18})=(\\[[^]]+]|[^:;|]+):(\\d+):(\\d+)"
-            + "(?:\\|[^:;]+:\\d+:\\d+)*(?::(\\w+))?(?:;(?:(.*):)?(\\d+))?");
-    private static final List<String> WILDCARDS = List.of("", "0.0.0.0", "[::]", "[0:0:0:0:0:0:0:0]");
+public record Member(EnsembleMember entry, @Nullable ServerAddress client) {
+    private static final Pattern LINE = Pattern.compile("server\\.(" + EnsembleMember.ID_FORM + ")=(.*)");
+    private static final List<String> WILDCARDS = List.of("", "0.0.0.0", "::", "0:0:0:0:0:0:0:0");
 
     /**
      * Parses a line {@code server.N=host:port:port:role;address:port}.
@@ -38,20 +28,23 @@ public record Member(
             throw new IllegalArgumentException("Cannot parse member '" + line
                     + "': expected server.N=host:quorumPort:electionPort[:participant|:observer];clientPort.");
         }
-        String host = plain(parts.group(2));
-        String clientHost = parts.group(6) == null ? "" : parts.group(6);
-        return new Member(
-                Long.parseLong(parts.group(1)),
-                host,
-                Integer.parseInt(parts.group(3)),
-                Integer.parseInt(parts.group(4)),
-                !"observer".equalsIgnoreCase(parts.group(5)),
-                parts.group(7) == null
-                        ? null
-                        : new ServerAddress(
-                                WILDCARDS.contains(clientHost) ? host : plain(clientHost),
-                                Integer.parseInt(parts.group(7))),
-                line.strip());
+        EnsembleMember entry = EnsembleMember.parse(Long.parseLong(parts.group(1)), parts.group(2));
+        String host = WILDCARDS.contains(entry.clientHost()) ? entry.host() : entry.clientHost();
+        int port = entry.clientPort();
+        return new Member(entry, port == EnsembleMember.NO_PORT ? null : new ServerAddress(host, port));
+    }
+
+    public long id() {
+        return entry.serverId();
+    }
+
+    public boolean voter() {
+        return entry.voter();
+    }
+
+    /** Returns the member's {@code server.N} line. */
+    public String line() {
+        return entry.toString();
     }
 
     /**
@@ -78,7 +71,7 @@ public record Member(
 
     /** Returns a copy with a client address that its configuration line does not contain. */
     public Member withClient(ServerAddress address) {
-        return new Member(id, host, quorumPort, electionPort, voter, address, line);
+        return new Member(entry, address);
     }
 
     /**
@@ -88,32 +81,24 @@ public record Member(
      * @param source the server that has sent the list
      */
     Member listedBy(ServerAddress source) {
-        String address = hostForClients();
-        return WILDCARDS.contains(address) || WILDCARDS.contains("[" + address + "]") ? withClient(source) : this;
-    }
-
-    private static String plain(String host) {
-        return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
+        return WILDCARDS.contains(hostForClients()) ? withClient(source) : this;
     }
 
     /** Returns whether the host is a wildcard address, as is common in a member's entry for itself. */
     boolean hasWildcardHost() {
-        return WILDCARDS.contains(host) || WILDCARDS.contains("[" + host + "]");
+        return WILDCARDS.contains(entry.host());
     }
 
     /** Returns the host where the member accepts clients. */
     String hostForClients() {
-        return client == null ? host : client.host();
+        return client == null ? entry.host() : client.host();
     }
 
     /** Parses the members from a configuration, ignoring its other lines. */
     public static List<Member> ofConfig(String config) {
-        List<Member> members = new ArrayList<>();
-        for (String line : config.split("\n")) {
-            if (line.startsWith("server.")) {
-                members.add(parse(line));
-            }
-        }
-        return members;
+        return config.lines()
+                .filter(line -> line.startsWith("server."))
+                .map(Member::parse)
+                .toList();
     }
 }

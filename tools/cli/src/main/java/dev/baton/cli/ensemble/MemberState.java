@@ -30,16 +30,6 @@ public record MemberState(
         Map<String, @Nullable Object> metrics,
         @Nullable AdminClient admin,
         boolean isRelayed) {
-    /** Explains {@link #isSeparate} to the operator. The text follows the server's address. */
-    public static final String SEPARATE = "is running standalone, so its clients write data that the other servers do"
-            + " not have. Stop it, and correct the server.N entries in its zoo.cfg.";
-
-    /** Explains {@link #isCatchingUp} to the operator. The text follows the server's address. */
-    public static final String CATCHING_UP = "is catching up, and serves clients once it has the leader's data.";
-
-    /** Explains {@link #isOutOfContact} to the operator. The text follows the server's address. */
-    public static final String NO_CONTACT = "has lost contact with the other members, so its clients cannot write.";
-
     private static final long COUNTER = 0xffff_ffffL;
 
     /** Creates the state of a server that was queried directly. */
@@ -83,6 +73,16 @@ public record MemberState(
     /** Returns the server ID, or -1 if the member list does not name this server. */
     public long id() {
         return member == null ? -1 : member.id();
+    }
+
+    /** Returns the server ID, or else the address. */
+    public String name() {
+        return member == null ? address.toString() : Long.toString(member.id());
+    }
+
+    /** Returns the server ID, if it is known, and the address, for use in a sentence. */
+    public String describe() {
+        return (member == null ? "" : "member " + member.id() + " at ") + address;
     }
 
     /** Returns whether another state describes the same server, perhaps at another address. */
@@ -143,7 +143,8 @@ public record MemberState(
 
     /** Returns the condition to show if there is room for only one, or null if the member reports no fault. */
     public @Nullable Condition mainCondition() {
-        return conditionsOf(answer).stream()
+        return Condition.all().stream()
+                .filter(this::has)
                 .filter(condition -> !condition.equals(Condition.NO_CLIENTS))
                 // A slow disk is often a passing matter.
                 .min(Comparator.comparing(Condition.DISK_SLOW::equals))
@@ -169,7 +170,9 @@ public record MemberState(
             return "it has no leader, and " + networkProblem();
         }
         // A member leaves the ensemble when its disk hangs, and then has no leader either.
-        return isDiskSlow() ? "it has no leader, and its disk is slow or not responding" : "it has no leader";
+        return has(Condition.DISK_SLOW)
+                ? "it has no leader, and its disk is slow or not responding"
+                : "it has no leader";
     }
 
     /** Returns whether the server accepts connections but fails to create sessions in time. */
@@ -260,11 +263,6 @@ public record MemberState(
         return metric("jvm_memory_bytes_max{area=\"heap\"}");
     }
 
-    /** Returns whether the member will soon stop because a disk is full. */
-    public boolean isDiskFull() {
-        return has(Condition.DISK_LOW);
-    }
-
     /** Returns whether the member still has its role, but has lost contact with its leader or with a quorum. */
     public boolean isOutOfContact() {
         return has(Condition.NO_CONTACT);
@@ -277,38 +275,20 @@ public record MemberState(
 
     /** Returns whether the member reports a condition. */
     public boolean has(Condition condition) {
-        return conditionsOf(answer).contains(condition);
+        return List.of(answer.getOrDefault("Conditions", "").split(" ")).contains(condition.label())
+                || condition.equals(Condition.DATA_DIFFERS) && dataProblem() != null;
     }
 
-    /**
-     * Returns the conditions that the member reports about itself, or null if it reports none, as is the case for
-     * Apache ZooKeeper.
-     */
+    /** Returns the conditions that the member reports, or null if they are unknown, as for Apache ZooKeeper. */
     public @Nullable Set<Condition> conditions() {
-        Set<Condition> conditions = conditionsOf(answer);
-        String version = version();
-        return conditions.isEmpty() && (version == null || !version.startsWith("baton")) ? null : conditions;
-    }
-
-    /** Parses the conditions from the lines of a {@code srvr} response. */
-    private static Set<Condition> conditionsOf(Map<String, String> lines) {
-        List<String> labels = List.of(lines.getOrDefault("Conditions", "").split(" "));
         Set<Condition> conditions = new TreeSet<>(Condition.all());
-        conditions.removeIf(condition -> !labels.contains(condition.label()));
-        if (lines.containsKey("Data problem")) {
-            conditions.add(Condition.DATA_DIFFERS);
-        }
-        return conditions;
+        conditions.removeIf(condition -> !has(condition));
+        return conditions.isEmpty() && (version() == null || isApache()) ? null : conditions;
     }
 
     /** Returns the 99th percentile of the log's fsync latency, or null. */
     public @Nullable Double syncMillis() {
         return metric("fsynctime{quantile=\"0.99\"}");
-    }
-
-    /** Returns whether the member reports that its disk is slow. */
-    public boolean isDiskSlow() {
-        return has(Condition.DISK_SLOW);
     }
 
     /** Returns a metric as a number, or null. */

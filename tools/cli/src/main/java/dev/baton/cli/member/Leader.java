@@ -10,12 +10,8 @@ import dev.baton.cli.net.AdminClient;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/**
- * The leader of an ensemble, or a standalone server.
- *
- * @param members the states of all members
- */
-public record Leader(MemberState state, List<MemberState> members) {
+/** The leader of an ensemble, or a standalone server. */
+public record Leader(MemberState state) {
     /**
      * Finds the leader.
      *
@@ -29,7 +25,7 @@ public record Leader(MemberState state, List<MemberState> members) {
     public static Leader of(BatonCommand baton, EnsembleState ensemble) {
         List<MemberState> members = ensemble.members();
         return MemberState.findLeader(members)
-                .map(state -> new Leader(state, members))
+                .map(Leader::new)
                 .orElseThrow(() -> new CommandException(
                         ExitCode.NOT_CONNECTED,
                         "Cannot find a leader through " + baton.servers() + ". See 'baton status'."

@@ -42,8 +42,7 @@ public final class LeaderCommand implements Callable<Integer> {
         Map<String, @Nullable Object> object = new LinkedHashMap<>();
         object.put("member", member == null ? null : member.id());
         object.put("address", leader.state().address().toString());
-        String name = member == null ? "" : "member " + member.id() + " at ";
-        baton.printer().print(name + leader.state().address(), object);
+        baton.printer().print(leader.state().describe(), object);
         return ExitCode.OK;
     }
 

@@ -60,9 +60,10 @@ record MemberChange(
                         + " have the same last byte, so their session IDs would"
                         + " collide. Give the new member a different server ID.";
             }
-            boolean sameHost = member.host().equals(added.host());
-            if (sameHost
-                    && (member.quorumPort() == added.quorumPort() || member.electionPort() == added.electionPort())) {
+            EnsembleMember old = member.entry();
+            EnsembleMember next = added.entry();
+            if (old.host().equals(next.host())
+                    && (old.quorumPort() == next.quorumPort() || old.electionPort() == next.electionPort())) {
                 return "member " + member.id() + " already uses this address.";
             }
         }

@@ -63,8 +63,12 @@ public final class MemberCommand implements Callable<Integer> {
     private void print(List<Member> members) {
         Table<Member> table = new Table<Member>()
                 .column("MEMBER", "member", Member::id)
-                .column("HOST", "host", Member::host)
-                .column("PORTS", "ports", member -> member.quorumPort() + ":" + member.electionPort())
+                .column("HOST", "host", member -> member.entry().host())
+                .column(
+                        "PORTS",
+                        "ports",
+                        member -> member.entry().quorumPort() + ":"
+                                + member.entry().electionPort())
                 .column("ROLE", "role", member -> member.voter() ? "voter" : "observer")
                 .column("CLIENTS", "clients", member -> {
                     ServerAddress client = member.client();

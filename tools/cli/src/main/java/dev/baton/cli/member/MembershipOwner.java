@@ -10,8 +10,6 @@ import dev.baton.cli.net.AdminClient;
 import dev.baton.client.Reconfiguration;
 import dev.baton.client.error.ServerErrorException;
 import dev.baton.data.ErrorCode;
-import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Tells the operator how to change the membership of an ensemble that does not allow {@code reconfig}. */
@@ -59,23 +57,10 @@ public final class MembershipOwner {
     private static @Nullable String find(BatonCommand baton) throws InterruptedException {
         for (MemberState state : EnsembleProbe.require(baton).members()) {
             AdminClient admin = state.admin();
-            try {
-                if (admin != null && admin.get("settings").get("settings") instanceof List<?> settings) {
-                    return ownerIn(settings);
-                }
-            } catch (CommandException e) {
-                // Apache ZooKeeper has no such admin command, so try the next member.
+            if (admin != null && state.isServing() && !state.isApache()) {
+                return admin.settings().getOrDefault("membershipOwner", "");
             }
         }
         return null;
-    }
-
-    private static String ownerIn(List<?> settings) {
-        for (Object item : settings) {
-            if (item instanceof Map<?, ?> setting && "membershipOwner".equals(setting.get("name"))) {
-                return String.valueOf(setting.get("value"));
-            }
-        }
-        return "";
     }
 }

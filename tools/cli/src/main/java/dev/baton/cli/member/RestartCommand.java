@@ -4,6 +4,7 @@ import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.Interval;
+import dev.baton.cli.ensemble.Diagnosis;
 import dev.baton.cli.ensemble.EnsembleProbe;
 import dev.baton.cli.ensemble.EnsembleState;
 import dev.baton.cli.ensemble.Health;
@@ -201,11 +202,8 @@ public final class RestartCommand implements Callable<Integer> {
     /** Returns why restarting a member now could stop all writes, or null if all members are known to be serving. */
     static @Nullable String obstacleOf(EnsembleState ensemble) {
         for (MemberState state : membersOf(ensemble)) {
-            if (!state.isServing()) {
-                return state.address() + " is not serving: " + state.reasonForAbsence() + ".";
-            }
-            if (state.isOutOfContact()) {
-                return state.address() + " " + MemberState.NO_CONTACT;
+            if (!state.isServing() || state.isOutOfContact()) {
+                return state.address() + " " + Diagnosis.of(state, ensemble).text();
             }
         }
         String fault = Health.faultOf(ensemble);
@@ -324,9 +322,7 @@ public final class RestartCommand implements Callable<Integer> {
     private static List<MemberState> removedFrom(EnsembleState ensemble, List<MemberState> members) {
         List<Long> listed = ensemble.namedMembers().stream().map(Member::id).toList();
         return members.stream()
-                .filter(state -> !listed.isEmpty()
-                        && state.member() != null
-                        && !listed.contains(state.member().id()))
+                .filter(state -> !listed.isEmpty() && !listed.contains(state.id()))
                 .toList();
     }
 

@@ -15,8 +15,11 @@ import java.net.URI;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -104,6 +107,19 @@ public record AdminClient(
     /** Sends a modifying command. */
     public Map<String, @Nullable Object> post(String command) {
         return send("POST", command);
+    }
+
+    /** Returns the value of each option of a Baton server. */
+    public Map<String, String> settings() {
+        Map<String, String> values = new HashMap<>();
+        objects(get("settings"), "settings")
+                .forEach(item -> values.put(String.valueOf(item.get("name")), String.valueOf(item.get("value"))));
+        return values;
+    }
+
+    /** Returns the objects in an array of a response; none if it has no such array. */
+    public static Stream<Map<?, ?>> objects(Map<?, ?> response, String name) {
+        return response.get(name) instanceof List<?> items ? items.stream().map(item -> (Map<?, ?>) item) : Stream.of();
     }
 
     /** Returns the server's time, with a precision of one second, or null if the response does not include it. */

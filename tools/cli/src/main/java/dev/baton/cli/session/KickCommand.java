@@ -5,7 +5,6 @@ import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.ensemble.EnsembleProbe;
 import dev.baton.cli.ensemble.EnsembleState;
-import dev.baton.cli.ensemble.Member;
 import dev.baton.cli.ensemble.MemberState;
 import dev.baton.cli.member.Leader;
 import dev.baton.cli.net.AdminClient;
@@ -97,9 +96,8 @@ public final class KickCommand implements Callable<Integer> {
     private static boolean expireLocal(EnsembleState ensemble, String id) {
         long serverIdByte = Long.parseUnsignedLong(id.substring("0x".length()), 16) >>> (Long.SIZE - Byte.SIZE);
         for (MemberState state : ensemble.members()) {
-            Member member = state.member();
             AdminClient admin = state.admin();
-            if (member != null && (member.id() & 0xff) == serverIdByte && admin != null) {
+            if ((state.id() & 0xff) == serverIdByte && admin != null) {
                 return state.isServing() && !state.isLeader() && !state.isApache() && expire(admin, id);
             }
         }

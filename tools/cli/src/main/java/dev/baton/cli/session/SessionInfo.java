@@ -80,9 +80,7 @@ public record SessionInfo(long id, String client, String member, long timeout, l
                 unnamedAnswers += member == null ? 1 : 0;
             } catch (CommandException e) {
                 refusal = refusal == null || e.exitCode() == ExitCode.NO_RIGHT ? e : refusal;
-                String name = member == null ? "" : "member " + member.id() + " at ";
-                missing.add(
-                        "Incomplete: the sessions of " + name + state.address() + " are missing. " + e.getMessage());
+                missing.add("Incomplete: the sessions of " + state.describe() + " are missing. " + e.getMessage());
             }
         }
         if (answers == 0 && refusal != null) {
@@ -98,14 +96,12 @@ public record SessionInfo(long id, String client, String member, long timeout, l
 
     private static void add(BatonCommand baton, MemberState state, List<SessionInfo> out) {
         AdminClient admin = state.admin();
-        Member member = state.member();
-        String name = member == null ? state.address().toString() : Long.toString(member.id());
         if (admin != null) {
-            addFromAdminHttp(admin, name, out);
+            addFromAdminHttp(admin, state.name(), out);
         } else if (!state.isAnswering()) {
             throw new CommandException(ExitCode.NOT_CONNECTED, "The server is unreachable: " + state.problem() + ".");
         } else {
-            addFromFourLetterWords(baton, state, name, out);
+            addFromFourLetterWords(baton, state, state.name(), out);
         }
     }
 
@@ -130,18 +126,16 @@ public record SessionInfo(long id, String client, String member, long timeout, l
         Map<Long, List<String>> ephemerals = Ephemerals.of(admin);
         Map<String, @Nullable Object> connections = admin.get("connections");
         for (String kind : List.of("connections", "secure_connections")) {
-            if (connections.get(kind) instanceof List<?> list) {
-                for (Object item : list) {
-                    if (item instanceof Map<?, ?> connection && number(connection, "session_id") != 0) {
-                        long id = number(connection, "session_id");
-                        out.add(new SessionInfo(
-                                id,
-                                String.valueOf(connection.get("remote_socket_address")),
-                                member,
-                                number(connection, "session_timeout"),
-                                ephemerals.getOrDefault(id, List.of()).size(),
-                                number(connection, "max_latency")));
-                    }
+            for (Map<?, ?> connection : AdminClient.objects(connections, kind).toList()) {
+                long id = number(connection, "session_id");
+                if (id != 0) {
+                    out.add(new SessionInfo(
+                            id,
+                            String.valueOf(connection.get("remote_socket_address")),
+                            member,
+                            number(connection, "session_timeout"),
+                            ephemerals.getOrDefault(id, List.of()).size(),
+                            number(connection, "max_latency")));
                 }
             }
         }

@@ -4,7 +4,6 @@ import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.ensemble.EnsembleProbe;
-import dev.baton.cli.ensemble.Member;
 import dev.baton.cli.ensemble.MemberState;
 import dev.baton.cli.output.Table;
 import java.math.BigDecimal;
@@ -49,14 +48,12 @@ public final class MetricsCommand implements Callable<Integer> {
         List<Row> rows = new ArrayList<>();
         List<String> missing = new ArrayList<>();
         for (MemberState state : members) {
-            Member member = state.member();
-            String name = member == null ? state.address().toString() : Long.toString(member.id());
             if (state.metrics().isEmpty()) {
-                missing.add((member == null ? "" : "member " + name + " at ") + state.address());
+                missing.add(state.describe());
             }
             state.metrics().forEach((metric, value) -> {
                 if (isSelected(metric)) {
-                    rows.add(new Row(metric, name, value));
+                    rows.add(new Row(metric, state.name(), value));
                 }
             });
         }

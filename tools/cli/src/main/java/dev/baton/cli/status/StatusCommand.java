@@ -4,16 +4,15 @@ import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.Interval;
+import dev.baton.cli.ensemble.Diagnosis;
 import dev.baton.cli.ensemble.EnsembleProbe;
 import dev.baton.cli.ensemble.EnsembleState;
 import dev.baton.cli.ensemble.Health;
-import dev.baton.cli.ensemble.Member;
 import dev.baton.cli.ensemble.MemberState;
 import dev.baton.cli.output.Colour;
 import dev.baton.cli.output.OutputFormat;
 import dev.baton.cli.output.Printer;
 import dev.baton.cli.output.Table;
-import dev.baton.server.health.Condition;
 import dev.baton.server.health.Verdict;
 import java.io.IOException;
 import java.time.Duration;
@@ -21,8 +20,10 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -37,7 +38,6 @@ import picocli.CommandLine.Option;
         },
         footer = {"", "Examples:", "  baton status --connect zk1:2181", "  baton status --watch"})
 public final class StatusCommand implements Callable<Integer> {
-    private static final String UNREACHABLE = "UNREACHABLE";
     private static final double GIBIBYTE = 1 << 30;
     private static final String CLEAR_SCREEN = "\033[H\033[J";
 
@@ -87,11 +87,11 @@ public final class StatusCommand implements Callable<Integer> {
         MemberState leader =
                 members.stream().filter(MemberState::isLeader).findFirst().orElse(null);
         Table<MemberState> table = new Table<MemberState>()
-                .column("MEMBER", "member", state -> idOf(state.member()))
+                .column("MEMBER", "member", state -> state.id() < 0 ? null : state.id())
                 .column("ROLE", "role", MemberState::role)
                 .column("ADDRESS", "address", state -> state.address().toString())
-                .column("STATE", "state", state -> stateIn(ensemble, state))
-                .colour(state -> colourOf(stateIn(ensemble, state)))
+                .column("STATE", "state", state -> Diagnosis.of(state, ensemble).label())
+                .colour(state -> colourOf(Diagnosis.of(state, ensemble).level()))
                 .column("LAG", "lagTransactions", state -> lagOf(state, leader))
                 .optionalColumns()
                 .column(
@@ -115,19 +115,9 @@ public final class StatusCommand implements Callable<Integer> {
         if (printer.format() == OutputFormat.TABLE) {
             printVerdict(printer, health.verdict());
             for (MemberState state : members) {
-                if (state.dataProblem() != null) {
-                    baton.printLine(state.address() + ": " + state.dataProblem());
-                } else if (state.waiting() != null) {
-                    baton.printLine(state.address() + " " + state.waiting());
-                } else if (state.isBlocked()) {
-                    baton.printLine(state.address() + " " + state.problem() + ".");
-                } else if (state.isOutOfContact()) {
-                    baton.printLine(state.address() + " " + MemberState.NO_CONTACT);
-                } else if (stateOf(state).equals(UNREACHABLE)) {
-                    baton.printLine(state.address() + " is unreachable: " + state.problem());
-                } else if (state.networkProblem() != null && !state.has(Condition.LINK_FAILING)) {
-                    baton.printLine(state.address() + " " + state.networkProblem() + ".");
-                }
+                Stream.of(Diagnosis.of(state, ensemble).text(), state.waiting())
+                        .filter(Objects::nonNull)
+                        .forEach(text -> baton.printLine(state.address() + " " + text));
             }
             for (Verdict.Finding finding : Health.conditionsOf(ensemble)) {
                 String text = health.sentence().startsWith(finding.sentence()) ? finding.detail() : finding.text();
@@ -160,51 +150,6 @@ public final class StatusCommand implements Callable<Integer> {
             case UNKNOWN, WARNING -> Colour.YELLOW;
             case ERROR -> Colour.RED;
         };
-    }
-
-    private static @Nullable Object idOf(@Nullable Member member) {
-        return member == null ? null : (Object) member.id();
-    }
-
-    private static Colour colourOf(String state) {
-        return switch (state) {
-            case "ok" -> Colour.NONE;
-            case "SLOW DISK", "DISK FULL", "NO MEMBER", "CATCHING UP", "LINK FAILING", "CERTIFICATE EXPIRING" ->
-                Colour.YELLOW;
-            default -> state.endsWith("NEAR LIMIT") ? Colour.YELLOW : Colour.RED;
-        };
-    }
-
-    private static String stateIn(EnsembleState ensemble, MemberState state) {
-        if (state.isSeparate(ensemble.members())) {
-            return "SEPARATE";
-        }
-        return ensemble.isRemoved(state) ? "NO MEMBER" : stateOf(state);
-    }
-
-    private static String stateOf(MemberState state) {
-        if (state.dataProblem() != null) {
-            return "DATA DIFFERS";
-        }
-        if (state.isCatchingUp()) {
-            return "CATCHING UP";
-        }
-        if (!state.isServing()) {
-            return state.isWithoutQuorum() ? "NO QUORUM" : UNREACHABLE;
-        }
-        if (state.isBlocked() || state.isOutOfContact()) {
-            return "NO WRITES";
-        }
-        if (state.isDiskFull()) {
-            return "DISK FULL";
-        }
-        Condition condition = state.mainCondition();
-        if (condition == null) {
-            return "ok";
-        }
-        return condition.equals(Condition.DISK_SLOW)
-                ? "SLOW DISK"
-                : condition.label().toUpperCase(Locale.ROOT).replace('-', ' ');
     }
 
     private static @Nullable String problemOf(MemberState state) {

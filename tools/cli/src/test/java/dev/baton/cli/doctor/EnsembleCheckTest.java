@@ -103,7 +103,7 @@ class EnsembleCheckTest {
     void aMemberThatDoesNotServeIsExplained() {
         String notServing = "This ZooKeeper instance is not currently serving requests";
         assertThat(findingOf(Map.of("Mode", "read-only"), null))
-                .isEqualTo(Finding.error("member zk1:2181", "has no leader, and serves only reads."));
+                .isEqualTo(Finding.error("member zk1:2181", "serves only reads: it has no leader."));
         assertThat(findingOf(Map.of("Catching up", "with member 3"), notServing).level())
                 .isEqualTo(Finding.Level.WARN);
         assertThat(findingOf(Map.of("Conditions", "disk-slow"), notServing + "\nConditions: disk-slow")

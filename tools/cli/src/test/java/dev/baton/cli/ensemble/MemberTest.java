@@ -13,7 +13,7 @@ class MemberTest {
         Member member = Member.parse("server.4=zk4:2888:3888:participant;10.0.0.4:2181");
 
         assertThat(member.id()).isEqualTo(4);
-        assertThat(member.host()).isEqualTo("zk4");
+        assertThat(member.entry().host()).isEqualTo("zk4");
         assertThat(member.voter()).isTrue();
         assertThat(member.client()).isEqualTo(new ServerAddress("10.0.0.4", 2181));
     }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.baton.cli.ServerAddress;
 import dev.baton.cli.ensemble.MemberState;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +19,6 @@ class LeaderTest {
 
     private static Leader leader(String version) {
         Map<String, String> answer = Map.of("Mode", "leader", "Zookeeper version", version);
-        return new Leader(
-                new MemberState(new ServerAddress("zk1", 2181), null, answer, null, Map.of(), null), List.of());
+        return new Leader(new MemberState(new ServerAddress("zk1", 2181), null, answer, null, Map.of(), null));
     }
 }
