@@ -128,6 +128,15 @@ final class AdminPorts {
                 .orElse(null);
     }
 
+    /** Returns the ID that a server's own admin port reports, or -1. */
+    long idAt(ServerAddress server) {
+        return ports.stream()
+                .filter(port -> port.isOf(server))
+                .mapToLong(Port::id)
+                .findFirst()
+                .orElse(-1);
+    }
+
     /** Adds an admin client and the metrics to each server for which some port answers. */
     List<MemberState> attachTo(List<MemberState> states) throws InterruptedException {
         // A relayed command hangs along with the leader.

@@ -101,7 +101,7 @@ record AdminView(AdminClient admin, Map<String, @Nullable Object> summary) {
     private static ServerAddress addressOf(Member member, List<Member> list, List<MemberState> given, boolean tls) {
         return given.stream()
                 .map(MemberState::address)
-                .filter(server -> member.equals(Member.at(server, list, tls)))
+                .filter(server -> member.equals(Member.at(server, list, tls, -1)))
                 .findFirst()
                 .orElse(Objects.requireNonNullElse(
                         member.client(), new ServerAddress(member.entry().host(), ServerAddress.NO_PORT)));

@@ -64,14 +64,17 @@ public final class EnsembleProbe {
             BatonCommand baton, ServerQueries queries, List<ServerAddress> others, List<Member> lastList)
             throws InterruptedException {
         baton.expectResponse();
+        List<ServerAddress> connect = ServerAddress.parse(baton.servers());
         List<MemberState> given =
-                queries.srvr(Stream.concat(ServerAddress.parse(baton.servers()).stream(), others.stream())
-                        .toList());
+                queries.srvr(Stream.concat(connect.stream(), others.stream()).toList());
         AdminPorts ports = new AdminPorts(baton, queries);
         ports.find(given);
         AdminView view = ports.bestView();
         EnsembleState ensemble = view == null ? null : view.read(queries, given);
-        if (ensemble != null && covers(ensemble, given, queries)) {
+        List<MemberState> witnesses = given.stream()
+                .filter(state -> connect.contains(state.address()))
+                .toList();
+        if (ensemble != null && covers(ensemble, witnesses, queries)) {
             // The view does not show why clients on this machine cannot connect.
             boolean noneAnswers = given.stream().noneMatch(MemberState::isAnswering);
             given.stream()
@@ -80,7 +83,8 @@ public final class EnsembleProbe {
                     .forEach(state -> queries.note("Cannot query " + state.address() + ": " + state.problem() + "."));
         } else {
             String lastConfig = lastList.stream().map(Member::line).collect(Collectors.joining("\n"));
-            ensemble = SrvrView.read(queries, given, view == null ? lastConfig : view.config());
+            ensemble = SrvrView.read(
+                    queries, given, view == null ? lastConfig : view.config(), ports::idAt, connect.size() == 1);
             ports.find(
                     ensemble.members().stream().filter(MemberState::isAnswering).toList());
         }

@@ -50,8 +50,10 @@ public record Member(EnsembleMember entry, @Nullable ServerAddress client) {
     /**
      * Returns the member that accepts clients at an address, or null if the list does not tell. The host alone decides if
      * the port is not listed, as is always the case with TLS.
+     *
+     * @param reportedId the ID that the server reports, which decides among the members on one machine, or -1
      */
-    static @Nullable Member at(ServerAddress server, List<Member> list, boolean tls) {
+    static @Nullable Member at(ServerAddress server, List<Member> list, boolean tls, long reportedId) {
         List<Member> candidates = new ArrayList<>();
         for (Member member : list) {
             ServerAddress client = member.client;
@@ -64,7 +66,9 @@ public record Member(EnsembleMember entry, @Nullable ServerAddress client) {
             }
         }
         if (candidates.size() > 1) {
-            candidates.removeIf(member -> !member.hostForClients().equals(server.host()));
+            candidates.removeIf(member -> reportedId >= 0
+                    ? member.id() != reportedId
+                    : !member.hostForClients().equals(server.host()));
         }
         return candidates.size() == 1 ? candidates.get(0) : null;
     }

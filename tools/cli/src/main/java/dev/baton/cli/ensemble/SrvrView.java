@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToLongFunction;
 
 /**
  * The ensemble as its client ports show it, which also works with Apache ZooKeeper. Each address in the connect string
@@ -23,8 +24,15 @@ final class SrvrView {
     /**
      * @param given the servers in the connect string
      * @param knownConfig the member list to use if no session can read it
+     * @param ids the ID that each server reports, or -1
+     * @param mayBeProxy whether the first server may be a load balancer or a tunnel that leads to one of the members
      */
-    static EnsembleState read(ServerQueries queries, List<MemberState> given, String knownConfig)
+    static EnsembleState read(
+            ServerQueries queries,
+            List<MemberState> given,
+            String knownConfig,
+            ToLongFunction<ServerAddress> ids,
+            boolean mayBeProxy)
             throws InterruptedException {
         List<MemberState> sources = sourcesOf(given);
         boolean leaderMayHang =
@@ -49,8 +57,17 @@ final class SrvrView {
             }
         }
         List<MemberState> states =
-                ask(queries, given.stream().map(MemberState::address).toList(), list);
+                ask(queries, given.stream().map(MemberState::address).toList(), list, ids);
         states.replaceAll(state -> state.isServing() ? state.withProblem(problems.get(state.address())) : state);
+        if (mayBeProxy
+                && !list.isEmpty()
+                && new EnsembleState(list, states).unlocated().isEmpty()) {
+            // Every member has its own row, so the proxy would pass for a removed member or a second leader.
+            states.removeIf(state -> state.id() < 0
+                    && state.isAt(given.get(0).address())
+                    && state.problem() == null
+                    && !state.isStandalone());
+        }
         QuorumVerifier groups = text.contains("group.") ? QuorumVerifier.of(EnsembleConfig.parse(text)) : null;
         return new EnsembleState(list, states, groups, null, List.of());
     }
@@ -65,7 +82,8 @@ final class SrvrView {
     }
 
     /** Returns one state per server, ordered by server ID. Servers that the list does not name come last. */
-    private static List<MemberState> ask(ServerQueries queries, List<ServerAddress> given, List<Member> list)
+    private static List<MemberState> ask(
+            ServerQueries queries, List<ServerAddress> given, List<Member> list, ToLongFunction<ServerAddress> ids)
             throws InterruptedException {
         List<ServerAddress> addresses = new ArrayList<>(given);
         for (Member member : list) {
@@ -76,7 +94,8 @@ final class SrvrView {
         }
         // The given servers are asked again. The session was a transaction, so they would otherwise appear to lag.
         List<MemberState> answers = queries.srvr(addresses).stream()
-                .map(state -> state.withMember(Member.at(state.address(), list, queries.usesTls())))
+                .map(state -> state.withMember(
+                        Member.at(state.address(), list, queries.usesTls(), ids.applyAsLong(state.address()))))
                 // Of two addresses of one server, keep the one that answers, or else the one that is valid elsewhere.
                 .sorted(Comparator.comparing((MemberState state) -> !state.isAnswering())
                         .thenComparing(state -> state.address().host().equals("localhost")))
@@ -88,7 +107,11 @@ final class SrvrView {
         List<MemberState> states = new ArrayList<>();
         for (MemberState state : answers) {
             boolean counts = listApplies || state.isAnswering() || given.contains(state.address());
-            if (counts && states.stream().noneMatch(state::isSameServer)) {
+            // Two servers on one host can match the same entry. Neither may hide the other, which could be a leader.
+            boolean isWitness = state.isAnswering()
+                    && given.contains(state.address())
+                    && states.stream().noneMatch(other -> other.isAt(state.address()));
+            if (isWitness || counts && states.stream().noneMatch(state::isSameServer)) {
                 states.add(state);
             }
         }

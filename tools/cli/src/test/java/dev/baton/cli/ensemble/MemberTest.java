@@ -54,9 +54,13 @@ class MemberTest {
         List<Member> list =
                 Member.ofConfig("server.1=127.0.0.1:1:2;3\nserver.2=127.0.0.1:4:5;6\nserver.3=192.0.2.3:1:2");
 
-        assertThat(Member.at(new ServerAddress("localhost", 6), list, false)).isEqualTo(list.get(1));
-        assertThat(Member.at(new ServerAddress("192.0.2.3", 9), list, false)).isEqualTo(list.get(2));
-        assertThat(Member.at(new ServerAddress("localhost", 9), list, false)).isNull();
-        assertThat(Member.at(new ServerAddress("localhost", 9), list, true)).isNull();
+        assertThat(Member.at(new ServerAddress("localhost", 6), list, false, -1))
+                .isEqualTo(list.get(1));
+        assertThat(Member.at(new ServerAddress("192.0.2.3", 9), list, false, -1))
+                .isEqualTo(list.get(2));
+        assertThat(Member.at(new ServerAddress("localhost", 9), list, false, -1))
+                .isNull();
+        assertThat(Member.at(new ServerAddress("localhost", 9), list, true, -1)).isNull();
+        assertThat(Member.at(new ServerAddress("localhost", 9), list, true, 2)).isEqualTo(list.get(1));
     }
 }

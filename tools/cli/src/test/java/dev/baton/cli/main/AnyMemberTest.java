@@ -383,6 +383,15 @@ class AnyMemberTest {
                 .contains("1@127.0.0.1", "2@127.0.0.1", "3@127.0.0.1");
     }
 
+    @Test
+    @Tag("extended")
+    void aLoadBalancerIsNeitherASecondLeaderNorARemovedMember() throws IOException {
+        start(Place.LOAD_BALANCER, "");
+
+        assertThat(run(0, "status --output ndjson --admin http://127.0.0.1:1").lines())
+                .hasSize(3);
+    }
+
     private String allServers() {
         return servers.values().stream().map(BatonServer::connectString).collect(Collectors.joining(","));
     }
