@@ -183,7 +183,8 @@ public record Verdict(List<Finding> findings, @Nullable Integer spare) {
                 failing,
                 Level.WARNING,
                 "Connections to other members are failing on %s.",
-                (problems(failing) + " See 'No quorum' in the runbook.").strip());
+                // The problem of a member that is not serving is reported along with its absence.
+                (problems(select(failing, MemberHealth::isAvailable)) + " See 'No quorum' in the runbook.").strip());
         add(
                 findings,
                 select(members, member -> member.has(Condition.CERTIFICATE_EXPIRED)),

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
  * The ensemble as its client ports show it, which also works with Apache ZooKeeper. Each address in the connect string
@@ -85,15 +86,16 @@ final class SrvrView {
     private static List<MemberState> ask(
             ServerQueries queries, List<ServerAddress> given, List<Member> list, ToLongFunction<ServerAddress> ids)
             throws InterruptedException {
-        List<ServerAddress> addresses = new ArrayList<>(given);
+        List<ServerAddress> listed = new ArrayList<>();
         for (Member member : list) {
             ServerAddress client = member.client();
-            if (client != null && !member.hasWildcardHost()) {
-                addresses.add(client);
+            if (client != null && !member.hasWildcardHost() && !given.contains(client)) {
+                listed.add(client);
             }
         }
         // The given servers are asked again. The session was a transaction, so they would otherwise appear to lag.
-        List<MemberState> answers = queries.srvr(addresses).stream()
+        // There are two rounds, so that a server with two names does not count one query as a client of its own.
+        List<MemberState> answers = Stream.concat(queries.srvr(given).stream(), queries.srvr(listed).stream())
                 .map(state -> state.withMember(
                         Member.at(state.address(), list, queries.usesTls(), ids.applyAsLong(state.address()))))
                 // Of two addresses of one server, keep the one that answers, or else the one that is valid elsewhere.
