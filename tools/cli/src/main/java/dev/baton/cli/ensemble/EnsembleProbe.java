@@ -71,8 +71,10 @@ public final class EnsembleProbe {
         ports.find(given);
         AdminView view = ports.bestView();
         EnsembleState ensemble = view == null ? null : view.read(queries, given);
+        // The other addresses may repeat a server of the connect string under another name.
         List<MemberState> witnesses = given.stream()
-                .filter(state -> connect.contains(state.address()))
+                .filter(state ->
+                        connect.contains(state.address()) || connect.stream().noneMatch(state::isAt))
                 .toList();
         if (ensemble != null && covers(ensemble, witnesses, queries)) {
             // The view does not show why clients on this machine cannot connect.

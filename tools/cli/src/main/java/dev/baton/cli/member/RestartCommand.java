@@ -246,7 +246,7 @@ public final class RestartCommand implements Callable<Integer> {
         long deadline = System.nanoTime() + maxWait.toNanos();
         while (true) {
             EnsembleState ensemble = probe(members);
-            String awaited = awaitedForSync(ensemble);
+            String awaited = awaitedForSync(ensemble, members);
             if (awaited == null) {
                 return removedFrom(ensemble, members);
             }
@@ -275,8 +275,9 @@ public final class RestartCommand implements Callable<Integer> {
             restarted |= now == null
                     ? removedFrom(ensemble, members).contains(member)
                     : !now.isServing() || startOf(now, begun) > started;
-            String awaited =
-                    restarted || Double.isNaN(started) ? awaitedForSync(ensemble) : member.address() + " to restart";
+            String awaited = restarted || Double.isNaN(started)
+                    ? awaitedForSync(ensemble, members)
+                    : member.address() + " to restart";
             if (awaited != null) {
                 steady = 0;
                 keepWaiting(awaited, deadline);
@@ -322,12 +323,12 @@ public final class RestartCommand implements Callable<Integer> {
     private static List<MemberState> removedFrom(EnsembleState ensemble, List<MemberState> members) {
         List<Long> listed = ensemble.namedMembers().stream().map(Member::id).toList();
         return members.stream()
-                .filter(state -> !listed.isEmpty() && !listed.contains(state.id()))
+                .filter(state -> !listed.isEmpty() && state.id() >= 0 && !listed.contains(state.id()))
                 .toList();
     }
 
     /** Returns what must still happen before another member can restart safely, or null if nothing. */
-    private static @Nullable String awaitedForSync(EnsembleState ensemble) {
+    private static @Nullable String awaitedForSync(EnsembleState ensemble, List<MemberState> members) {
         List<MemberState> states = membersOf(ensemble);
         MemberState leader = MemberState.findLeader(states).orElse(null);
         if (leader == null) {
@@ -341,6 +342,11 @@ public final class RestartCommand implements Callable<Integer> {
             if (lag < 0 || lag > LAG_MAX) {
                 return state.address() + " to catch up with the leader";
             }
+        }
+        // A member that has come back standalone reports nothing about the others.
+        int expected = members.size() - removedFrom(ensemble, members).size();
+        if (states.size() < expected) {
+            return "a response from all " + expected + " members";
         }
         String obstacle = obstacleOf(ensemble);
         return obstacle == null ? null : "a healthy ensemble (" + obstacle + ")";

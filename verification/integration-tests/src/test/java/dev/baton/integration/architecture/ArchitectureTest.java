@@ -140,7 +140,7 @@ class ArchitectureTest {
                 .containsOnly(
                         "ConfigFiles",
                         "EnsembleFile",
-                        "EnsembleProbe",
+                        "SrvrView",
                         "Notification",
                         "LogEntry",
                         "ConfigZnode",
