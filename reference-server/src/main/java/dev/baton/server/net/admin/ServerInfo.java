@@ -30,6 +30,9 @@ public interface ServerInfo {
     /** Returns whether a client on another machine can connect only with a trusted certificate. */
     boolean requiresClientCertificates();
 
+    /** Returns the member list in this server's own file; empty for a standalone server. */
+    String fileConfiguration();
+
     /** Returns all options with their values. */
     List<Setting> settings();
 

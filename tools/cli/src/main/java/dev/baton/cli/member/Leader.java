@@ -8,13 +8,10 @@ import dev.baton.cli.ensemble.EnsembleState;
 import dev.baton.cli.ensemble.MemberState;
 import dev.baton.cli.net.AdminClient;
 import java.util.List;
+import java.util.stream.Collectors;
 
-/**
- * The leader of an ensemble, or a standalone server.
- *
- * @param members the states of all members
- */
-public record Leader(MemberState state, List<MemberState> members) {
+/** The leader of an ensemble, or a standalone server. */
+public record Leader(MemberState state) {
     /**
      * Finds the leader.
      *
@@ -28,12 +25,16 @@ public record Leader(MemberState state, List<MemberState> members) {
     public static Leader of(BatonCommand baton, EnsembleState ensemble) {
         List<MemberState> members = ensemble.members();
         return MemberState.findLeader(members)
-                .map(state -> new Leader(state, members))
+                .map(Leader::new)
                 .orElseThrow(() -> new CommandException(
                         ExitCode.NOT_CONNECTED,
                         "Cannot find a leader through " + baton.servers() + ". See 'baton status'."
+                                + members.stream()
+                                        .filter(state -> !state.isAnswering())
+                                        .map(state -> " " + state.address() + ": " + state.problem() + ".")
+                                        .collect(Collectors.joining())
                                 + (members.stream().anyMatch(MemberState::isServing)
-                                        ? " If you use a tunnel or a load balancer, forward the admin port (8080) too,"
+                                        ? " List all members in --connect. If you use a tunnel or a load balancer, forward the admin port (8080) too,"
                                                 + " or set its address with --admin."
                                         : "")));
     }

@@ -6,6 +6,7 @@ import dev.baton.cli.ExitCode;
 import dev.baton.cli.ServerAddress;
 import dev.baton.cli.ensemble.Member;
 import dev.baton.cli.net.AdminClient;
+import dev.baton.cli.net.Connections;
 import dev.baton.cli.net.FourLetterWord;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -41,8 +42,7 @@ public final class LeaderCommand implements Callable<Integer> {
         Map<String, @Nullable Object> object = new LinkedHashMap<>();
         object.put("member", member == null ? null : member.id());
         object.put("address", leader.state().address().toString());
-        String name = member == null ? "" : "member " + member.id() + " at ";
-        baton.printer().print(name + leader.state().address(), object);
+        baton.printer().print(leader.state().describe(), object);
         return ExitCode.OK;
     }
 
@@ -104,7 +104,8 @@ public final class LeaderCommand implements Callable<Integer> {
             return false;
         } catch (IOException e) {
             throw new CommandException(
-                    ExitCode.NOT_CONNECTED, "Cannot tell whether " + server + " is the leader: " + e.getMessage());
+                    ExitCode.NOT_CONNECTED,
+                    "Cannot tell whether " + server + " is the leader: " + Connections.reasonOf(e));
         }
     }
 }

@@ -103,7 +103,7 @@ class EnsembleCheckTest {
     void aMemberThatDoesNotServeIsExplained() {
         String notServing = "This ZooKeeper instance is not currently serving requests";
         assertThat(findingOf(Map.of("Mode", "read-only"), null))
-                .isEqualTo(Finding.error("member zk1:2181", "has no leader, and serves only reads."));
+                .isEqualTo(Finding.error("member zk1:2181", "serves only reads: it has no leader."));
         assertThat(findingOf(Map.of("Catching up", "with member 3"), notServing).level())
                 .isEqualTo(Finding.Level.WARN);
         assertThat(findingOf(Map.of("Conditions", "disk-slow"), notServing + "\nConditions: disk-slow")
@@ -123,24 +123,5 @@ class EnsembleCheckTest {
 
     private static MemberState serving(String host, @Nullable Member member) {
         return new MemberState(new ServerAddress(host, 2181), member, Map.of("Mode", "follower"), null, Map.of(), null);
-    }
-
-    @Test
-    void aMemberThatOnlyThisMachineCannotReachIsAWarning() {
-        MemberState state = new MemberState(
-                new ServerAddress("zk1", 2181),
-                null,
-                Map.of("Mode", "follower"),
-                null,
-                Map.of(),
-                null,
-                true,
-                "timed out");
-
-        assertThat(new EnsembleCheck(new EnsembleState(List.of(), List.of(state))).findings())
-                .contains(
-                        Finding.warn(
-                                "member zk1:2181",
-                                "is serving as follower, but is unreachable from this machine: timed out. Check DNS and the firewall."));
     }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.baton.cli.ServerAddress;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class MemberTest {
@@ -14,7 +13,7 @@ class MemberTest {
         Member member = Member.parse("server.4=zk4:2888:3888:participant;10.0.0.4:2181");
 
         assertThat(member.id()).isEqualTo(4);
-        assertThat(member.host()).isEqualTo("zk4");
+        assertThat(member.entry().host()).isEqualTo("zk4");
         assertThat(member.voter()).isTrue();
         assertThat(member.client()).isEqualTo(new ServerAddress("10.0.0.4", 2181));
     }
@@ -50,30 +49,18 @@ class MemberTest {
                 .hasMessageContaining("server.N=host:quorumPort:electionPort");
     }
 
-    /** The response is that of an Apache ZooKeeper 3.9 follower with a static member list. */
     @Test
-    void theAdminHttpNamesTheVoters() {
-        Map<String, Object> self = Map.of(
-                "server_addresses",
-                List.of("zk1:2888"),
-                "election_addresses",
-                List.of("zk1:3888"),
-                "client_address",
-                "0.0.0.0:2181",
-                "learner_type",
-                "participant");
-        Map<String, Object> other = Map.of(
-                "server_addresses",
-                List.of("[::1]:2888"),
-                "election_addresses",
-                List.of("[::1]:3888"),
-                "client_address",
-                "",
-                "learner_type",
-                "participant");
-        assertThat(Member.ofVotingView(Map.of("1", self)))
-                .containsExactly(Member.parse("server.1=zk1:2888:3888:participant;0.0.0.0:2181"));
-        assertThat(Member.ofVotingView(Map.of("2", other)))
-                .containsExactly(Member.parse("server.2=[::1]:2888:3888:participant"));
+    void anAddressNamesAMemberOnlyIfTheListLeavesNoDoubt() {
+        List<Member> list =
+                Member.ofConfig("server.1=127.0.0.1:1:2;3\nserver.2=127.0.0.1:4:5;6\nserver.3=192.0.2.3:1:2");
+
+        assertThat(Member.at(new ServerAddress("localhost", 6), list, false, -1))
+                .isEqualTo(list.get(1));
+        assertThat(Member.at(new ServerAddress("192.0.2.3", 9), list, false, -1))
+                .isEqualTo(list.get(2));
+        assertThat(Member.at(new ServerAddress("localhost", 9), list, false, -1))
+                .isNull();
+        assertThat(Member.at(new ServerAddress("localhost", 9), list, true, -1)).isNull();
+        assertThat(Member.at(new ServerAddress("localhost", 9), list, true, 2)).isEqualTo(list.get(1));
     }
 }
