@@ -28,7 +28,7 @@ public record AdminCommand<R>(
 
     /** Who may use a command over HTTP. {@link Operator} describes the permissions on the root znode. */
     public enum Access {
-        /** Anyone who can connect may use the command, which shows only health or metrics. */
+        /** Anyone who can connect may use the command, which shows only the members, their health or metrics. */
         OPEN(0),
         /** Like {@link #OPEN}, but if clients must authenticate, so must remote operators. */
         DETAILS(0),

@@ -73,7 +73,7 @@ public final class CommandTable {
                     "system_properties sysp", DETAILS, ProcessCommands::systemProperties, ProcessCommands::textsJson),
             AdminCommand.of("leader lead", OPEN, EnsembleCommands::ensemble, EnsembleCommands::leader),
             AdminCommand.of("observers obsr", OPEN, EnsembleCommands::ensemble, EnsembleCommands::observers),
-            AdminCommand.of("voting_view", DETAILS, EnsembleCommands::ensemble, EnsembleCommands::votingView),
+            AdminCommand.of("voting_view", OPEN, EnsembleCommands::ensemble, EnsembleCommands::votingView),
             AdminCommand.of("zabstate", OPEN, EnsembleCommands::ensemble, EnsembleCommands::zabState),
             AdminCommand.of("members", OPEN, EnsembleCommands::ensemble, EnsembleCommands::members),
             AdminCommand.of("health", OPEN, c -> c.view().verdict(), HealthCommands::json),

@@ -11,6 +11,7 @@ import dev.baton.cli.ensemble.Health;
 import dev.baton.cli.ensemble.Member;
 import dev.baton.cli.ensemble.MemberState;
 import dev.baton.cli.net.AdminClient;
+import dev.baton.server.health.Condition;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -204,6 +205,10 @@ public final class RestartCommand implements Callable<Integer> {
         for (MemberState state : membersOf(ensemble)) {
             if (!state.isServing() || state.isOutOfContact()) {
                 return state.address() + " " + Diagnosis.of(state, ensemble).text();
+            }
+            if (state.has(Condition.CERTIFICATE_REJECTED)) {
+                return state.address()
+                        + " cannot use its changed TLS files, and a restart would discard the previous ones.";
             }
         }
         String fault = Health.faultOf(ensemble);

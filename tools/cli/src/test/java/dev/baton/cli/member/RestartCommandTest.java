@@ -277,6 +277,15 @@ class RestartCommandTest {
                 .contains("list could not be read");
     }
 
+    @Test
+    void aRejectedCertificatePreventsARestart() {
+        Map<String, String> answer = Map.of("Mode", "standalone", "Conditions", "certificate-rejected");
+        MemberState server = new MemberState(new ServerAddress("zk1", 2181), null, answer, null, Map.of(), null);
+
+        assertThat(RestartCommand.obstacleOf(new EnsembleState(List.of(), List.of(server))))
+                .contains("TLS files");
+    }
+
     private static MemberState serving(String host, @Nullable Member member) {
         return new MemberState(new ServerAddress(host, 2181), member, Map.of("Mode", "follower"), null, Map.of(), null);
     }
