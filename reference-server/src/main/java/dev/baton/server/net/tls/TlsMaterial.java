@@ -46,7 +46,11 @@ public final class TlsMaterial {
 
     private static final Duration RENEWAL_MAX = Duration.ofDays(14);
 
-    /** An SSL context, and the earliest times at which one of its certificates expires and should be renewed. */
+    /**
+     * An SSL context, and the earliest times at which one of its certificates expires and should be renewed.
+     *
+     * @param sides the member's files as they were then, to be checked again when their successors fail
+     */
     private record Loaded(
             SSLContext context, Instant expires, Instant renewal, List<MemberCertificateCheck.Side> sides) {}
 

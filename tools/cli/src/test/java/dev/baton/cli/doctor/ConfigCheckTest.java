@@ -218,13 +218,15 @@ class ConfigCheckTest {
     @Test
     void aCertificateThatOtherMembersWouldRefuseIsAnError() throws IOException {
         Files.writeString(dir.resolve("myid"), "1");
-        String samples = "../../reference-server/src/test/resources/tls/";
+        for (String sample : List.of("issued.pem", "trusted.pem")) {
+            Files.copy(Path.of("../../reference-server/src/test/resources/tls", sample), dir.resolve(sample));
+        }
         assertThat(errorsOf(
                         "server.1=127.0.0.1:1:2",
                         "server.2=127.0.0.1:3:4",
                         "sslQuorum=true",
-                        "ssl.quorum.keyStore.location=" + samples + "issued.pem",
-                        "ssl.quorum.trustStore.location=" + samples + "trusted.pem"))
+                        "ssl.quorum.keyStore.location=./issued.pem",
+                        "ssl.quorum.trustStore.location=./trusted.pem"))
                 .singleElement()
                 .asString()
                 .contains("ssl.quorum.keyStore.location: other members would refuse", "CN=issued");
