@@ -6,7 +6,6 @@ import dev.baton.server.storage.StorageListener;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.zab.StorageOp;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -110,9 +109,11 @@ final class LogThread implements AutoCloseable {
     private void checkFiles() {
         tasks.checkSpace();
         for (Path needed : Arrays.asList(dir.snapshots(), dir.logs(), writer.openFile())) {
-            if (needed != null && !failed && Files.notExists(needed)) {
-                fail(new StorageException(needed + " was deleted or moved while the server was running."
-                        + " Put it back, or see 'Restore' in the runbook. Keep data out of temporary directories."));
+            if (needed != null && !failed && !dir.files().exists(needed)) {
+                fail(
+                        new StorageException(
+                                needed + " was deleted or moved while the server was running, or is inaccessible."
+                                        + " Put it back, or see 'Restore' in the runbook. Keep data out of temporary directories."));
             }
         }
     }
