@@ -110,10 +110,9 @@ final class LogThread implements AutoCloseable {
         tasks.checkSpace();
         for (Path needed : Arrays.asList(dir.snapshots(), dir.logs(), writer.openFile())) {
             if (needed != null && !failed && !dir.files().exists(needed)) {
-                fail(
-                        new StorageException(
-                                needed + " was deleted or moved while the server was running, or is inaccessible."
-                                        + " Put it back, or see 'Restore' in the runbook. Keep data out of temporary directories."));
+                fail(new StorageException(
+                        needed + " was deleted or moved while the server was running, or is inaccessible."
+                                + " Put it back, or treat it as a lost disk. Keep data out of temporary directories."));
             }
         }
     }

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -58,16 +59,30 @@ public final class CertificateMonitor {
     }
 
     private void check(long number) {
-        SortedMap<Path, Dates> dates = dates();
-        boolean rejected = materials.stream().anyMatch(TlsMaterial::isStale);
-        eventLoop.executor().execute(() -> {
-            driver.input(server -> server.certificates(
-                    firstMillis(dates, Dates::renewal), firstMillis(dates, Dates::expiry), rejected));
+        SortedMap<Path, Dates> dates = refresh();
+        onEventLoop(() -> {
             if (number % CHECKS_PER_DAY == 0) {
                 dates.forEach(this::warn);
             }
             eventLoop.executor().schedule(() -> startCheck(number + 1), INTERVAL_SECONDS, TimeUnit.SECONDS);
         });
+    }
+
+    /** Reads any changed files, and reports the result to the state machine. */
+    private SortedMap<Path, Dates> refresh() {
+        SortedMap<Path, Dates> dates = dates();
+        boolean rejected = materials.stream().anyMatch(TlsMaterial::isStale);
+        onEventLoop(() -> driver.input(server ->
+                server.certificates(firstMillis(dates, Dates::renewal), firstMillis(dates, Dates::expiry), rejected)));
+        return dates;
+    }
+
+    private void onEventLoop(Runnable task) {
+        try {
+            eventLoop.executor().execute(task);
+        } catch (RejectedExecutionException e) {
+            // The server has stopped.
+        }
     }
 
     private void warn(Path file, Dates dates) {
@@ -89,7 +104,8 @@ public final class CertificateMonitor {
     /** Returns when the first certificate expires, or null if there is none. This method can block. */
     @Nullable
     Instant firstExpiry() {
-        return dates().values().stream()
+        // An admin command waits for this, so it sees a renewal that the regular check has not found yet.
+        return refresh().values().stream()
                 .map(Dates::expiry)
                 .min(Comparator.naturalOrder())
                 .orElse(null);

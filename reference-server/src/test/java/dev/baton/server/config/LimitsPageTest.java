@@ -62,7 +62,7 @@ class LimitsPageTest {
             case LARGE_REQUESTS ->
                 List.of(
                         "large requests, normally from 64 KiB",
-                        "Further large requests wait, and client addresses take turns. Meanwhile, the server closes connections that take more than 2 s to complete theirs.");
+                        "Further large requests wait, and client addresses take turns. If none gets its turn for 2 s, the server closes the connections that have not completed theirs.");
             case SESSIONS ->
                 List.of(
                         "sessions, about %d,000 for 1 GiB".formatted(budget.sessionsMax() / 1_000),

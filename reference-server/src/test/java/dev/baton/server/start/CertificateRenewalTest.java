@@ -111,4 +111,12 @@ class CertificateRenewalTest {
         install("key.pem", "stranger.pem");
         assertStale(ports, false);
     }
+
+    @Test
+    void anExpiredCertificateDoesNotReplaceAValidOneOnTheClientPort() throws Exception {
+        TlsMaterial port = ClientTls.material(options("127.0.0.1").with(PeerOptions.SSL_QUORUM, false), warning -> {});
+        install("key.pem", "expired.pem");
+        assertThat(port.expires()).isInTheFuture();
+        assertThat(port.isStale()).isTrue();
+    }
 }

@@ -21,7 +21,8 @@ final class AboutCommand {
         List<String> hosts = config == null
                 ? List.of(LocalHost.hostName())
                 : config.members().values().stream().map(EnsembleMember::host).toList();
-        String port = firstValue(context, List.of("clientPort", "secureClientPort"));
+        String port = firstValue(
+                context, List.of(context.info().clientAddress().isEmpty() ? "secureClientPort" : "clientPort"));
         String connect = config == null
                 ? address(LocalHost.hostName(), port)
                 : config.members().values().stream()

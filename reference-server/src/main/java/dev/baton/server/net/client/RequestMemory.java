@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Limits the total memory of large requests across all connections, from their first byte until the state machine has
  * room for them. A connection that cannot reserve memory stops reading and waits in a fair queue, in which each client
- * address gets an equal share. Meanwhile, connections that hold memory without completing their requests are closed.
- * Confined to the event loop.
+ * address gets an equal share. If the queue stands still, connections that hold memory without completing their
+ * requests are closed. Confined to the event loop.
  */
 final class RequestMemory {
     static final long POLL_MILLIS = 100;
 
     /**
-     * How many times a connection may be polled without having completed its request while other connections are
-     * waiting for memory. This amounts to two seconds.
+     * How many times a connection may be polled without having completed its request while the queue stands still.
+     * This amounts to two seconds.
      */
     static final int PATIENCE_POLLS = 20;
 
@@ -65,6 +65,9 @@ final class RequestMemory {
     private long usedBytes;
     private boolean polling;
 
+    /** Whether a waiting connection has been admitted since the last poll. */
+    private boolean advanced;
+
     /** @param bytesMax the memory at which requests have to wait. The last one that is admitted may exceed it */
     RequestMemory(ScheduledExecutorService eventLoop, long bytesMax) {
         this.eventLoop = eventLoop;
@@ -102,6 +105,7 @@ final class RequestMemory {
             Reservation wanted = removeWaiting(next);
             if (wanted != null) {
                 hold(next, wanted);
+                advanced = true;
                 // The caller may be in the middle of decoding from the array that all connections share.
                 eventLoop.execute(next::reserved);
             }
@@ -130,6 +134,15 @@ final class RequestMemory {
 
     private void poll() {
         polling = false;
+        if (!advanced) {
+            evictStalled();
+        }
+        advanced = false;
+        List.copyOf(waiting.keySet()).forEach(Receiver::keepAlive);
+        schedulePoll();
+    }
+
+    private void evictStalled() {
         for (Receiver holder : List.copyOf(holders.keySet())) {
             Reservation held = holders.get(holder);
             if (held != null && holder.waitsForClient() && ++held.stalledPolls >= PATIENCE_POLLS) {
@@ -137,7 +150,5 @@ final class RequestMemory {
                 holder.evict();
             }
         }
-        List.copyOf(waiting.keySet()).forEach(Receiver::keepAlive);
-        schedulePoll();
     }
 }

@@ -334,7 +334,7 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
                     command.name(),
                     "This command requires the " + allowed + " method."));
         }
-        String foreign = access == Access.OPEN || access == Access.DETAILS
+        String foreign = access == Access.OPEN
                 ? null
                 : server.webPages()
                         .problemOf(
@@ -342,12 +342,16 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
                                 request.headers().get(WebPages.FETCH_SITE),
                                 request.headers().get(HttpHeaderNames.HOST, ""),
                                 request.method().equals(HttpMethod.POST));
-        if (foreign != null) {
+        // Monitoring tools ask for details under any host name. Such a request only loses the rights of a local one.
+        if (foreign != null && access != Access.DETAILS) {
             return done(failure(HttpResponseStatus.FORBIDDEN, command.name(), foreign));
         }
         UploadHandler upload = ctx.pipeline().get(UploadHandler.class);
         AdminRequest sent = new AdminRequest(
-                parameters, operator(ctx, request), upload.isUploading() ? upload : null, ctx.channel()::isActive);
+                parameters,
+                operator(ctx, request, foreign != null),
+                upload.isUploading() ? upload : null,
+                ctx.channel()::isActive);
         boolean free = access.perms() == 0
                 || access == Access.SESSIONS && sent.operator().local();
         return free ? run(ctx, commands, command, sent) : runAuthorized(ctx, commands, command, sent);
@@ -414,7 +418,7 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
      * Returns the sender of a request. The {@code Authorization} header uses Apache ZooKeeper's format: the scheme, a
      * space, and what a client would send in an auth packet.
      */
-    private static Operator operator(ChannelHandlerContext ctx, FullHttpRequest request) {
+    private static Operator operator(ChannelHandlerContext ctx, FullHttpRequest request, boolean foreign) {
         List<AclId> proved = AdminTlsPort.identities(ctx.channel());
         // With a client certificate, the Authorization header is optional and defaults to the x509 scheme. Append the
         // space that follows the scheme name, because Netty's decoder strips trailing whitespace.
@@ -423,7 +427,7 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
         int space = Math.max(0, header.indexOf(' '));
         byte[] proof = HeaderText.toUtf8(header.substring(space).strip());
         InetAddress sender = remote(ctx).getAddress();
-        boolean local = LocalRequests.isLocal(sender, request.headers());
+        boolean local = !foreign && LocalRequests.isLocal(sender, request.headers());
         return new Operator(IpAddress.of(sender.getAddress()), local, proved, header.substring(0, space), proof);
     }
 

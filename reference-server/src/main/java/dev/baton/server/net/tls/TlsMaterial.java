@@ -190,6 +190,10 @@ public final class TlsMaterial {
         List<MemberCertificateCheck.Side> sides = check == null ? List.of() : check.read();
         Loaded previous = reloader.cached();
         if (previous != null) {
+            Instant now = Instant.now();
+            if (expires.isBefore(now) && previous.expires().isAfter(now)) {
+                throw new GeneralSecurityException("the certificate in " + settings.key() + " expired at " + expires);
+            }
             MemberCertificateCheck.Problem problem = MemberCertificateCheck.problemOf(sides);
             // The previous files may have expired, or members may trust each other without trusting themselves.
             if (problem != null && MemberCertificateCheck.problemOf(previous.sides()) == null) {

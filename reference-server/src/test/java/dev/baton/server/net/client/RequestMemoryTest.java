@@ -118,4 +118,20 @@ class RequestMemoryTest {
         }
         assertThat(overtakers).isBetween(1, 10);
     }
+
+    @Test
+    void aSlowSenderIsSparedWhileOthersGetTheirTurns() {
+        memory.release(holder);
+        memory.reserve(holder, 30);
+        Connection last = new Connection();
+        memory.reserve(last, 30);
+        for (int i = 0; i < 2 * RequestMemory.PATIENCE_POLLS; i++) {
+            Connection next = new Connection();
+            assertThat(memory.reserve(next, 30)).isFalse();
+            memory.release(last);
+            poll(1);
+            last = next;
+        }
+        assertThat(holder.evicted).isFalse();
+    }
 }

@@ -210,6 +210,9 @@ class AdminSecurityTest {
                     .as(closed)
                     .isEqualTo(401);
         }
+        assertThat(HttpCalls.get(port, "/commands/settings", "Host: attacker.example")
+                        .status())
+                .isEqualTo(401);
         assertThat(HttpCalls.get(port, "/commands/snapshot", REMOTE, SUPER).status())
                 .isEqualTo(requirement.startsWith("mutual TLS") ? 200 : 401);
     }

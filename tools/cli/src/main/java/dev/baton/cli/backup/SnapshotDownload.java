@@ -39,7 +39,7 @@ final class SnapshotDownload {
             if (!unreachable || local.equals(url) || servers.stream().noneMatch(ServerAddress::hasLoopbackAlias)) {
                 throw e;
             }
-            baton.printNote(e.getMessage() + " Trying the member on this machine.");
+            baton.printNote("Cannot get a snapshot from " + url + ". Trying the member on this machine.");
             return save(baton, local, target);
         }
     }

@@ -93,7 +93,10 @@ final class AdminPorts {
             return Optional.of(new Port(client, view.number("server_id"), clientPorts, view));
         } catch (CommandException e) {
             if (e.exitCode() != ExitCode.VERSION) {
-                queries.note(String.valueOf(e.getMessage()));
+                // By default, a server refuses commands at all addresses but localhost, so that is no fault.
+                if (isChosen(client) || !String.valueOf(e.getMessage()).contains("admin.serverAddress")) {
+                    queries.note(String.valueOf(e.getMessage()));
+                }
                 return Optional.empty();
             }
         }
@@ -110,12 +113,16 @@ final class AdminPorts {
      */
     private boolean isWanted(Port port) {
         AdminView view = port.view();
-        return baton.adminUrls("").contains(port.client().url())
+        return isChosen(port.client())
                 || port.clientPorts().stream().anyMatch(wanted::contains)
                 || view != null
                         && view.members().stream()
                                 .map(Member::client)
                                 .anyMatch(client -> client != null && wanted.contains((long) client.port()));
+    }
+
+    private boolean isChosen(AdminClient client) {
+        return baton.adminUrls("").contains(client.url());
     }
 
     /** Returns the view of a Baton member, preferably of one that has a leader, or null if there is none. */

@@ -76,7 +76,12 @@ record AdminView(AdminClient admin, Map<String, @Nullable Object> summary) {
         if (list.isEmpty()) {
             states.add(stateAt(given.get(0).address()));
         }
-        return new EnsembleState(list, states, null, source.verdict(), List.of());
+        List<ServerAddress> unreachable = given.stream()
+                .filter(state -> !state.isAnswering())
+                .map(MemberState::address)
+                .filter(address -> states.stream().anyMatch(state -> state.isServing() && state.isAt(address)))
+                .toList();
+        return new EnsembleState(list, states, null, source.verdict(), unreachable, List.of());
     }
 
     /** Adds the views of members, and returns whether all of them have answered. */

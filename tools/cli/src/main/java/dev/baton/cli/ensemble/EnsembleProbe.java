@@ -79,9 +79,11 @@ public final class EnsembleProbe {
         if (ensemble != null && covers(ensemble, witnesses, queries)) {
             // The view does not show why clients on this machine cannot connect.
             boolean noneAnswers = given.stream().noneMatch(MemberState::isAnswering);
+            List<ServerAddress> unreachable = ensemble.unreachable();
             given.stream()
-                    .filter(state ->
-                            noneAnswers || String.valueOf(state.problem()).startsWith(Connections.TLS_FAILED))
+                    .filter(state -> noneAnswers
+                            || unreachable.contains(state.address())
+                            || String.valueOf(state.problem()).startsWith(Connections.TLS_FAILED))
                     .forEach(state -> queries.note("Cannot query " + state.address() + ": " + state.problem() + "."));
         } else {
             String lastConfig = lastList.stream().map(Member::line).collect(Collectors.joining("\n"));
@@ -92,7 +94,12 @@ public final class EnsembleProbe {
         }
         List<MemberState> members = ports.attachTo(ensemble.members());
         return new EnsembleState(
-                ensemble.namedMembers(), members, ensemble.groups(), ensemble.verdict(), queries.notes());
+                ensemble.namedMembers(),
+                members,
+                ensemble.groups(),
+                ensemble.verdict(),
+                ensemble.unreachable(),
+                queries.notes());
     }
 
     /**

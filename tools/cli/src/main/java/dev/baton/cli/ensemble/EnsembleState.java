@@ -1,5 +1,6 @@
 package dev.baton.cli.ensemble;
 
+import dev.baton.cli.ServerAddress;
 import dev.baton.server.health.Verdict;
 import dev.baton.server.quorum.QuorumVerifier;
 import java.util.List;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param members the servers, ordered by server ID where it is known
  * @param groups the quorum rule if the configuration has groups or weights; null if a majority is a quorum
  * @param verdict the verdict of the member whose view this is, or null if the servers were asked with {@code srvr}
+ * @param unreachable the addresses in the connect string that do not answer, although their members are serving
  * @param notes the refusals and TLS failures that the operator must be told about
  */
 public record EnsembleState(
@@ -20,10 +22,11 @@ public record EnsembleState(
         List<MemberState> members,
         @Nullable QuorumVerifier groups,
         @Nullable Verdict verdict,
+        List<ServerAddress> unreachable,
         List<String> notes) {
     /** Creates the state of an ensemble in which a majority is a quorum. */
     public EnsembleState(List<Member> namedMembers, List<MemberState> members) {
-        this(namedMembers, members, null, null, List.of());
+        this(namedMembers, members, null, null, List.of(), List.of());
     }
 
     /** Returns the IDs of the listed members for which no server is known. */

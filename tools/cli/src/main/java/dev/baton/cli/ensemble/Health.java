@@ -48,6 +48,13 @@ public record Health(Verdict verdict, int exitCode) {
         boolean isComplete = members.stream().allMatch(member -> !member.voter() || member.isAvailable());
         int exitCode = isComplete ? ExitCode.OK : ExitCode.VOTER_MISSING;
         Verdict reported = ensemble.verdict();
+        if (reported != null
+                && reported.level() == Level.GOOD
+                && !ensemble.unreachable().isEmpty()) {
+            String sentence =
+                    "The members report no problem, but this machine cannot connect to " + ensemble.unreachable() + ".";
+            return stating(Level.WARNING, sentence, members, ExitCode.VOTER_MISSING);
+        }
         if (reported != null) {
             return withExitCode(
                     reported, states.stream().anyMatch(MemberState::isServing) ? exitCode : ExitCode.FAILED);

@@ -70,7 +70,7 @@ final class SrvrView {
                     && !state.isStandalone());
         }
         QuorumVerifier groups = text.contains("group.") ? QuorumVerifier.of(EnsembleConfig.parse(text)) : null;
-        return new EnsembleState(list, states, groups, null, List.of());
+        return new EnsembleState(list, states, groups, null, List.of(), List.of());
     }
 
     /** Returns the servers to read the list from. While the members' files differ, only the leader's is in force. */

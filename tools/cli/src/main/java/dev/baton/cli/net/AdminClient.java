@@ -199,11 +199,12 @@ public record AdminClient(
             }
             Object error = answer.get("error");
             if (error != null || status >= HttpURLConnection.HTTP_BAD_REQUEST) {
-                // A host name that is not in admin.allowedHosts is rejected with the same status as missing
-                // credentials, but credentials would not help.
+                // A wrong host name or address is rejected with the same status as missing credentials, but credentials
+                // would not help.
                 boolean needsCredentials = exitCode(status) == ExitCode.NO_RIGHT
-                        && !String.valueOf(error).contains("admin.allowedHosts");
-                String remedy = needsCredentials ? " Pass credentials with --auth or BATON_AUTH." : "";
+                        && !String.valueOf(error).matches(".*admin\\.(allowedHosts|serverAddress).*");
+                String advice = auth == null ? " Pass credentials with" : " Check the user and password in";
+                String remedy = needsCredentials ? advice + " --auth or BATON_AUTH." : "";
                 String reason = String.valueOf(error).strip();
                 // Apache ZooKeeper before 3.9 refuses unknown commands with status 200.
                 boolean unknown = String.valueOf(error).startsWith("Unknown command");

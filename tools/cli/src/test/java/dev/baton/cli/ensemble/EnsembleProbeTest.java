@@ -110,13 +110,7 @@ class EnsembleProbeTest {
 
     @Test
     void theAdminPortOfAnotherServerOnTheSameHostIsNotUsed(@TempDir Path dir) throws IOException, InterruptedException {
-        ServerOptions options = ServerOptions.DEFAULT
-                .withDataDir(dir)
-                .withClientPort(0)
-                .with(AdminOptions.ENABLED, true)
-                .with(AdminOptions.HOST, "127.0.0.1")
-                .with(AdminOptions.PORT, 0);
-        try (BatonServer other = BatonServer.start(options);
+        try (BatonServer other = BatonServer.start(withAdminPort(dir));
                 BlockedServer wanted = new BlockedServer("standalone", Duration.ZERO)) {
             String admin = "http://{host}:" + other.adminPort();
 
@@ -124,6 +118,49 @@ class EnsembleProbeTest {
             EnsembleState ensemble = probe(wanted.address(), admin, false);
             assertThat(ensemble.verdict()).isNull();
             assertThat(ensemble.members().get(0).admin()).isNull();
+        }
+    }
+
+    @Test
+    void aServerWhoseClientPortIsUnreachableIsNotHealthy(@TempDir Path dir) throws InterruptedException {
+        try (BatonServer server = BatonServer.start(withAdminPort(dir))) {
+            EnsembleState ensemble = probe("127.0.0.1:1", "http://127.0.0.1:" + server.adminPort(), false);
+
+            assertThat(Health.of(ensemble).sentence()).contains("cannot connect to [127.0.0.1:1]");
+            assertThat(Health.of(ensemble).exitCode()).isNotZero();
+        }
+    }
+
+    private static ServerOptions withAdminPort(Path dir) {
+        return ServerOptions.DEFAULT
+                .withDataDir(dir)
+                .withClientPort(0)
+                .with(AdminOptions.ENABLED, true)
+                .with(AdminOptions.HOST, "127.0.0.1")
+                .with(AdminOptions.PORT, 0);
+    }
+
+    @Test
+    void aPortThatServesOnlyProbesByDefaultIsNamedOnlyIfItWasChosen() throws IOException, InterruptedException {
+        HttpServer http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        byte[] refusal =
+                "{\"error\":\"Use localhost, or set admin.serverAddress=0.0.0.0.\"}".getBytes(StandardCharsets.UTF_8);
+        http.createContext("/", exchange -> {
+            exchange.sendResponseHeaders(403, refusal.length);
+            exchange.getResponseBody().write(refusal);
+            exchange.close();
+        });
+        http.start();
+        try {
+            int port = http.getAddress().getPort();
+            assertThat(probe("127.0.0.1:1", "http://{host}:" + port, false).notes())
+                    .isEmpty();
+            assertThat(probe("127.0.0.1:1", "http://127.0.0.1:" + port, false).notes())
+                    .singleElement()
+                    .asString()
+                    .doesNotContain("--auth");
+        } finally {
+            http.stop(0);
         }
     }
 

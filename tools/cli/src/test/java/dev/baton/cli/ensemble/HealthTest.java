@@ -94,6 +94,7 @@ class HealthTest {
                 List.of(state(1, "leader"), state(2, "follower"), state(3, "follower")),
                 QuorumVerifier.of(EnsembleConfig.parse(config)),
                 null,
+                List.of(),
                 List.of());
         assertThat(resultOf(ensemble).sentence()).isEqualTo("Healthy: tolerates no failure");
     }
