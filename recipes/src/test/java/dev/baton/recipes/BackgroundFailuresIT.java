@@ -12,7 +12,6 @@ import dev.baton.data.Acl;
 import dev.baton.data.AclId;
 import dev.baton.data.CreateMode;
 import dev.baton.data.Perms;
-import dev.baton.recipes.config.ConfigInstance;
 import dev.baton.recipes.config.ConfigStore;
 import dev.baton.recipes.config.ConfigUpdate;
 import dev.baton.recipes.group.GroupMembership;
@@ -77,7 +76,7 @@ class BackgroundFailuresIT extends RecipeSuite {
                 .start());
         GroupMembership member =
                 closing(ProcessGroup.on(client, path + "/group").join("a", new byte[0]));
-        closing(ConfigStore.on(client, path + "/config").subscribe(ConfigInstance.of("a"), version -> {}));
+        closing(ConfigStore.on(client, path + "/config").subscribe("a", version -> {}));
         LeaderLatch latch = closing(LeaderLatch.on(client, path + "/election").start());
         PartitionAssigner claiming = assigner(client, path + "/claiming");
         PartitionAssigner assigning = assigner(client, path + "/assigning");

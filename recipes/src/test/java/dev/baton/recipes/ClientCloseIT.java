@@ -11,11 +11,9 @@ import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.recipes.Holder.Competitor;
 import dev.baton.recipes.Holder.Held;
-import dev.baton.recipes.config.ConfigInstance;
 import dev.baton.recipes.config.ConfigStore;
 import dev.baton.recipes.config.ConfigSubscriber;
 import dev.baton.recipes.config.ConfigUpdate;
-import dev.baton.recipes.config.RolloutPlan;
 import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.recipes.leader.LeaderOptions;
 import dev.baton.recipes.leader.Leadership;
@@ -25,13 +23,10 @@ import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.testing.FaultProxy;
 import dev.baton.testing.harness.BackEnd;
 import dev.baton.testing.harness.OnBackEnds;
-import dev.baton.wire.op.OpCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -150,52 +145,6 @@ class ClientCloseIT extends RecipeSuite {
 
     @ParameterizedTest
     @OnBackEnds(calm = true)
-    void closingWaitsUntilACancelledRolloutIsRolledBack(BackEnd kind) throws Exception {
-        ConfigStore store = ConfigStore.on(observer(kind), path);
-        store.publish(UPDATE);
-
-        cancelAndClose(
-                kind,
-                OpCode.MULTI,
-                client -> ConfigStore.on(client, path).rollOutAsync(UPDATE, RolloutPlan.percentages(LIMIT, 100)),
-                () -> store.staged().isPresent());
-    }
-
-    /**
-     * Cancels a call and closes its client, and checks that the call's write is undone. The call is cancelled once
-     * before and once after the reply to that write.
-     */
-    private void cancelAndClose(
-            BackEnd kind, OpCode write, Function<BatonClient, CompletableFuture<?>> start, Callable<Boolean> isWritten)
-            throws Exception {
-        for (boolean replied : List.of(false, true)) {
-            FaultProxy link = link(kind);
-            ReplyBlackhole reply = new ReplyBlackhole(link, write, null);
-            BatonClient client = closing(BatonClient.connect(ClientOptions.of(link.connectString())
-                    .withCloseTimeout(LIMIT)
-                    .withRequestListener(reply)));
-            CompletableFuture<?> call = start.apply(client);
-            get(reply.begun);
-            await().atMost(LIMIT).until(isWritten);
-            if (replied) {
-                reply.end();
-                awaitAnswer(client);
-            }
-
-            call.cancel(false);
-            CompletableFuture<Void> closed = client.closeAsync();
-            reply.end();
-            get(closed);
-
-            awaitAnswer(observer(kind));
-            assertThat(isWritten.call())
-                    .as("still written, replied=%s", replied)
-                    .isFalse();
-        }
-    }
-
-    @ParameterizedTest
-    @OnBackEnds(calm = true)
     void closingASubscriberOrItsClientWaitsForTheApplier(BackEnd kind) throws Exception {
         BatonClient client = clientWithCloseTimeout(kind.connectString(), LIMIT);
         ConfigStore store = ConfigStore.on(client, path);
@@ -203,7 +152,7 @@ class ClientCloseIT extends RecipeSuite {
         CompletableFuture<Void> applying = new CompletableFuture<>();
         CompletableFuture<Void> release = new CompletableFuture<>();
         closing(() -> release.complete(null));
-        ConfigSubscriber subscriber = store.subscribe(ConfigInstance.of("a"), version -> {
+        ConfigSubscriber subscriber = store.subscribe("a", version -> {
             applying.complete(null);
             release.join();
         });

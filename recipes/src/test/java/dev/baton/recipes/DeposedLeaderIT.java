@@ -12,7 +12,6 @@ import dev.baton.recipes.Holder.Held;
 import dev.baton.recipes.atomic.DistributedCounter;
 import dev.baton.recipes.barrier.DistributedBarrier;
 import dev.baton.recipes.barrier.DistributedCountDownLatch;
-import dev.baton.recipes.config.Audience;
 import dev.baton.recipes.config.ConfigRefusedException;
 import dev.baton.recipes.config.ConfigStore;
 import dev.baton.recipes.config.ConfigUpdate;
@@ -92,7 +91,7 @@ class DeposedLeaderIT extends RecipeSuite {
         DistributedCounter.on(current, path + "/counter").set(2);
         current.setData(path + "/value", bytes("new"));
         Mutex.on(current, path + "/revoked").acquire(LIMIT);
-        ConfigStore.on(current, path + "/config").stage(ConfigUpdate.of(Map.of("k", "v"), "ann", "test"), Audience.ALL);
+        ConfigStore.on(current, path + "/config").publish(ConfigUpdate.of(Map.of("k", "v"), "ann", "test"));
         token.complete(ConsistencyToken.of(current));
 
         List<DynamicTest> tests = new ArrayList<>();
@@ -142,12 +141,10 @@ class DeposedLeaderIT extends RecipeSuite {
                         .requestRevocationAsync()
                         .thenApply(holder -> holder.isEmpty()));
         calls.put(
-                "version stays staged after unstage has returned",
-                client ->
-                        ConfigStore.on(client, path + "/config").unstageAsync(1).thenApply(done -> true));
-        calls.put(
-                "promotion misses the staged version",
-                client -> isRefused(ConfigStore.on(client, path + "/config").promoteAsync(1)));
+                "validator refuses an update of a stale version",
+                client -> isRefused(ConfigStore.on(client, path + "/config")
+                        .withValidator(next -> assertThat(next.values()).containsKey("k"))
+                        .publishAsync(ConfigUpdate.of(Map.of("other", "v"), "ann", "test"))));
         calls.put(
                 "rollback misses its version",
                 client -> isRefused(ConfigStore.on(client, path + "/config").rollbackAsync(1, "ann", "test")));

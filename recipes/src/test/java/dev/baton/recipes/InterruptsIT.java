@@ -14,7 +14,6 @@ import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.data.Acl;
 import dev.baton.data.Perms;
 import dev.baton.recipes.atomic.DistributedCounter;
-import dev.baton.recipes.config.ConfigInstance;
 import dev.baton.recipes.config.ConfigStore;
 import dev.baton.recipes.config.ConfigUpdate;
 import dev.baton.recipes.queue.SimpleQueue;
@@ -241,7 +240,7 @@ class InterruptsIT extends RecipeSuite {
         store.publish(update);
         List<Boolean> flags = new CopyOnWriteArrayList<>();
         CompletableFuture<Void> secondIsQueued = new CompletableFuture<>();
-        closing(store.subscribe(ConfigInstance.of("a"), version -> {
+        closing(store.subscribe("a", version -> {
             flags.add(Thread.interrupted());
             secondIsQueued.join();
             Thread.currentThread().interrupt();

@@ -26,12 +26,9 @@ import dev.baton.recipes.atomic.IdAllocator;
 import dev.baton.recipes.barrier.DistributedBarrier;
 import dev.baton.recipes.barrier.DistributedCountDownLatch;
 import dev.baton.recipes.barrier.DistributedDoubleBarrier;
-import dev.baton.recipes.config.Audience;
-import dev.baton.recipes.config.ConfigInstance;
 import dev.baton.recipes.config.ConfigStore;
 import dev.baton.recipes.config.ConfigType;
 import dev.baton.recipes.config.ConfigUpdate;
-import dev.baton.recipes.config.RolloutPlan;
 import dev.baton.recipes.discovery.LoadBalancingPolicy;
 import dev.baton.recipes.discovery.OutlierOptions;
 import dev.baton.recipes.discovery.ServiceDiscovery;
@@ -179,8 +176,6 @@ class InvalidArgumentsTest {
                 rejected("TLSv1.3", () -> TlsOptions.DEFAULT.withProtocols(List.of("TLS1.3"))),
                 rejected("TLS_", () -> TlsOptions.DEFAULT.withCiphers(List.of("ECDHE-RSA-AES128-GCM-SHA256"))),
                 rejected("server.N", () -> Reconfiguration.ofLeaving("abc")),
-                rejected("must not decrease", () -> RolloutPlan.percentages(LIMIT, 100, 10, 0)),
-                rejected("must not be blank", () -> new Audience(Set.of(" "), 5)),
                 rejected("is forever;", () -> JobSpec.of("job", ChronoUnit.FOREVER.getDuration())));
     }
 
@@ -305,10 +300,7 @@ class InvalidArgumentsTest {
                 type,
                 store.view(type),
                 ConfigUpdate.of(Map.of(), "author", "reason"),
-                ConfigInstance.of("instance"),
-                store.subscribe(ConfigInstance.of("instance"), version -> {}),
-                Audience.ALL,
-                RolloutPlan.of(LIMIT, Audience.ALL));
+                store.subscribe("instance", version -> {}));
     }
 
     /** Checks the methods of a type; only the static ones if there is no receiver. */
@@ -394,10 +386,6 @@ class InvalidArgumentsTest {
             return type == boolean.class ? Boolean.TRUE : (Object) 1;
         } else if (type == List.class || type == Collection.class) {
             return name.equals("acl") ? Acl.OPEN : List.of("text");
-        } else if (type == int[].class) {
-            return new int[] {100};
-        } else if (type == Audience[].class) {
-            return new Audience[] {Audience.ALL};
         } else if (type == String[].class) {
             return new String[] {"/text"};
         } else if (type.isEnum()) {

@@ -10,8 +10,6 @@ import dev.baton.client.DataCodec;
 import dev.baton.client.cache.TreeCache;
 import dev.baton.data.Acl;
 import dev.baton.recipes.config.Acknowledgements;
-import dev.baton.recipes.config.Audience;
-import dev.baton.recipes.config.ConfigInstance;
 import dev.baton.recipes.config.ConfigRefusedException;
 import dev.baton.recipes.config.ConfigStore;
 import dev.baton.recipes.config.ConfigUpdate;
@@ -108,9 +106,8 @@ class ListenerErrorsIT extends RecipeSuite {
     void anInstanceThatCannotApplySaysSoAndGoesOn(BackEnd kind) throws Exception {
         ConfigStore store = ConfigStore.on(client(kind), path);
         closing(store.subscribe(
-                ConfigInstance.of("one"),
-                version -> failIf(version.values().get("key").equals("bad"))));
-        ConfigVersion bad = get(store.stageAsync(publication("bad"), Audience.ALL));
+                "one", version -> failIf(version.values().get("key").equals("bad"))));
+        ConfigVersion bad = store.publish(publication("bad"));
         Acknowledgements said = get(store.awaitAppliedAsync(bad.number(), 0, LIMIT));
         await("its word")
                 .atMost(LIMIT)
@@ -118,7 +115,6 @@ class ListenerErrorsIT extends RecipeSuite {
                         .failed()
                         .isEmpty());
         assertThat(said.applied()).isEmpty();
-        get(store.unstageAsync(bad.number()));
         ConfigVersion good = store.publish(publication("good"));
         assertThat(get(store.awaitAppliedAsync(good.number(), 1, LIMIT)).applied())
                 .hasSize(1);

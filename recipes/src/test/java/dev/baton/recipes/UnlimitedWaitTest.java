@@ -11,12 +11,9 @@ import dev.baton.recipes.barrier.DistributedBarrier;
 import dev.baton.recipes.barrier.DistributedCountDownLatch;
 import dev.baton.recipes.barrier.DistributedDoubleBarrier;
 import dev.baton.recipes.barrier.DoubleBarrierEntry;
-import dev.baton.recipes.config.Audience;
-import dev.baton.recipes.config.ConfigInstance;
 import dev.baton.recipes.config.ConfigStore;
 import dev.baton.recipes.config.ConfigType;
 import dev.baton.recipes.config.ConfigUpdate;
-import dev.baton.recipes.config.RolloutPlan;
 import dev.baton.recipes.discovery.ServiceDiscovery;
 import dev.baton.recipes.discovery.ServiceInstance;
 import dev.baton.recipes.discovery.ServiceViewOptions;
@@ -185,16 +182,12 @@ class UnlimitedWaitTest {
                     ConfigStore store = ConfigStore.on(client, path);
                     ConfigUpdate update = ConfigUpdate.of(Map.of("key", "value"), "author", "reason");
                     long number = store.publish(update).number();
-                    assertThat(store.subscribe(ConfigInstance.of("instance"), version -> {})
-                                    .awaitJoined(FOREVER))
+                    assertThat(store.subscribe("instance", version -> {}).awaitJoined(FOREVER))
                             .isTrue();
                     assertThat(store.view().awaitReady(FOREVER)).isTrue();
                     assertThat(store.view(ConfigType.of(DataCodec.utf8())).awaitReady(FOREVER))
                             .isTrue();
-                    assertThat(store.awaitApplied(number, 1, FOREVER).isApplied(1))
-                            .isTrue();
-                    store.rollOut(update, RolloutPlan.of(FOREVER, Audience.ALL).withSoakTime(Duration.ZERO));
-                    return store.current().number() > number;
+                    return store.awaitApplied(number, 1, FOREVER).isApplied(1);
                 }));
     }
 }

@@ -15,11 +15,8 @@ import dev.baton.client.stream.Freshness;
 import dev.baton.data.Acl;
 import dev.baton.data.AclId;
 import dev.baton.data.Perms;
-import dev.baton.recipes.config.ConfigInstance;
 import dev.baton.recipes.config.ConfigStore;
 import dev.baton.recipes.config.ConfigUpdate;
-import dev.baton.recipes.config.RolloutPlan;
-import dev.baton.recipes.config.RolloutResult;
 import dev.baton.recipes.group.GroupView;
 import dev.baton.recipes.group.ProcessGroup;
 import dev.baton.recipes.lock.DistributedSemaphore;
@@ -121,23 +118,16 @@ class UnreadableDataIT extends RecipeSuite {
         ConfigStore store = ConfigStore.on(client(on), path);
         long first = store.publish(ConfigUpdate.of(Map.of("pool", "10"), "ann", "start"))
                 .number();
-        get(closing(store.subscribe(ConfigInstance.of("readable"), version -> {}))
-                .joined());
-        get(closing(ConfigStore.on(owner, path).subscribe(ConfigInstance.of("secret"), version -> {}))
+        get(closing(store.subscribe("readable", version -> {})).joined());
+        get(closing(ConfigStore.on(owner, path).subscribe("secret", version -> {}))
                 .joined());
 
-        RolloutResult result = store.rollOut(
-                ConfigUpdate.of(Map.of("pool", "0"), "ann", "typo"),
-                RolloutPlan.percentages(LIMIT, 100).withSoakTime(Duration.ZERO));
-
-        assertThat(result.promoted()).isFalse();
-        assertThat(result.reason()).contains("permission", path + "/acks/secret");
         assertThatThrownBy(() -> store.awaitApplied(first, 1, LIMIT)).isInstanceOf(NoAuthException.class);
     }
 
     @ParameterizedTest
     @OnBackEnds(simulated = false)
-    void unreadableAcknowledgementsAreNotAnEmptyAudience(BackEnd on) throws Exception {
+    void unreadableAcknowledgementsAreNotReportedAsNone(BackEnd on) throws Exception {
         owner(on).create(path + "/acks", null);
         ConfigStore store = ConfigStore.on(client(on), path);
         long first = store.publish(ConfigUpdate.of(Map.of("pool", "10"), "ann", "start"))

@@ -5,10 +5,10 @@ import dev.baton.client.Incubating;
 /**
  * An instance's latest report on the version that it received.
  *
- * @param instance the instance
+ * @param instanceId the id with which the instance subscribed
  * @param number the version number, or 0 if the instance has not received a version
  * @param applied whether the instance has applied the version
  * @param message the error if the instance failed to apply the version; otherwise empty
  */
 @Incubating
-public record Acknowledgement(ConfigInstance instance, long number, boolean applied, String message) {}
+public record Acknowledgement(String instanceId, long number, boolean applied, String message) {}

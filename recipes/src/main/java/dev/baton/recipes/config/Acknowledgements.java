@@ -5,10 +5,10 @@ import dev.baton.client.internal.Arguments;
 import java.util.List;
 
 /**
- * The acknowledgements of all instances that see a version.
+ * The acknowledgements of all subscribed instances, as they relate to one version.
  *
  * @param number the version number
- * @param all one acknowledgement for each live instance that sees the version, sorted by id
+ * @param all one acknowledgement for each live instance, sorted by id
  */
 @Incubating
 public record Acknowledgements(long number, List<Acknowledgement> all) {

@@ -7,8 +7,8 @@ import java.io.Serial;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when the store refuses to publish a version because the validator rejected it, another version is being rolled
- * out, the requested version does not exist, or the znode contains unexpected data. The message says which.
+ * Thrown when the validator rejects a version, the requested version does not exist or is not active, or a znode
+ * contains unexpected data. The message says which.
  */
 public final class ConfigRefusedException extends RecipeException {
     @Serial

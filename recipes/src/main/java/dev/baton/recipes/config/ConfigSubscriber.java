@@ -2,6 +2,7 @@ package dev.baton.recipes.config;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.Incubating;
+import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.EventFutures;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.recipes.internal.node.EphemeralNode;
@@ -14,7 +15,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies each version of a configuration that one instance should see, and reports the result. Thread-safe.
+ * Applies each version of a configuration in one application instance, and reports the result. Thread-safe.
  *
  * <ul>
  *   <li><b>If the connection is lost or the session expires</b>, the last applied version stays in effect. The
@@ -24,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>If the ensemble is unreachable at startup</b>, the subscriber applies the version saved in the file, if
  *       there is one. The file never contains a version that could not be applied.
  *   <li><b>If versions arrive in quick succession</b>, the subscriber skips those that have already been superseded.
- *   <li><b>If a version is rolled back</b>, the subscriber reapplies the active version.
  *   <li><b>If another instance with the same id starts</b>, it replaces this one in the acknowledgements.
  *   <li><b>If the subscriber or the client is closed</b>, a running applier is not interrupted, because that could
  *       leave a version half applied. Closing the client waits for it, up to the close timeout.
@@ -36,7 +36,7 @@ public final class ConfigSubscriber implements AutoCloseable {
 
     private static final int MESSAGE_CHARS_MAX = 2_000;
 
-    private final ConfigInstance instance;
+    private final String instanceId;
     private final EphemeralNode node;
     private final ConfigView view;
     private final Executor worker;
@@ -44,14 +44,13 @@ public final class ConfigSubscriber implements AutoCloseable {
     private volatile ConfigVersion applied = ConfigVersion.NONE;
     private volatile boolean closed;
 
-    ConfigSubscriber(
-            ConfigStateUpdater updater, ConfigInstance instance, @Nullable Path lastKnown, ConfigApplier applier) {
-        this.instance = instance;
-        String path = ZnodePath.child(updater.acknowledgements(), instance.id());
-        byte[] noVersion = ConfigStateJson.writeAcknowledgement(new Acknowledgement(instance, 0, true, ""));
+    ConfigSubscriber(ConfigUpdater updater, String instanceId, @Nullable Path lastKnown, ConfigApplier applier) {
+        this.instanceId = Arguments.name("instance id", instanceId);
+        String path = ZnodePath.child(updater.acknowledgements(), instanceId);
+        byte[] noVersion = AcknowledgementJson.write(new Acknowledgement(instanceId, 0, true, ""));
         this.node = EphemeralNode.of(updater.client(), path, noVersion, true, new MaintainedNode.Listener() {})
                 .start();
-        this.view = new ConfigView(updater, lastKnown, instance, false);
+        this.view = new ConfigView(updater, lastKnown, false);
         this.worker = view.context().newWorker();
         view.follow(worker, version -> {
             view.context().delayCloseUntil(applierReturned());
@@ -72,16 +71,16 @@ public final class ConfigSubscriber implements AutoCloseable {
             applier.apply(version);
             applied = version;
             view.save(version);
-            answer = new Acknowledgement(instance, version.number(), true, "");
+            answer = new Acknowledgement(instanceId, version.number(), true, "");
         } catch (Throwable e) {
-            LOG.warn("an instance failed to apply a version instance={} number={}", instance.id(), version.number(), e);
+            LOG.warn("an instance failed to apply a version instance={} number={}", instanceId, version.number(), e);
             String message = String.valueOf(e);
-            // Truncate the message. The server would reject an oversized acknowledgement, and the rollout would keep
+            // Truncate the message. The server would reject an oversized acknowledgement, and the publisher would keep
             // waiting for this instance.
             message = message.substring(0, Math.min(MESSAGE_CHARS_MAX, message.length()));
-            answer = new Acknowledgement(instance, version.number(), false, message);
+            answer = new Acknowledgement(instanceId, version.number(), false, message);
         }
-        byte[] json = ConfigStateJson.writeAcknowledgement(answer);
+        byte[] json = AcknowledgementJson.write(answer);
         view.context().execute(() -> {
             // The result can be ignored, because a rejected write is already logged as a warning.
             var unused = node.updateAsync(json);
@@ -89,7 +88,7 @@ public final class ConfigSubscriber implements AutoCloseable {
     }
 
     /**
-     * Returns a future that completes once this instance has registered for rollouts, or fails if the server rejects its
+     * Returns a future that completes once this instance appears in the acknowledgements, or fails if the server rejects its
      * znode or the client is closed.
      */
     @CheckReturnValue
@@ -135,6 +134,6 @@ public final class ConfigSubscriber implements AutoCloseable {
 
     @Override
     public String toString() {
-        return "ConfigSubscriber[" + instance.id() + ", version " + applied.number() + "]";
+        return "ConfigSubscriber[" + instanceId + ", version " + applied.number() + "]";
     }
 }

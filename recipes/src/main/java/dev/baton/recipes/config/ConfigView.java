@@ -32,8 +32,6 @@ public final class ConfigView implements AutoCloseable {
     private final RecipeContext context;
     private final BatonClient client;
     private final String path;
-    private final String root;
-    private final @Nullable ConfigInstance instance;
     private final @Nullable LastKnownFile file;
     private final boolean savesAll;
     private final CompletableFuture<ConfigVersion> ready = new CompletableFuture<>();
@@ -45,16 +43,12 @@ public final class ConfigView implements AutoCloseable {
     /**
      * Starts tracking a configuration.
      *
-     * @param instance the instance whose version the view shows; null for the active version
      * @param savesAll whether the view saves every version to the file; otherwise only {@link #save} does
      */
-    ConfigView(
-            ConfigStateUpdater updater, @Nullable Path lastKnown, @Nullable ConfigInstance instance, boolean savesAll) {
+    ConfigView(ConfigUpdater updater, @Nullable Path lastKnown, boolean savesAll) {
         this.client = updater.client();
         this.context = updater.context();
         this.path = updater.current();
-        this.root = updater.path();
-        this.instance = instance;
         this.savesAll = savesAll;
         this.file = lastKnown == null ? null : new LastKnownFile(lastKnown, context.newWorker());
         load(); // load synchronously, because the caller needs the version immediately
@@ -137,7 +131,7 @@ public final class ConfigView implements AutoCloseable {
         }
         ConfigVersion next;
         try {
-            next = ConfigStateJson.read(snapshot.bytes()).versionFor(root, instance);
+            next = VersionJson.read(snapshot.bytes());
         } catch (IOException e) {
             LOG.warn("the znode contains no valid configuration, keeping the last version path={}", path, e);
             return;

@@ -11,7 +11,6 @@ import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import dev.baton.wire.path.ZnodePath;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Locale;
@@ -20,10 +19,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/**
- * The published versions of a configuration, one znode each. Their parent stores the number of the active version, so
- * that the store can restore the {@code current} znode if another client deletes it.
- */
+/** The published versions of a configuration, one znode each. */
 final class VersionHistory {
     private static final SafeLogger LOG = SafeLogger.of(VersionHistory.class);
     private static final String FORMAT = "%010d";
@@ -45,11 +41,6 @@ final class VersionHistory {
 
     String path(long number) {
         return ZnodePath.child(path, String.format(Locale.ROOT, FORMAT, number));
-    }
-
-    /** Returns the data to store in the parent znode to mark a version as active. */
-    static byte[] mark(ConfigVersion active) {
-        return String.valueOf(active.number()).getBytes(StandardCharsets.UTF_8);
     }
 
     /** Reads the numbers of all versions. */
@@ -101,39 +92,17 @@ final class VersionHistory {
         return new ConfigRefusedException(Failures.context("configure", path, client), why, null);
     }
 
-    /**
-     * Reconstructs the last state before {@code current} was deleted, except for any version that was being rolled out.
-     */
-    CompletableFuture<ConfigState> lastState() {
-        return NodeWatch.readEvenIfReadOnlyAsync(client, path)
-                .thenCompose(parent -> numbers()
-                        .thenCompose(numbers -> numbers.isEmpty()
-                                ? CompletableFuture.completedFuture(ConfigState.NONE)
-                                : version(activeNumber(parent, numbers))
-                                        .thenApply(version -> new ConfigState(version, numbers.last(), null))));
+    /** Reads the latest version, or {@link ConfigVersion#NONE} if the history is empty. */
+    CompletableFuture<ConfigVersion> latest() {
+        return numbers().thenCompose(numbers -> version(numbers.isEmpty() ? 0 : numbers.last()));
     }
 
-    private static long activeNumber(NodeSnapshot parent, SortedSet<Long> numbers) {
-        String mark = new String(parent.bytes(), StandardCharsets.UTF_8);
-        long marked = mark.matches("[0-9]{1,18}") ? Long.parseLong(mark) : Long.MAX_VALUE;
-        SortedSet<Long> candidates = marked == Long.MAX_VALUE ? numbers : numbers.headSet(marked + 1);
-        return candidates.isEmpty() ? 0 : candidates.last();
-    }
-
-    /**
-     * Prunes the oldest versions if there are more than {@code max}. Never removes the active or the staged version.
-     */
-    void prune(int max, ConfigStateUpdater updater) {
-        // Read the version numbers before the current state. That way, a version that becomes active in the meantime is
-        // never pruned: it is either staged in the state we read, or newer than all the numbers we read.
+    /** Prunes the oldest versions if there are more than {@code max}. Removes only those before the active one. */
+    void prune(int max, long active) {
         numbers()
-                .thenCompose(numbers -> numbers.size() <= max
-                        ? CompletableFuture.completedFuture(null)
-                        : updater.readAsync()
-                                .thenAccept(now -> numbers.stream()
-                                        .limit(Math.min(REMOVED_AT_ONCE_MAX, numbers.size() - max))
-                                        .filter(number -> now.current().number() != number && !now.stages(number))
-                                        .forEach(this::remove)))
+                .thenAccept(numbers -> numbers.headSet(active).stream()
+                        .limit(Math.min(REMOVED_AT_ONCE_MAX, Math.max(0, numbers.size() - max)))
+                        .forEach(this::remove))
                 .whenComplete((done, error) -> {
                     if (error != null) {
                         failures.failed("cannot list old versions; the history may grow beyond its limit", error);

@@ -61,8 +61,6 @@ class ConfigurationIT extends RecipeSuite {
         ConfigStore store = ConfigStore.on(client(kind), path);
         store.publish(update("a", "1"));
         ConfigVersion second = store.publish(update("b", "2"));
-        ConfigVersion abandoned = get(store.stageAsync(update("b", "3"), Audience.percent(1)));
-        get(store.unstageAsync(abandoned.number()));
         ConfigView view = closing(store.view());
         List<Long> received = Collections.synchronizedList(new ArrayList<>());
         closing(view.addListener(version -> received.add(version.number())));
@@ -71,14 +69,14 @@ class ConfigurationIT extends RecipeSuite {
         get(observer(kind).deleteAsync(path + "/current"));
         assertThat(get(store.currentAsync())).isEqualTo(second);
         ConfigVersion next = store.publish(update("c", "4"));
-        assertThat(next.number()).isEqualTo(4);
+        assertThat(next.number()).isEqualTo(3);
         assertThat(next.values()).isEqualTo(Map.of("a", "1", "b", "2", "c", "4"));
         await("next").atMost(LIMIT).until(() -> view.version().equals(next));
-        await().atMost(LIMIT).until(() -> received.equals(List.of(2L, 4L)));
+        await().atMost(LIMIT).until(() -> received.equals(List.of(2L, 3L)));
 
         get(observer(kind).setDataAsync(path + "/current", old));
         ConfigVersion last = store.publish(update("d", "5"));
-        assertThat(last.number()).as("the first free number").isEqualTo(5);
+        assertThat(last.number()).as("the first free number").isEqualTo(4);
         assertThat(last.values()).isEqualTo(Map.of("a", "1", "b", "2", "d", "5"));
     }
 
@@ -98,18 +96,11 @@ class ConfigurationIT extends RecipeSuite {
 
     @ParameterizedTest
     @OnBackEnds
-    void theHistoryRemovesOldVersionsButNotTheActiveOne(BackEnd kind) throws Exception {
+    void theHistoryRemovesOldVersions(BackEnd kind) throws Exception {
         ConfigStore store = ConfigStore.on(client(kind), path).withMaxHistory(2);
-        ConfigVersion first = store.publish(update("a", "1"));
-        for (int i = 0; i < 4; i++) {
-            ConfigVersion staged = get(store.stageAsync(update("a", "staged"), Audience.percent(1)));
-            get(store.unstageAsync(staged.number()));
+        for (int i = 1; i <= 6; i++) {
+            store.publish(update("a", "" + i));
         }
-        await("the newest versions and the active one")
-                .atMost(LIMIT)
-                .until(() -> get(store.versionNumbersAsync()).equals(List.of(1L, 4L, 5L)));
-        assertThat(get(store.currentAsync())).isEqualTo(first);
-        store.publish(update("a", "2"));
         await("the newest versions")
                 .atMost(LIMIT)
                 .until(() -> get(store.versionNumbersAsync()).equals(List.of(5L, 6L)));
@@ -149,21 +140,21 @@ class ConfigurationIT extends RecipeSuite {
 
     @ParameterizedTest
     @OnBackEnds(slow = true, simulated = false)
-    void aPromotionWhoseReplyIsLostIsNotReportedAsNotApplied(BackEnd kind) throws Exception {
+    void aPublicationWhoseReplyIsLostIsNotReportedAsNotApplied(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         ConfigStore direct = ConfigStore.on(client(kind), path);
-        ConfigVersion staged = direct.stage(update("a", "1"), Audience.percent(50));
+        ConfigVersion first = direct.publish(update("a", "1"));
         BatonClient client = client(link, LONG_SESSION);
         awaitAnswer(client);
         ConfigStore store = ConfigStore.on(client.withTimeout(Duration.ofSeconds(2)), path);
         link.refuse();
         link.loseReply(1);
         // On a busy machine, the timeout can expire before the write is sent.
-        assertThatThrownBy(() -> store.promote(staged.number()))
+        assertThatThrownBy(() -> store.publish(update("a", "2")))
                 .isInstanceOfSatisfying(
                         BatonException.class,
                         error -> assertThat(error.applied() == Applied.UNKNOWN
-                                        || !direct.current().equals(staged))
+                                        || direct.current().equals(first))
                                 .as(error.getMessage())
                                 .isTrue());
         link.heal();
@@ -215,14 +206,15 @@ class ConfigurationIT extends RecipeSuite {
     @OnBackEnds
     void anErrorWithALongMessageIsReported(BackEnd kind) throws Exception {
         ConfigStore store = ConfigStore.on(client(kind), path);
-        ConfigSubscriber subscriber = closing(store.subscribe(ConfigInstance.of("i"), version -> {
+        ConfigSubscriber subscriber = closing(store.subscribe("i", version -> {
             throw new IllegalArgumentException("x".repeat(2 << 20));
         }));
         get(subscriber.joined());
-        RolloutResult result = store.rollOut(
-                update("a", "1"), RolloutPlan.percentages(LIMIT, 100).withSoakTime(Duration.ZERO));
-        assertThat(result.promoted()).isFalse();
-        assertThat(result.reason()).startsWith("failed instances: 1, first i: java.lang.IllegalArgumentException: xxx");
+        long number = store.publish(update("a", "1")).number();
+        await().atMost(LIMIT)
+                .untilAsserted(
+                        () -> assertThat(store.awaitApplied(number, 0, LIMIT).failed())
+                                .anyMatch(one -> one.message().startsWith("java.lang.IllegalArgumentException: xxx")));
     }
 
     /** After an invalid version, a typed view keeps its previous value and reports the failure. */

@@ -22,10 +22,8 @@ import dev.baton.recipes.atomic.IdAllocator;
 import dev.baton.recipes.barrier.DistributedBarrier;
 import dev.baton.recipes.barrier.DistributedCountDownLatch;
 import dev.baton.recipes.barrier.DistributedDoubleBarrier;
-import dev.baton.recipes.config.ConfigInstance;
 import dev.baton.recipes.config.ConfigStore;
 import dev.baton.recipes.config.ConfigUpdate;
-import dev.baton.recipes.config.RolloutPlan;
 import dev.baton.recipes.discovery.ServiceDiscovery;
 import dev.baton.recipes.discovery.ServiceInstance;
 import dev.baton.recipes.group.GroupMember;
@@ -75,13 +73,7 @@ class NodeFieldReportsIT extends RecipeSuite {
         ConfigStore store = ConfigStore.on(client, path);
         calls.put("config view", store.view().ready());
         calls.put("applied", store.awaitAppliedAsync(1, 1, LIMIT.multipliedBy(10)));
-        calls.put(
-                "roll out",
-                store.rollOutAsync(
-                        ConfigUpdate.of(Map.of("a", "1"), "a", "b"),
-                        RolloutPlan.percentages(LIMIT.multipliedBy(10), 100)));
-        calls.put(
-                "follow", store.subscribe(ConfigInstance.of("i"), version -> {}).joined());
+        calls.put("follow", store.subscribe("i", version -> {}).joined());
         return calls;
     }
 

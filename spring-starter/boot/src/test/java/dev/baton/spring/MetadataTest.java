@@ -68,7 +68,6 @@ class MetadataTest {
             Map.entry("baton.config.refresh-pause", "2s"),
             Map.entry("baton.config.last-known-dir", "copies"),
             Map.entry("baton.config.instance-id", "pod-7"),
-            Map.entry("baton.config.labels", "canary"),
             Map.entry("baton.discovery.root", "/elsewhere"),
             Map.entry("baton.discovery.register", "false"),
             Map.entry("baton.discovery.service-name", "orders"),

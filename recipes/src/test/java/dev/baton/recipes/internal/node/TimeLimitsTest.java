@@ -13,7 +13,6 @@ import dev.baton.recipes.atomic.IdAllocator;
 import dev.baton.recipes.barrier.DistributedBarrier;
 import dev.baton.recipes.barrier.DistributedCountDownLatch;
 import dev.baton.recipes.barrier.DistributedDoubleBarrier;
-import dev.baton.recipes.config.Audience;
 import dev.baton.recipes.config.ConfigStore;
 import dev.baton.recipes.config.ConfigUpdate;
 import dev.baton.recipes.discovery.ServiceDiscovery;
@@ -156,10 +155,6 @@ class TimeLimitsTest {
                         "publishing",
                         DeadlineExceededException.class,
                         c -> ConfigStore.on(c, PATH).publishAsync(change)),
-                of(
-                        "staging",
-                        DeadlineExceededException.class,
-                        c -> ConfigStore.on(c, PATH).stageAsync(change, Audience.ALL)),
                 of(
                         "publishing again",
                         DeadlineExceededException.class,

@@ -2,20 +2,17 @@ package dev.baton.samples.recipes;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
-import dev.baton.recipes.config.ConfigInstance;
+import dev.baton.recipes.config.Acknowledgements;
 import dev.baton.recipes.config.ConfigStore;
 import dev.baton.recipes.config.ConfigSubscriber;
 import dev.baton.recipes.config.ConfigType;
 import dev.baton.recipes.config.ConfigUpdate;
 import dev.baton.recipes.config.ConfigVersion;
 import dev.baton.recipes.config.ConfigView;
-import dev.baton.recipes.config.RolloutPlan;
-import dev.baton.recipes.config.RolloutResult;
 import dev.baton.recipes.config.TypedConfigView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /** Examples for the configuration page, which shows the code between the tags. */
 @SuppressWarnings({"UnusedVariable", "CheckReturnValue"}) // the examples assign return values only to show them
@@ -61,23 +58,19 @@ final class ConfigExamples {
         view.close();
     }
 
-    void rollOut() throws InterruptedException {
-        // tag::rollOut[]
+    void subscribe() throws InterruptedException {
         ConfigStore store = ConfigStore.on(client, "/config/shop");
-        ConfigInstance self = new ConfigInstance("pod-7", Set.of("canary"));
-        ConfigSubscriber subscriber = store.subscribe(self, version -> check(version.values())); // on each instance
+        // tag::subscribe[]
+        ConfigSubscriber subscriber = store.subscribe("pod-7", version -> apply(version.values())); // on each instance
 
-        RolloutPlan plan =
-                RolloutPlan.percentages(Duration.ofMinutes(2), 5, 25, 100).withAppliedFraction(0.95);
-        RolloutResult result = store.rollOut(ConfigUpdate.of(Map.of("tax", "7"), "ann", "holidays"), plan);
-        if (!result.promoted()) {
-            System.out.println("rolled back: " + result.reason());
-        }
-        // end::rollOut[]
+        ConfigVersion next = store.publish(ConfigUpdate.of(Map.of("tax", "7"), "ann", "holidays"));
+        Acknowledgements answers = store.awaitApplied(next.number(), 1.0, Duration.ofSeconds(10)); // 1.0: all instances
+        answers.failed().forEach(one -> System.out.println(one.instanceId() + ": " + one.message()));
+        // end::subscribe[]
         subscriber.close();
     }
 
-    private static void check(Map<String, String> values) {
+    private static void apply(Map<String, String> values) {
         System.out.println(values);
     }
 }

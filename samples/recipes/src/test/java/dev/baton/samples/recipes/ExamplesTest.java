@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Runs the documentation's examples against a server, except those that wait for a long time or for an operator: the
- * barrier, the countdown latch and the rollout.
+ * barrier and the countdown latch.
  */
 @BatonTest
 @Timeout(180)
@@ -175,6 +175,7 @@ class ExamplesTest {
         ConfigExamples examples = new ConfigExamples(client);
         examples.config();
         examples.configHistory();
+        examples.subscribe();
     }
 
     @Test

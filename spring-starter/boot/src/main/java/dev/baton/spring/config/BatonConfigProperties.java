@@ -2,7 +2,6 @@ package dev.baton.spring.config;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -23,7 +22,6 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param lastKnownDir Directory for local copies of the configuration, which let the application start while no server
  *     is available. The copies are plain text, so protect the directory as you would the configuration.
  * @param instanceId ID under which this application acknowledges versions. The default is the host name and process ID.
- * @param labels Labels that select this application for a rollout.
  */
 @ConfigurationProperties("baton.config")
 public record BatonConfigProperties(
@@ -36,5 +34,4 @@ public record BatonConfigProperties(
         @DefaultValue("true") boolean watch,
         @DefaultValue("500ms") Duration refreshPause,
         @Nullable Path lastKnownDir,
-        @Nullable String instanceId,
-        @DefaultValue Set<String> labels) {}
+        @Nullable String instanceId) {}

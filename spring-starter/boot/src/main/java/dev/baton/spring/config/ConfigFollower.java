@@ -1,7 +1,6 @@
 package dev.baton.spring.config;
 
 import dev.baton.client.BatonClient;
-import dev.baton.recipes.config.ConfigInstance;
 import dev.baton.recipes.lock.LockOwner;
 import dev.baton.spring.config.BatonPropertySource.Imported;
 import dev.baton.spring.internal.CoalescedTask;
@@ -78,14 +77,17 @@ final class ConfigFollower implements SmartLifecycle {
         CoalescedTask task =
                 new CoalescedTask("baton-config-refresh", GATHER, properties.refreshPause(), this::refresh);
         refresh = task;
-        ConfigInstance instance = instance();
+        String instanceId = instanceId();
         // A refresh must not run before all sources are in the map, or it would seem to have accepted their properties.
         synchronized (environment.monitor()) {
             for (ConfigSource source : sources) {
                 followed.put(
                         source,
                         FollowedSource.start(
-                                client, source, instance, () -> task.request().thenRun(() -> requireAccepted(source))));
+                                client,
+                                source,
+                                instanceId,
+                                () -> task.request().thenRun(() -> requireAccepted(source))));
             }
         }
     }
@@ -115,10 +117,10 @@ final class ConfigFollower implements SmartLifecycle {
         apply(source -> readings.getOrDefault(source, FollowedSource.UNKNOWN));
     }
 
-    private ConfigInstance instance() {
+    private String instanceId() {
         String id = properties.instanceId();
         LockOwner here = LockOwner.UNNAMED.forCurrentThread();
-        return new ConfigInstance(id == null ? here.host() + "-" + here.pid() : id, properties.labels());
+        return id == null ? here.host() + "-" + here.pid() : id;
     }
 
     private void refresh() {

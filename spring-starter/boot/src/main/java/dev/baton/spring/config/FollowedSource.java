@@ -6,7 +6,6 @@ import dev.baton.client.cache.TreeCacheListener;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.stream.Freshness;
 import dev.baton.client.stream.StreamItem;
-import dev.baton.recipes.config.ConfigInstance;
 import dev.baton.recipes.config.ConfigStore;
 import dev.baton.recipes.config.ConfigSubscriber;
 import dev.baton.recipes.config.ConfigVersion;
@@ -31,18 +30,15 @@ interface FollowedSource extends AutoCloseable {
     /**
      * Starts watching a source.
      *
-     * @param instance the instance that acknowledges versions
+     * @param instanceId the id under which this application acknowledges versions
      * @param refresh requests a refresh and returns a future for its completion, which fails if the application
      *     refuses the properties of this source
      */
     static FollowedSource start(
-            BatonClient client,
-            ConfigSource source,
-            ConfigInstance instance,
-            Supplier<CompletableFuture<Void>> refresh) {
+            BatonClient client, ConfigSource source, String instanceId, Supplier<CompletableFuture<Void>> refresh) {
         return source.isDocument()
                 ? new Znodes(client, source, refresh)
-                : new Subtree(client, source, instance, refresh);
+                : new Subtree(client, source, instanceId, refresh);
     }
 
     /** Finds out whether a path belongs to a {@link ConfigStore}. */
@@ -60,12 +56,8 @@ interface FollowedSource extends AutoCloseable {
         private @Nullable FollowedSource current; // guarded by this
         private boolean closed; // guarded by this
 
-        Subtree(
-                BatonClient client,
-                ConfigSource source,
-                ConfigInstance instance,
-                Supplier<CompletableFuture<Void>> refresh) {
-            versions = () -> new Versions(client, source.path(), instance, refresh);
+        Subtree(BatonClient client, ConfigSource source, String instanceId, Supplier<CompletableFuture<Void>> refresh) {
+            versions = () -> new Versions(client, source.path(), instanceId, refresh);
             // Check for a ConfigStore first, since watching one as plain znodes would cache all of its versions. If the
             // check fails, assume plain znodes; latest() detects a store later.
             var unused = isStore(client, source.path())
@@ -189,8 +181,8 @@ interface FollowedSource extends AutoCloseable {
         private final ConfigSubscriber subscriber;
         private volatile Reading latest = UNKNOWN;
 
-        Versions(BatonClient client, String path, ConfigInstance instance, Supplier<CompletableFuture<Void>> refresh) {
-            subscriber = ConfigStore.on(client, path).subscribe(instance, version -> apply(version, refresh));
+        Versions(BatonClient client, String path, String instanceId, Supplier<CompletableFuture<Void>> refresh) {
+            subscriber = ConfigStore.on(client, path).subscribe(instanceId, version -> apply(version, refresh));
         }
 
         private void apply(ConfigVersion version, Supplier<CompletableFuture<Void>> refresh) {

@@ -227,7 +227,7 @@ class ConfigImportTest {
             Duration taken = Duration.ofNanos(System.nanoTime() - begunNanos);
             assertThat(all.applied())
                     .singleElement()
-                    .satisfies(one -> assertThat(one.instance().id()).isEqualTo("one"));
+                    .satisfies(one -> assertThat(one.instanceId()).isEqualTo("one"));
             assertThat(shop.getTax()).isEqualTo(PUBLICATIONS);
             System.out.println(PUBLICATIONS + " publications, applied after " + taken.toMillis() + " ms, caused "
                     + refreshes + " refreshes");

@@ -143,7 +143,7 @@ final class Publication {
         }
         String reasons = failed.stream()
                 .limit(LISTED_REFUSALS_MAX)
-                .map(one -> one.instance().id() + ": " + one.message())
+                .map(one -> one.instanceId() + ": " + one.message())
                 .collect(Collectors.joining("; "));
         return Optional.of(failed.size() + " of " + answers.all().size() + " instances. " + Printer.oneLine(reasons));
     }

@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,7 +22,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -171,8 +169,7 @@ public final class SettingsCommand {
         }
         ConfigStore store = ConfigStore.on(baton.client(), path);
         long active = store.current().number();
-        long staged = store.staged().map(one -> one.version().number()).orElse(0L);
-        if (active == 0 && staged == 0) {
+        if (active == 0) {
             throw nothingPublished(path);
         }
         List<Long> numbers = store.versionNumbers();
@@ -186,29 +183,24 @@ public final class SettingsCommand {
                 exitCode = ExitCode.of(e);
             }
         }
-        Map<Long, String> refusals = new HashMap<>();
-        for (long number : List.of(active, staged)) {
-            refusals(store, number).ifPresent(reasons -> refusals.put(number, reasons));
-        }
-        Function<ConfigVersion, @Nullable String> state =
-                one -> one.number() == active ? "active" : one.number() == staged ? "staged" : null;
+        Optional<String> refusals = refusals(store, active);
+        String activeState = refusals.isPresent() ? "active, refused" : "active";
         Table<ConfigVersion> table = new Table<ConfigVersion>()
                 .column("VERSION", "version", ConfigVersion::number)
                 .column(
                         "STATE",
                         "state",
-                        state::apply,
-                        one -> Objects.requireNonNullElse(state.apply(one), "-")
-                                + (refusals.containsKey(one.number()) ? ", refused" : ""))
+                        one -> one.number() == active ? "active" : null,
+                        one -> one.number() == active ? activeState : "-")
                 .column(
                         "PUBLISHED",
                         "published",
                         one -> Instant.ofEpochMilli(one.publishedAtMillis()).toString())
                 .column("AUTHOR", "author", ConfigVersion::author)
                 .column("REASON", "reason", ConfigVersion::reason)
-                .field("refusals", one -> refusals.get(one.number()));
+                .field("refusals", one -> one.number() == active ? refusals.orElse(null) : null);
         baton.printer().print(table, versions);
-        refusals.forEach(this::printRefusals);
+        refusals.ifPresent(reasons -> printRefusals(active, reasons));
         if (numbers.size() > last) {
             baton.printNote("Showing " + last + " of " + numbers.size() + " versions. Use --last to show more.");
         }
@@ -263,10 +255,8 @@ public final class SettingsCommand {
     /** Returns why running instances refuse a version, if any do. */
     private Optional<String> refusals(ConfigStore store, long number) throws InterruptedException {
         try {
-            return number == 0
-                    ? Optional.empty()
-                    : Publication.refusals(store.awaitApplied(number, 0, Duration.ofMillis(1)));
-        } catch (ConfigRefusedException neitherActiveNorStaged) {
+            return Publication.refusals(store.awaitApplied(number, 0, Duration.ofMillis(1)));
+        } catch (ConfigRefusedException notActive) {
             return Optional.empty();
         } catch (NoAuthException e) {
             baton.printNote("Cannot tell whether instances refuse version " + number + ": " + e.getMessage());

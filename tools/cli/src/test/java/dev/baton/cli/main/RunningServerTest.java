@@ -16,7 +16,6 @@ import dev.baton.data.AclId;
 import dev.baton.data.CreateMode;
 import dev.baton.data.Perms;
 import dev.baton.data.Stat;
-import dev.baton.recipes.config.ConfigInstance;
 import dev.baton.recipes.config.ConfigStore;
 import dev.baton.recipes.config.ConfigSubscriber;
 import dev.baton.recipes.config.ConfigUpdate;
@@ -319,8 +318,8 @@ class RunningServerTest {
 
     /** Starts an instance that refuses a version unless its value is a number. */
     private static ConfigSubscriber instance(ConfigStore store, String id) throws InterruptedException {
-        ConfigSubscriber instance = store.subscribe(
-                ConfigInstance.of(id), version -> version.values().values().forEach(Integer::parseInt));
+        ConfigSubscriber instance =
+                store.subscribe(id, version -> version.values().values().forEach(Integer::parseInt));
         assertThat(instance.awaitJoined(Duration.ofSeconds(60))).isTrue();
         return instance;
     }
@@ -358,7 +357,7 @@ class RunningServerTest {
     void settingsAreNotRestoredOverALaterVersion() throws Exception {
         ConfigStore store = ConfigStore.on(client, "/overtaken");
         store.publish(ConfigUpdate.of(Map.of("a", "1"), "ann", "test"));
-        try (ConfigSubscriber instance = store.subscribe(ConfigInstance.of("one"), version -> {
+        try (ConfigSubscriber instance = store.subscribe("one", version -> {
             if (version.number() == 2) {
                 store.publish(ConfigUpdate.of(Map.of("a", "3"), "bob", "test"));
                 throw new IllegalStateException("too late");

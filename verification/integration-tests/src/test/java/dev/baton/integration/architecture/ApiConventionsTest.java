@@ -51,13 +51,10 @@ class ApiConventionsTest {
 
     /** Matches the names of the types that users build themselves, such as options, as opposed to result records. */
     private static final Pattern OPTIONS =
-            Pattern.compile("\\w+(Options|Spec|Plan|Update)|LockOwner|ServiceInstance|HealthCheck");
+            Pattern.compile("\\w+(Options|Spec|Update)|LockOwner|ServiceInstance|HealthCheck");
 
-    /**
-     * Methods that wait but take no timeout, because they run a task that may wait or take their timeouts from a plan.
-     */
-    private static final Set<String> WAITING_WITHOUT_DURATION =
-            Set.of("LockHandle.run", "MultiLockHandle.run", "ConfigStore.rollOut");
+    /** Methods that wait but take no timeout, because they run a task that may wait. */
+    private static final Set<String> WAITING_WITHOUT_DURATION = Set.of("LockHandle.run", "MultiLockHandle.run");
 
     private static final int OPTIONS_IN_CONSTRUCTOR_MAX = 2;
 

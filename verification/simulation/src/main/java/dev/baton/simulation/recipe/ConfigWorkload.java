@@ -1,23 +1,20 @@
 package dev.baton.simulation.recipe;
 
-import dev.baton.recipes.config.ConfigInstance;
 import dev.baton.recipes.config.ConfigStore;
 import dev.baton.recipes.config.ConfigSubscriber;
 import dev.baton.recipes.config.ConfigUpdate;
 import dev.baton.recipes.config.ConfigVersion;
 import dev.baton.recipes.config.ConfigView;
-import dev.baton.recipes.config.RolloutPlan;
 import dev.baton.simulation.client.SimClient;
 import dev.baton.simulation.context.CoveragePoint;
 import dev.baton.simulation.context.SeededRandom;
 import dev.baton.simulation.context.ViolationError;
-import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes configurations, rolls them out, rolls them back, and follows them. A version number means the same
+ * Publishes configurations, rolls them back, and follows them. A version number means the same
  * configuration for all participants.
  */
 final class ConfigWorkload extends RecipeProgram {
@@ -77,7 +74,7 @@ final class ConfigWorkload extends RecipeProgram {
             inForce.see(version.number());
         }));
         boolean fails = random.oneIn(4);
-        subscriber = made.subscribe(ConfigInstance.of(id()), version -> {
+        subscriber = made.subscribe(id(), version -> {
             recipeWorkloads.guarded(() -> numbers.learn(version));
             if (fails && random.oneIn(3)) {
                 throw new IllegalArgumentException("made up");
@@ -109,25 +106,12 @@ final class ConfigWorkload extends RecipeProgram {
                     track(now.rollbackAsync(1 + random.nanos(inForce.last() - 1), id(), "back"), this::published);
                 }
             }
-            case 4 -> {
-                RolloutPlan plan = RolloutPlan.percentages(timeout(), 50, 100)
-                        .withAppliedFraction(0.5)
-                        .withSoakTime(Duration.ofSeconds(random.nextInt(3)));
-                track(now.rollOutAsync(update, plan), result -> {
-                    recipeWorkloads.reached(
-                            result.promoted()
-                                    ? CoveragePoint.RECIPE_CONFIG_ROLLED_OUT
-                                    : CoveragePoint.RECIPE_CONFIG_TAKEN_BACK);
-                    numbers.learn(result.version());
+            case 4, 5 ->
+                track(now.awaitAppliedAsync(seen(), 0.5, timeout()), answers -> {
+                    if (answers.isApplied(0.5)) {
+                        recipeWorkloads.reached(CoveragePoint.RECIPE_CONFIG_APPLIED);
+                    }
                 });
-            }
-            case 5 -> {
-                // If the leader of a rollout has died, that rollout blocks all others until a participant ends it.
-                track(
-                        now.stagedAsync(),
-                        staged -> staged.ifPresent(left -> soon(
-                                8, () -> track(now.unstageAsync(left.version().number())))));
-            }
             default -> track(now.currentAsync(), numbers::learn);
         }
     }

@@ -15,12 +15,9 @@ import dev.baton.recipes.atomic.IdAllocator;
 import dev.baton.recipes.barrier.DistributedBarrier;
 import dev.baton.recipes.barrier.DistributedCountDownLatch;
 import dev.baton.recipes.barrier.DistributedDoubleBarrier;
-import dev.baton.recipes.config.Audience;
-import dev.baton.recipes.config.ConfigInstance;
 import dev.baton.recipes.config.ConfigStore;
 import dev.baton.recipes.config.ConfigType;
 import dev.baton.recipes.config.ConfigUpdate;
-import dev.baton.recipes.config.RolloutPlan;
 import dev.baton.recipes.discovery.InstanceState;
 import dev.baton.recipes.discovery.LoadBalancingPolicy;
 import dev.baton.recipes.discovery.ServiceDiscovery;
@@ -605,14 +602,9 @@ public final class RecipeCalls {
     }
 
     private void configuration() {
-        Audience half = Audience.percent(50);
         Maker<ConfigStore> fresh = c -> ConfigStore.on(c.client, c.path);
         Maker<ConfigStore> store = c -> {
             fresh.make(c).publish(UPDATE);
-            return fresh.make(c);
-        };
-        Maker<ConfigStore> staged = c -> {
-            store.make(c).stage(UPDATE, half);
             return fresh.make(c);
         };
         add(
@@ -638,48 +630,9 @@ public final class RecipeCalls {
                 store,
                 (c, s) -> c.is(s::versionNumbers, s::versionNumbersAsync).plain());
         add(
-                "ConfigStore.staged",
-                staged,
-                (c, s) -> c.is(s::staged, s::stagedAsync).plain());
-        add(
-                "ConfigStore.stage",
-                store,
-                (c, s) -> c.is(() -> s.stage(UPDATE, half), () -> s.stageAsync(UPDATE, half))
-                        .plain());
-        Audience all = Audience.percent(100);
-        add(
-                "ConfigStore.changeAudience",
-                staged,
-                (c, s) -> c.is(() -> s.changeAudience(2, all), () -> s.changeAudienceAsync(2, all))
-                        .plain());
-        add(
-                "ConfigStore.promote",
-                staged,
-                (c, s) -> c.is(() -> s.promote(2), () -> s.promoteAsync(2)).plain());
-        add(
-                "ConfigStore.unstage",
-                staged,
-                (c, s) -> c.is(() -> s.unstage(2), () -> s.unstageAsync(2)).plain());
-        add(
                 "ConfigStore.awaitApplied",
                 store,
                 (c, s) -> c.is(() -> s.awaitApplied(1, 1, c.timeout), () -> s.awaitAppliedAsync(1, 1, c.timeout)));
-        add("ConfigStore.rollOut", store, (c, s) -> {
-            RolloutPlan plan = RolloutPlan.percentages(c.timeout, 100);
-            ConfigStore others = ConfigStore.on(c.other, c.path);
-            c.is(() -> s.rollOut(UPDATE, plan), () -> s.rollOutAsync(UPDATE, plan))
-                    .unblockedBy(() -> c.own(others.subscribe(ConfigInstance.of("a"), version -> {})))
-                    .checking(() -> {
-                        assertThat(others.current().number())
-                                .as("the active version")
-                                .isEqualTo(1);
-                        // Skip this check if the call was aborted by a close or a timeout. Without a connection, the
-                        // call cannot remove the staged version, and its error message says so.
-                        if (!c.abort.is("CLOSE") && !c.abort.is("TIMEOUT")) {
-                            assertThat(others.staged()).isEmpty();
-                        }
-                    });
-        });
         // The views start reading when they are created, so they are created as part of the call.
         add(
                 "ConfigView.awaitReady ConfigView.ready",
@@ -696,7 +649,7 @@ public final class RecipeCalls {
                                 () -> c.recipe(s.view(type)).awaitReady(c.timeout),
                                 () -> c.recipe(s.view(type)).ready())
                         .createsRecipe());
-        ConfigInstance instance = ConfigInstance.of("a");
+        String instance = "a";
         add(
                 "ConfigSubscriber.awaitJoined ConfigSubscriber.joined",
                 store,

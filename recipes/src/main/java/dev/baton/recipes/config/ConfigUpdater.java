@@ -25,21 +25,20 @@ import dev.baton.wire.path.ZnodePath;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Updates the {@code current} znode by compare-and-set, retrying on conflicts. A new version is written to this znode
  * and to the history in one transaction. Confined to the event loop.
  */
-final class ConfigStateUpdater {
+final class ConfigUpdater {
     /** The assumed duration of one publication, which scales the backoff after a conflict. */
     private static final long PUBLICATION_NANOS = 1_000_000;
 
     private static final Duration FUNCTION_MARGIN = Duration.ofMillis(100);
 
     /** The index in the transaction of the operation that creates the new version. */
-    private static final int VERSION_INDEX = 2;
+    private static final int VERSION_INDEX = 1;
 
     private final RecipeContext context;
     private final BatonClient client;
@@ -47,16 +46,17 @@ final class ConfigStateUpdater {
     private final VersionHistory history;
     private CompletableFuture<Void> earlierChanges = CompletableFuture.completedFuture(null);
 
-    /**
-     * The result of a change.
-     *
-     * @param state the next state; null if there is nothing to change
-     * @param version the version to return to the caller
-     * @param isNew whether the version must be added to the history
-     */
-    record Next(@Nullable ConfigState state, ConfigVersion version, boolean isNew) {}
+    /** Builds the version to publish. The updater calls it again after each conflict. */
+    interface Change {
+        /**
+         * Returns the successor of the active version, with the given number.
+         *
+         * @throws ConfigRefusedException if it must not be published
+         */
+        ConfigVersion apply(ConfigVersion active, long number);
+    }
 
-    ConfigStateUpdater(BatonClient client, String path) {
+    ConfigUpdater(BatonClient client, String path) {
         this.context = RecipeContext.of(client);
         this.client = context.client();
         this.path = Arguments.path(path);
@@ -92,44 +92,24 @@ final class ConfigStateUpdater {
         return new ClientClosedException(errorContext(), Applied.NO);
     }
 
-    CompletableFuture<ConfigState> readAsync() {
+    CompletableFuture<ConfigVersion> readAsync() {
         return Futures.unwrapFailures(
-                NodeWatch.readEvenIfReadOnlyAsync(client, current()).thenCompose(this::stateOf));
+                NodeWatch.readEvenIfReadOnlyAsync(client, current()).thenCompose(this::activeVersion));
     }
 
     /**
-     * Returns the state stored in the znode. If the znode has been deleted or emptied, falls back to the latest version
+     * Returns the version in the znode. If the znode has been deleted or emptied, falls back to the latest version
      * in the history.
      */
-    private CompletableFuture<ConfigState> stateOf(NodeSnapshot snapshot) {
-        return snapshot.bytes().length == 0 ? history.lastState() : CompletableFuture.completedFuture(parse(snapshot));
+    private CompletableFuture<ConfigVersion> activeVersion(NodeSnapshot snapshot) {
+        return snapshot.bytes().length == 0 ? history.latest() : CompletableFuture.completedFuture(parse(snapshot));
     }
 
-    /**
-     * Changes the state.
-     *
-     * @param change returns the next state, or throws {@link ConfigRefusedException}. The updater can call it several
-     *     times; a new version must get the same id each time
-     */
-    CompletableFuture<ConfigVersion> change(Duration timeout, Function<ConfigState, Next> change) {
-        return change(timeout, change, () -> {});
-    }
-
-    /**
-     * Changes the state, and runs {@code undo} if the call fails or is cancelled after a write that may have been
-     * applied.
-     */
-    CompletableFuture<ConfigVersion> change(Duration timeout, Function<ConfigState, Next> change, Runnable undo) {
+    /** Publishes the version that a change returns, after the changes of all earlier calls. */
+    CompletableFuture<ConfigVersion> publish(Duration timeout, Change change) {
         context.checkOnLoop();
         long deadline = System.nanoTime() + RecipeContext.nanos(Arguments.positive(timeout));
         Attempt attempt = new Attempt(change, deadline);
-        attempt.result.whenComplete((version, error) -> {
-            // It is safe to start undoing the change while its write is still in flight, because the server executes a
-            // session's requests in order.
-            if (error != null && attempt.mayBeApplied) {
-                undo.run();
-            }
-        });
         // Wait for the earlier calls. Concurrent changes conflict, and their retries would apply them in any order.
         CompletableFuture<Void> turn = earlierChanges;
         earlierChanges = CompletableFuture.allOf(turn, attempt.result.handle((version, error) -> version));
@@ -149,7 +129,7 @@ final class ConfigStateUpdater {
 
     /** A change in progress. */
     private static final class Attempt {
-        final Function<ConfigState, Next> change;
+        final Change change;
         final long deadline;
         final CompletableFuture<ConfigVersion> result = new CompletableFuture<>();
 
@@ -159,7 +139,7 @@ final class ConfigStateUpdater {
         /** The last version number that turned out to be in use already. The next attempt picks a higher one. */
         long taken;
 
-        Attempt(Function<ConfigState, Next> change, long deadline) {
+        Attempt(Change change, long deadline) {
             this.change = change;
             this.deadline = deadline;
         }
@@ -183,7 +163,8 @@ final class ConfigStateUpdater {
             return;
         }
         NodeWatch.readAsync(client, current(), attempt.requestTimeout())
-                .thenCompose(snapshot -> stateOf(snapshot).thenAccept(now -> propose(attempt, number, snapshot, now)))
+                .thenCompose(snapshot ->
+                        activeVersion(snapshot).thenAccept(active -> propose(attempt, number, snapshot, active)))
                 .whenComplete((done, error) -> {
                     if (error != null) {
                         retry(attempt, number, CallbackFuture.unwrapped(error));
@@ -191,56 +172,42 @@ final class ConfigStateUpdater {
                 });
     }
 
-    private void propose(Attempt attempt, int number, NodeSnapshot snapshot, ConfigState now) {
+    private void propose(Attempt attempt, int number, NodeSnapshot snapshot, ConfigVersion active) {
         if (attempt.result.isDone()) {
             return;
         }
-        ConfigState state = now.after(attempt.taken);
-        // If the znode with the current configuration has been deleted, recreate it even if nothing else changes.
-        // Otherwise instances would keep using a version that was staged before the deletion.
-        boolean restore = snapshot.bytes().length == 0 && now.last() > 0;
+        long versionNumber = Math.max(active.number(), attempt.taken) + 1;
         // Run the change off the event loop, because it calls the user's validator and update function.
-        context.offload(() -> attempt.change.apply(state), attempt.result)
-                .thenApply(next -> restore && next.state() == null ? new Next(state, next.version(), false) : next)
+        context.offload(() -> attempt.change.apply(active, versionNumber), attempt.result)
                 .thenAccept(next -> commit(attempt, number, snapshot, next))
                 .whenComplete((done, refused) -> {
                     if (refused != null && !attempt.result.isDone()) {
-                        endWithoutWrite(
-                                attempt, number, snapshot, () -> fail(attempt, CallbackFuture.unwrapped(refused)));
+                        confirmRefusal(attempt, number, snapshot, CallbackFuture.unwrapped(refused));
                     }
                 });
     }
 
     /**
-     * Completes a change that needs no write, after re-reading the state with a quorum sync. A write's version check
+     * Fails a refused change, after re-reading the active version with a quorum sync. A write's version check
      * would reveal a stale read from a deposed leader, but without a write, the read has to be confirmed.
      */
-    private void endWithoutWrite(Attempt attempt, int number, NodeSnapshot basis, Runnable end) {
+    private void confirmRefusal(Attempt attempt, int number, NodeSnapshot basis, Throwable refusal) {
         NodeWatch.readConfirmedAsync(clientFor(attempt), current(), true).whenComplete((confirmed, error) -> {
             if (error == null && confirmed.equals(basis)) {
-                end.run();
+                fail(attempt, refusal);
             } else {
                 retry(attempt, number, error);
             }
         });
     }
 
-    private void commit(Attempt attempt, int number, NodeSnapshot snapshot, Next next) {
-        ConfigState state = next.state();
-        if (state == null) {
-            endWithoutWrite(attempt, number, snapshot, () -> attempt.result.complete(next.version()));
-            return;
-        }
-        byte[] json = ConfigStateJson.write(state);
+    private void commit(Attempt attempt, int number, NodeSnapshot snapshot, ConfigVersion version) {
+        byte[] json = VersionJson.write(version);
         Transaction change = clientFor(attempt).transaction();
         change = snapshot.exists()
                 ? change.setData(current(), json, snapshot.version())
                 : change.create(current(), json);
-        change = change.setData(history.path(), VersionHistory.mark(state.current()), -1);
-        ConfigVersion version = next.version();
-        if (next.isNew()) {
-            change = change.create(history.path(version.number()), VersionJson.write(version));
-        }
+        change = change.create(history.path(version.number()), json);
         attempt.mayBeApplied = true;
         change.commitAsync().whenComplete((done, error) -> {
             attempt.mayBeApplied = Failures.isOutcomeUnknown(error);
@@ -290,9 +257,9 @@ final class ConfigStateUpdater {
                 CreateOptions.of(CreateMode.PERSISTENT).withParents()));
     }
 
-    private ConfigState parse(NodeSnapshot snapshot) {
+    private ConfigVersion parse(NodeSnapshot snapshot) {
         try {
-            return ConfigStateJson.read(snapshot.bytes());
+            return VersionJson.read(snapshot.bytes());
         } catch (IOException e) {
             throw refused("the znode does not contain a valid configuration", e);
         }
