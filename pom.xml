@@ -798,9 +798,6 @@
                   <include>dev.baton.spring.shedlock</include>
                   <include>dev.baton.spring.testcontainers</include>
                 </includes>
-                <excludes>
-                  <exclude>@dev.baton.client.Incubating</exclude>
-                </excludes>
               </parameter>
             </configuration>
           </execution>

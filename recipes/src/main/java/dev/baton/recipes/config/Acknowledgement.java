@@ -1,7 +1,5 @@
 package dev.baton.recipes.config;
 
-import dev.baton.client.Incubating;
-
 /**
  * An instance's latest report on the version that it received.
  *
@@ -10,5 +8,4 @@ import dev.baton.client.Incubating;
  * @param applied whether the instance has applied the version
  * @param message the error if the instance failed to apply the version; otherwise empty
  */
-@Incubating
 public record Acknowledgement(String instanceId, long number, boolean applied, String message) {}

@@ -1,6 +1,5 @@
 package dev.baton.recipes.config;
 
-import dev.baton.client.Incubating;
 import dev.baton.client.internal.Arguments;
 import java.util.List;
 
@@ -10,7 +9,6 @@ import java.util.List;
  * @param number the version number
  * @param all one acknowledgement for each live instance, sorted by id
  */
-@Incubating
 public record Acknowledgements(long number, List<Acknowledgement> all) {
     public Acknowledgements {
         all = List.copyOf(all);

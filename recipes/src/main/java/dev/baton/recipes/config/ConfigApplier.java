@@ -1,13 +1,10 @@
 package dev.baton.recipes.config;
 
-import dev.baton.client.Incubating;
-
 /** Puts a configuration into effect, for {@link ConfigStore#subscribe}. */
 @FunctionalInterface
-@Incubating
 public interface ConfigApplier {
     /**
-     * Applies a version. Called serially, on a separate thread.
+     * Applies a version. Called for one version at a time, on a thread where it may block.
      *
      * @throws Exception if the version cannot be applied, which the subscriber reports to the store
      */

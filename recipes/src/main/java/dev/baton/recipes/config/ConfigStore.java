@@ -2,7 +2,6 @@ package dev.baton.recipes.config;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
-import dev.baton.client.Incubating;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.recipe.RecipeContext;
@@ -170,14 +169,12 @@ public final class ConfigStore {
      * @throws ConfigRefusedException if the version is not active, or is replaced during the wait
      * @throws dev.baton.client.error.NoAuthException if this client lacks permission to read all acknowledgements
      */
-    @Incubating
     public Acknowledgements awaitApplied(long number, double fraction, Duration timeout) throws InterruptedException {
         return updater.context().await(() -> awaitAppliedAsync(number, fraction, timeout));
     }
 
     /** Asynchronous version of {@link #awaitApplied}. */
     @CheckReturnValue
-    @Incubating
     public CompletableFuture<Acknowledgements> awaitAppliedAsync(long number, double fraction, Duration timeout) {
         Arguments.atLeast("version number", number, 0);
         Arguments.fraction("fraction", fraction);
@@ -225,7 +222,6 @@ public final class ConfigStore {
      *
      * @param instanceId the id of this application instance, which must be unique and a valid path segment
      */
-    @Incubating
     public ConfigSubscriber subscribe(String instanceId, ConfigApplier applier) {
         Objects.requireNonNull(applier, "applier");
         return new ConfigSubscriber(updater, instanceId, null, applier);
@@ -237,7 +233,6 @@ public final class ConfigStore {
      *
      * @param lastKnownFile a file that no other instance uses
      */
-    @Incubating
     public ConfigSubscriber subscribe(String instanceId, Path lastKnownFile, ConfigApplier applier) {
         Objects.requireNonNull(lastKnownFile, "lastKnownFile");
         Objects.requireNonNull(applier, "applier");

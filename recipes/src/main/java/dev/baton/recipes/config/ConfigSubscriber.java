@@ -1,7 +1,6 @@
 package dev.baton.recipes.config;
 
 import com.google.errorprone.annotations.CheckReturnValue;
-import dev.baton.client.Incubating;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.EventFutures;
 import dev.baton.client.internal.SafeLogger;
@@ -30,7 +29,6 @@ import org.jspecify.annotations.Nullable;
  *       leave a version half applied. Closing the client waits for it, up to the close timeout.
  * </ul>
  */
-@Incubating
 public final class ConfigSubscriber implements AutoCloseable {
     private static final SafeLogger LOG = SafeLogger.of(ConfigSubscriber.class);
 

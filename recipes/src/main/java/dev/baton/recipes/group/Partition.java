@@ -1,6 +1,5 @@
 package dev.baton.recipes.group;
 
-import dev.baton.client.Incubating;
 import dev.baton.client.Transaction;
 import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.FencedLease;
@@ -12,7 +11,6 @@ import java.util.List;
  * A partition that a {@link PartitionAssigner} has assigned to this member, valid until it is revoked or lost.
  * Thread-safe.
  */
-@Incubating
 public final class Partition implements FencedLease {
     private final String name;
     private final LockHandle claim;

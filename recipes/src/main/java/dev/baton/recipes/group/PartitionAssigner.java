@@ -2,7 +2,6 @@ package dev.baton.recipes.group;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
-import dev.baton.client.Incubating;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
@@ -63,7 +62,6 @@ import org.jspecify.annotations.Nullable;
  * <p>The recipe uses the znodes {@code <path>/members/<id>}, {@code <path>/leader}, {@code <path>/assignment} and
  * {@code <path>/claims/<partition>}.
  */
-@Incubating
 public final class PartitionAssigner implements AutoCloseable {
     private static final SafeLogger LOG = SafeLogger.of(PartitionAssigner.class);
     private static final Duration UNLIMITED = Duration.ofDays(10_000);
@@ -146,6 +144,7 @@ public final class PartitionAssigner implements AutoCloseable {
      * @param partitions the names of all partitions, which must be the same for all members; each must be a valid path
      *     segment
      * @param listener starts and stops the work on this member's partitions
+     * @throws IllegalArgumentException if the path or the name of a partition is invalid
      */
     @CheckReturnValue
     public static PartitionAssigner join(
@@ -171,7 +170,10 @@ public final class PartitionAssigner implements AutoCloseable {
         return assignment;
     }
 
-    /** Leaves the group. The future completes when all work has stopped and all partitions are released. */
+    /**
+     * Leaves the group. The future completes when all work has stopped and all partitions are released, so the
+     * listener must not wait for it.
+     */
     @CheckReturnValue
     public CompletableFuture<Void> closeAsync() {
         context.execute(() -> {
@@ -347,7 +349,7 @@ public final class PartitionAssigner implements AutoCloseable {
         return claim.partition;
     }
 
-    private CompletionStage<Void> endWork(Partition partition, boolean lost) {
+    private CompletionStage<?> endWork(Partition partition, boolean lost) {
         try {
             return Objects.requireNonNull(listener.onEnded(partition, lost));
         } catch (Throwable e) {

@@ -1,12 +1,10 @@
 package dev.baton.recipes.group;
 
-import dev.baton.client.Incubating;
 import dev.baton.client.internal.Arguments;
 import java.time.Duration;
 import java.util.function.Consumer;
 
 /** Options for a member of a {@link PartitionAssigner}. Immutable: each {@code with} method returns a modified copy. */
-@Incubating
 public final class PartitionAssignerOptions {
 
     private final Values values;
@@ -35,7 +33,7 @@ public final class PartitionAssignerOptions {
     }
 
     /**
-     * Returns options with the given member id, which must be unique in the group, and a quiet period of one second.
+     * Returns options with the given member id, which must be unique in the group and a valid path segment.
      */
     public static PartitionAssignerOptions of(String id) {
         return new PartitionAssignerOptions(new Values(Arguments.name("member id", id)));
@@ -44,7 +42,7 @@ public final class PartitionAssignerOptions {
     /**
      * Sets how long the group must stay unchanged before partitions are rebalanced. A member that returns within this
      * time keeps its partitions. If the group keeps changing, partitions move after ten such periods. The leader's
-     * setting applies.
+     * setting applies. The default is one second.
      */
     public PartitionAssignerOptions withQuietPeriod(Duration newPeriod) {
         return with(v -> v.quietPeriod = newPeriod);

@@ -40,11 +40,8 @@ class PublicNamesTest {
             ".*/dev/baton/(wire|client/(internal|session|mirror|transport|tls)|recipes/internal|server/\\w+)/.*");
 
     /** Names that Baton shares with another library, with the reason. */
-    private static final Map<String, String> EXCEPTIONS = Map.of(
-            "Incubating",
-            "the usual name; applications read the annotation but never import it",
-            "ServiceInstance",
-            "Curator has this name too, and Baton's type reads and writes the same znodes");
+    private static final Map<String, String> EXCEPTIONS =
+            Map.of("ServiceInstance", "Curator has this name too, and Baton's type reads and writes the same znodes");
 
     private static Map<String, String> others;
     private static Set<String> names;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
-import dev.baton.client.Incubating;
 import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.event.ListenerRegistration;
 import java.lang.reflect.Constructor;
@@ -319,20 +318,6 @@ class ApiConventionsTest {
                         .filter(Throwable.class::isAssignableFrom)
                         .filter(type -> !type.getSimpleName().endsWith("Exception")
                                 && !type.getSimpleName().endsWith("Error")))
-                .isEmpty();
-    }
-
-    /** Stable methods must not expose incubating types, or a change to such a type would break the stable API. */
-    @ParameterizedTest
-    @MethodSource("packages")
-    void stableMethodsShowNoIncubatingTypes(String name) {
-        assertThat(imported(name).stream()
-                        .filter(type -> isPublic(type.reflect()) && !type.isAnnotatedWith(Incubating.class))
-                        .flatMap(type -> type.getCodeUnits().stream())
-                        .filter(method -> method.getModifiers().contains(JavaModifier.PUBLIC)
-                                && !method.isAnnotatedWith(Incubating.class))
-                        .filter(method -> method.getAllInvolvedRawTypes().stream()
-                                .anyMatch(type -> type.isAnnotatedWith(Incubating.class))))
                 .isEmpty();
     }
 
