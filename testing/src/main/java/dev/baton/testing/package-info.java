@@ -6,7 +6,6 @@
  *       clients.
  *   <li>{@link dev.baton.testing.EmbeddedBaton} runs one server in the test's JVM, and
  *       {@link dev.baton.testing.EmbeddedEnsemble} runs an ensemble.
- *   <li>{@link dev.baton.testing.InProcessEnsemble} also supports observers and exposes each member's status.
  *   <li>{@code dev.baton.testing.containers} runs Baton and Apache ZooKeeper servers in containers.
  *   <li>{@code dev.baton.testing.history} checks your application's results for consistency errors.
  *   <li>{@link dev.baton.testing.FaultProxy} injects network faults between clients and a server.

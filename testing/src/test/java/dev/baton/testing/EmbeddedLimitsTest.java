@@ -111,7 +111,7 @@ class EmbeddedLimitsTest {
                 .map(TestMember::connectString)
                 .toList();
         List<Path> directories = ensembles.stream()
-                .map(servers -> servers.ensemble().options(1).dataDir().getParent())
+                .map(servers -> servers.server(1).options().dataDir().getParent())
                 .toList();
         assertThat(addresses).hasSize(3 * ENSEMBLES).doesNotHaveDuplicates();
         assertThat(directories).allMatch(Files::isDirectory);

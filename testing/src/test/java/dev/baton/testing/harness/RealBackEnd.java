@@ -5,7 +5,7 @@ import dev.baton.client.ClientOptions;
 import dev.baton.server.file.SessionSecret;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.session.SessionPasswords;
-import dev.baton.testing.InProcessEnsemble;
+import dev.baton.testing.EmbeddedEnsemble;
 import dev.baton.testing.SessionExpiry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -94,9 +94,8 @@ public enum RealBackEnd implements BackEnd {
             case BATON -> SharedServers.of(ServerProduct.BATON).connectString();
             case APACHE_ENSEMBLE -> SharedServers.ensemble(ServerProduct.APACHE).connectString();
             case BATON_ENSEMBLE -> {
-                InProcessEnsemble ensemble = InProcessEnsemble.startEmpty(
+                EmbeddedEnsemble ensemble = EmbeddedEnsemble.startEmpty(
                         3,
-                        0,
                         settings -> settings.with(OptionTable.SESSION_SECRET, SECRET)
                                 .with(OptionTable.CONTAINER_CHECK_INTERVAL, ServerSettings.CONTAINER_CHECK_MILLIS)
                                 .with(OptionTable.MIN_SESSION_TIMEOUT, ServerSettings.SESSION_TIMEOUT_MILLIS_MIN)

@@ -2,7 +2,7 @@ package dev.baton.samples.quickstart;
 
 import dev.baton.client.ClientOptions;
 import dev.baton.recipes.lock.LockHandle;
-import dev.baton.testing.InProcessEnsemble;
+import dev.baton.testing.EmbeddedEnsemble;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +32,6 @@ public final class Quickstart {
     private static final String WITNESS = "carol";
     private static final int WITNESS_TURN = 2;
     private static final int MEMBERS = 3;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     /** The session timeout of the client on the stalled link. It is short because the sample waits for it to elapse. */
     private static final Duration SHORT_SESSION = Duration.ofSeconds(6);
@@ -57,9 +56,9 @@ public final class Quickstart {
     }
 
     void runEmbedded() throws InterruptedException, ExecutionException {
-        try (InProcessEnsemble ensemble = InProcessEnsemble.startEmpty(MEMBERS, 0, options -> options)) {
+        try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.startEmpty(MEMBERS, options -> options)) {
             out.println("An ensemble of " + MEMBERS + " Baton servers is running at " + ensemble.connectString()
-                    + ", each with a log on disk; member " + ensemble.leader().orElseThrow() + " is the leader");
+                    + ", each with a log on disk; member " + ensemble.leader().id() + " is the leader");
             run(
                     ensemble.connectString(),
                     ClientOptions.of(ensemble.connectString()),
@@ -139,7 +138,7 @@ public final class Quickstart {
     }
 
     /** The leader expires the holder's session, as if it had received nothing from the client for too long. */
-    private record ExpiredByTheServer(InProcessEnsemble ensemble) implements Fault {
+    private record ExpiredByTheServer(EmbeddedEnsemble ensemble) implements Fault {
         @Override
         public boolean strikes(int turn) {
             return turn == UNLUCKY_TURN;
@@ -147,7 +146,8 @@ public final class Quickstart {
 
         @Override
         public String begin(LockHandle lock) {
-            ensemble.member(ensemble.awaitServing(PATIENCE)).expireSession(lock.sessionId());
+            ensemble.awaitServing();
+            ensemble.expireSession(lock.sessionId());
             return "is cut off: the server expires its session while it holds the lock";
         }
 
@@ -158,7 +158,7 @@ public final class Quickstart {
     }
 
     /** The leader stops while a worker holds the lock. The session survives, and so does the lock. */
-    private record LeaderKilled(InProcessEnsemble ensemble) implements Fault {
+    private record LeaderKilled(EmbeddedEnsemble ensemble) implements Fault {
         @Override
         public boolean strikes(int turn) {
             return turn == WITNESS_TURN;
@@ -171,10 +171,11 @@ public final class Quickstart {
 
         @Override
         public String begin(LockHandle lock) {
-            long killed = ensemble.leader().orElseThrow();
+            int killed = ensemble.leader().id();
             long before = System.nanoTime();
-            ensemble.kill(killed);
-            long next = ensemble.awaitServing(PATIENCE);
+            ensemble.member(killed).kill();
+            ensemble.awaitServing();
+            int next = ensemble.leader().id();
             return String.format(
                     "sees the leader killed, member %d; member %d takes over after %.0f ms",
                     killed, next, (System.nanoTime() - before) / 1e6);

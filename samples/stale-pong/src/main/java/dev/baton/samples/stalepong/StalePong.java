@@ -1,7 +1,8 @@
 package dev.baton.samples.stalepong;
 
 import dev.baton.server.options.OptionTable;
-import dev.baton.testing.InProcessEnsemble;
+import dev.baton.testing.EmbeddedEnsemble;
+import dev.baton.testing.TestMember;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
@@ -65,18 +66,18 @@ public final class StalePong {
     record Result(Seen curator, Seen baton) {}
 
     Result run() throws InterruptedException, ExecutionException, TimeoutException {
-        try (InProcessEnsemble ensemble = InProcessEnsemble.start(
+        try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(
                 3,
-                0,
                 settings -> settings.with(OptionTable.SYNC_LIMIT, SYNC_LIMIT_TICKS)
                         .with(OptionTable.LEADER_TIMEOUT, SYNC_LIMIT_TICKS * 500))) {
-            long leader = ensemble.awaitServing(LIMIT);
-            long follower = ensemble.ids().stream()
+            int leader = ensemble.leader().id();
+            int follower = ensemble.members().stream()
+                    .map(TestMember::id)
                     .filter(id -> id != leader)
                     .findFirst()
                     .orElseThrow();
-            String near = ensemble.connectString(follower);
-            String far = ensemble.connectString(leader);
+            String near = ensemble.member(follower).connectString();
+            String far = ensemble.member(leader).connectString();
             out.println("Three servers; member " + leader + " is the leader. The holders are connected to member "
                     + follower + ", the waiters to the leader.");
             ExecutorService threads = Executors.newCachedThreadPool();
@@ -87,7 +88,7 @@ public final class StalePong {
                 curator.acquire();
                 baton.acquire();
                 out.println("Both hold a lock, with a session timeout of " + SESSION.toSeconds() + " s.");
-                ensemble.isolate(follower);
+                ensemble.member(follower).isolateFromMembers();
                 long cut = System.nanoTime();
                 out.println("Member " + follower + " is cut off from the others. It still answers pings.");
                 Future<Seen> ofCurator = threads.submit(() -> handOver(curator, nextCurator, cut, threads));

@@ -21,7 +21,8 @@ import dev.baton.server.BatonServer;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.SecurityOptions;
 import dev.baton.server.options.ServerOptions;
-import dev.baton.testing.InProcessEnsemble;
+import dev.baton.testing.EmbeddedEnsemble;
+import dev.baton.testing.TestMember;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -397,14 +398,14 @@ class TlsPortIT {
     @Test
     void theCommandLineFindsTheMembersAtTheirPortsForTls() throws InterruptedException {
         Path trust = KeyStores.trusting(dir.resolve("trust.p12"), first);
-        try (InProcessEnsemble ensemble = InProcessEnsemble.start(
+        try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(
                 3,
-                0,
                 options -> tls(options)
                         .with(SecurityOptions.SECURE_CLIENT_PORT, 0)
                         .with(OptionTable.RECONFIG_ENABLED, true))) {
-            String servers = ensemble.ids().stream()
-                    .map(id -> "127.0.0.1:" + ensemble.member(id).secureClientPort())
+            String servers = ensemble.members().stream()
+                    .map(TestMember::id)
+                    .map(id -> "127.0.0.1:" + ensemble.server(id).secureClientPort())
                     .collect(Collectors.joining(","));
             Terminal terminal = new Terminal(Map.of(
                     "CONNECT",
@@ -424,7 +425,7 @@ class TlsPortIT {
             // A new member's entry also contains only its plaintext port, so the CLI must assume the known TLS port.
             assertThat(terminal.run("member", "add", "--dry-run", "server.9=zk9.invalid:1:2;3"))
                     .contains("is not serving at zk9.invalid:"
-                            + ensemble.member(1).secureClientPort());
+                            + ensemble.server(1).secureClientPort());
         }
     }
 
@@ -432,11 +433,11 @@ class TlsPortIT {
     void onePortOfAMemberTakesClientsInClearAndWithTlsAndEveryMemberKnowsWhoAsks()
             throws IOException, InterruptedException {
         List<Acl> mine = List.of(new Acl(Perms.ALL, new AclId("x509", "CN=client")));
-        try (InProcessEnsemble ensemble =
-                InProcessEnsemble.start(2, 1, options -> tls(options).with(SecurityOptions.PORT_UNIFICATION, true))) {
-            for (long id : ensemble.ids()) {
+        try (EmbeddedEnsemble ensemble =
+                EmbeddedEnsemble.start(3, 1, options -> tls(options).with(SecurityOptions.PORT_UNIFICATION, true))) {
+            for (int id = 1; id <= 3; id++) {
                 String path = "/from-" + id;
-                String member = ensemble.connectString(id);
+                String member = ensemble.member(id).connectString();
                 try (BatonClient client =
                         BatonClient.connect(ClientOptions.of(member).withTls(ownKey()))) {
                     client.create(path, new byte[] {1}, CreateOptions.DEFAULT.withAcl(mine));
@@ -446,7 +447,7 @@ class TlsPortIT {
                     assertThatThrownBy(() -> plain.setData(path, new byte[] {3}))
                             .isInstanceOf(NoAuthException.class);
                 }
-                try (TlsSocket socket = TlsSocket.connect(ensemble.member(id).clientPort())) {
+                try (TlsSocket socket = TlsSocket.connect(ensemble.server(id).clientPort())) {
                     assertThat(socket.ask("srvr")).contains("Mode: ");
                 }
             }

@@ -7,8 +7,9 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.baton.server.options.OptionTable;
+import dev.baton.testing.EmbeddedEnsemble;
 import dev.baton.testing.FaultProxy;
-import dev.baton.testing.InProcessEnsemble;
+import dev.baton.testing.TestMember;
 import dev.baton.testing.harness.EnsembleUnderTest;
 import dev.baton.testing.harness.EnsembleUnderTest.Part;
 import dev.baton.testing.harness.FourLetterWords;
@@ -164,15 +165,14 @@ class LocalSessionsIT {
         }
 
         static Tellers inThisProcess() {
-            InProcessEnsemble ensemble = InProcessEnsemble.start(
+            EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(
                     3,
-                    0,
                     settings -> settings.with(OptionTable.LOCAL_SESSIONS, true)
                             .with(OptionTable.LOCAL_SESSIONS_UPGRADING, true)
                             .with(OptionTable.MAX_SESSION_TIMEOUT, TIMEOUT_MILLIS));
             List<String> members =
-                    ensemble.ids().stream().map(ensemble::connectString).toList();
-            return new Tellers(members, Math.toIntExact(ensemble.leader().orElseThrow()), ensemble);
+                    ensemble.members().stream().map(TestMember::connectString).toList();
+            return new Tellers(members, ensemble.leader().id(), ensemble);
         }
 
         String member(int id) {

@@ -1,5 +1,6 @@
 package dev.baton.testing;
 
+import static dev.baton.testing.EmbeddedEnsembleTest.PATIENT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -13,7 +14,6 @@ import dev.baton.server.ServerStatus;
 import dev.baton.server.ServerStatus.Role;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.options.OptionTable;
-import dev.baton.server.options.ServerOptions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -24,9 +24,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.concurrent.Callable;
-import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,24 +33,21 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks an ensemble in this JVM, with real sockets and files. */
+/** Checks the members of an embedded ensemble, with real sockets and files. */
 @Timeout(300)
-class InProcessEnsembleTest {
+class EmbeddedMembersTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
 
-    /** Timeouts of ten seconds, so that a stall on a busy machine does not make a member lose its leader. */
-    private static final UnaryOperator<ServerOptions> PATIENT =
-            options -> options.with(OptionTable.SYNC_LIMIT, 20).with(OptionTable.LEADER_TIMEOUT, 10_000);
-
-    private InProcessEnsemble ensemble = InProcessEnsemble.start(3, 0, PATIENT);
+    private EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(3, PATIENT);
 
     @AfterEach
     void end() {
         ensemble.close();
     }
 
-    private BatonClient connect(long id) {
-        return BatonClient.connect(ClientOptions.of(ensemble.connectString(id)).withOperationTimeout(LIMIT));
+    private BatonClient connect(int id) {
+        return BatonClient.connect(
+                ClientOptions.of(ensemble.member(id).connectString()).withOperationTimeout(LIMIT));
     }
 
     /** Retries if the connection breaks, since the members may elect another leader at any time. */
@@ -62,7 +58,7 @@ class InProcessEnsembleTest {
                 .until(call, result -> true);
     }
 
-    private void create(long through, String path) {
+    private void create(int through, String path) {
         unlessTheConnectionBreaks(() -> {
             try (BatonClient client = connect(through)) {
                 return client.create(path, new byte[10], CreateOptions.DEFAULT.withOverwrite());
@@ -70,7 +66,7 @@ class InProcessEnsembleTest {
         });
     }
 
-    private boolean exists(long through, String path) {
+    private boolean exists(int through, String path) {
         return unlessTheConnectionBreaks(() -> {
             try (BatonClient client = connect(through)) {
                 client.sync(path);
@@ -79,98 +75,117 @@ class InProcessEnsembleTest {
         });
     }
 
-    private long leader() {
+    private int leader() {
         return await().atMost(LIMIT)
                 .pollDelay(Duration.ZERO)
-                .until(ensemble::leader, OptionalLong::isPresent)
-                .orElseThrow();
+                .ignoreException(IllegalStateException.class)
+                .until(ensemble::leader, leader -> true)
+                .id();
     }
 
     /** Starts an ensemble with short timeouts, so that an unresponsive member is replaced quickly. */
     private void startImpatient() {
         ensemble.close();
-        ensemble = InProcessEnsemble.start(3);
+        ensemble = EmbeddedEnsemble.start(3);
     }
 
-    private List<Long> followers() {
-        return ensemble.ids().stream().filter(id -> id != leader()).toList();
+    private List<Integer> ids() {
+        return ensemble.members().stream().map(TestMember::id).toList();
+    }
+
+    private Stream<ServerStatus> statuses() {
+        return ids().stream().map(id -> ensemble.server(id).status());
+    }
+
+    private void awaitEqualTrees() {
+        ensemble.awaitServing();
+        await().atMost(LIMIT)
+                .pollDelay(Duration.ZERO)
+                .untilAsserted(() -> assertThat(statuses()
+                                .map(status -> List.of(status.lastZxid(), status.digest()))
+                                .distinct())
+                        .hasSize(1));
+    }
+
+    private List<Integer> followers() {
+        return ids().stream().filter(id -> id != leader()).toList();
     }
 
     @Test
     void eachMemberAcceptsWritesAndShowsThoseOfOtherMembers() throws IOException {
-        for (long id : ensemble.ids()) {
+        for (int id : ids()) {
             create(id, "/by-" + id);
         }
-        for (long id : ensemble.ids()) {
-            for (long other : ensemble.ids()) {
+        for (int id : ids()) {
+            for (int other : ids()) {
                 assertThat(exists(id, "/by-" + other)).isTrue();
             }
         }
-        ensemble.awaitEqual(LIMIT);
-        assertThat(ensemble.statuses().values().stream().map(ServerStatus::role))
+        awaitEqualTrees();
+        assertThat(statuses().map(ServerStatus::role))
                 .containsExactlyInAnyOrder(Role.LEADER, Role.FOLLOWER, Role.FOLLOWER);
     }
 
     @Test
     void servesWithoutTheLeaderWhichReturnsAsAFollower() throws IOException {
         create(leader(), "/before");
-        long killed = leader();
-        ensemble.kill(killed);
-        long next = ensemble.awaitServing(LIMIT);
+        int killed = leader();
+        ensemble.member(killed).kill();
+        ensemble.awaitServing();
+        int next = leader();
         assertThat(next).isNotEqualTo(killed);
         create(next, "/without");
         assertThat(exists(next, "/before")).isTrue();
 
-        ensemble.restart(killed);
-        ensemble.awaitServing(LIMIT);
+        ensemble.member(killed).restart();
+        ensemble.awaitServing();
         assertThat(exists(killed, "/without")).isTrue();
-        ensemble.awaitEqual(LIMIT);
-        assertThat(ensemble.member(killed).status().role()).isEqualTo(Role.FOLLOWER);
+        awaitEqualTrees();
+        assertThat(ensemble.server(killed).status().role()).isEqualTo(Role.FOLLOWER);
     }
 
     @Test
     void keepsItsDataAfterAKillOfAllMembers() throws IOException {
         create(leader(), "/kept");
-        ensemble.ids().forEach(ensemble::kill);
-        ensemble.ids().forEach(ensemble::restart);
-        ensemble.awaitServing(LIMIT);
+        ids().forEach(id -> ensemble.member(id).kill());
+        ids().forEach(id -> ensemble.member(id).restart());
+        ensemble.awaitServing();
         assertThat(exists(1, "/kept")).isTrue();
-        ensemble.awaitEqual(LIMIT);
+        awaitEqualTrees();
     }
 
     @Test
     void aMemberWithoutDataLoadsItFromTheLeader() throws IOException {
         create(leader(), "/kept");
-        long wiped = followers().get(0);
-        ensemble.stop(wiped);
-        ensemble.deleteData(wiped);
-        ensemble.restart(wiped);
-        ensemble.awaitServing(LIMIT);
+        int wiped = followers().get(0);
+        ensemble.member(wiped).stop();
+        ensemble.member(wiped).deleteData();
+        ensemble.member(wiped).restart();
+        ensemble.awaitServing();
         assertThat(exists(wiped, "/kept")).isTrue();
-        ensemble.awaitEqual(LIMIT);
+        awaitEqualTrees();
     }
 
     /** A member without data must catch up from a snapshot if the leader no longer has the earlier transactions. */
     @Test
     void aMemberWithoutDataLoadsASnapshot() throws IOException {
         ensemble.close();
-        ensemble = InProcessEnsemble.start(
-                3, 0, settings -> PATIENT.apply(settings).with(OptionTable.SNAP_COUNT, 10));
+        ensemble = EmbeddedEnsemble.start(3, settings -> PATIENT.apply(settings).with(OptionTable.SNAP_COUNT, 10));
         for (int i = 0; i < 60; i++) {
             create(leader(), "/n" + i);
         }
-        long wiped = followers().get(0);
-        ensemble.kill(wiped);
-        ensemble.deleteData(wiped);
-        List<Long> others = ensemble.ids().stream().filter(id -> id != wiped).toList();
-        others.forEach(ensemble::kill);
-        others.forEach(ensemble::restart);
-        ensemble.awaitServing(LIMIT);
-        ensemble.restart(wiped);
-        ensemble.awaitServing(LIMIT);
+        int wiped = followers().get(0);
+        ensemble.member(wiped).kill();
+        ensemble.member(wiped).deleteData();
+        List<Integer> others = ids().stream().filter(id -> id != wiped).toList();
+        others.forEach(id -> ensemble.member(id).kill());
+        others.forEach(id -> ensemble.member(id).restart());
+        ensemble.awaitServing();
+        ensemble.member(wiped).restart();
+        ensemble.awaitServing();
         assertThat(exists(wiped, "/n59")).isTrue();
-        ensemble.awaitEqual(LIMIT);
-        Path files = ensemble.member(wiped).options().dataDir().resolve("version-2");
+        awaitEqualTrees();
+        Path files = ensemble.server(wiped).options().dataDir().resolve("version-2");
         assertThat(files.resolve("snapshot.0")).doesNotExist();
     }
 
@@ -178,44 +193,42 @@ class InProcessEnsembleTest {
     @Tag("extended")
     void replacesAPausedLeaderWhichFollowsAfterwards() {
         startImpatient();
-        long paused = leader();
-        ensemble.pause(paused);
-        long next = ensemble.awaitServing(LIMIT);
+        int paused = leader();
+        ensemble.member(paused).pause();
+        ensemble.awaitServing();
+        int next = leader();
         assertThat(next).isNotEqualTo(paused);
         create(next, "/meanwhile");
-        ensemble.resume(paused);
-        await().atMost(LIMIT).until(() -> ensemble.member(paused).status().role() == Role.FOLLOWER);
+        ensemble.member(paused).resume();
+        await().atMost(LIMIT).until(() -> ensemble.server(paused).status().role() == Role.FOLLOWER);
         assertThat(exists(paused, "/meanwhile")).isTrue();
-        ensemble.awaitEqual(LIMIT);
+        awaitEqualTrees();
     }
 
     @Test
     @Tag("extended")
     void replacesALeaderWhoseMessagesAreLost() {
         startImpatient();
-        long cut = leader();
-        ensemble.isolate(cut, InProcessEnsemble.Direction.OUTGOING);
-        await().atMost(LIMIT)
-                .until(() -> ensemble.statuses().entrySet().stream()
-                        .anyMatch(entry ->
-                                entry.getKey() != cut && entry.getValue().role() == Role.LEADER));
-        await().atMost(LIMIT).until(() -> ensemble.member(cut).status().role() == Role.NOT_SERVING);
+        int cut = leader();
+        followers().forEach(id -> ensemble.member(cut).dropMessagesTo(ensemble.member(id)));
+        await().atMost(LIMIT).until(() -> leader() != cut);
+        await().atMost(LIMIT).until(() -> ensemble.server(cut).status().role() == Role.NOT_SERVING);
         create(leader(), "/meanwhile");
         ensemble.heal();
-        ensemble.awaitServing(LIMIT);
+        ensemble.awaitServing();
         assertThat(exists(cut, "/meanwhile")).isTrue();
-        ensemble.awaitEqual(LIMIT);
+        awaitEqualTrees();
     }
 
     @Test
     @Tag("extended")
     void aMinorityRefusesClientsUntilItIsAMajority() throws IOException {
-        List<Long> killed = followers();
-        long left = leader();
-        killed.forEach(ensemble::kill);
-        await().atMost(LIMIT).until(() -> ensemble.member(left).status().role() == Role.NOT_SERVING);
-        ensemble.restart(killed.get(0));
-        ensemble.awaitServing(LIMIT);
+        List<Integer> killed = followers();
+        int left = leader();
+        killed.forEach(id -> ensemble.member(id).kill());
+        await().atMost(LIMIT).until(() -> ensemble.server(left).status().role() == Role.NOT_SERVING);
+        ensemble.member(killed.get(0)).restart();
+        ensemble.awaitServing();
         create(left, "/again");
         assertThat(exists(killed.get(0), "/again")).isTrue();
     }
@@ -223,17 +236,17 @@ class InProcessEnsembleTest {
     @Test
     void anObserverServesClientsAndIsNotNeededForAQuorum() throws IOException {
         ensemble.close();
-        ensemble = InProcessEnsemble.start(3, 1, PATIENT);
-        assertThat(ensemble.member(4).status().role()).isEqualTo(Role.OBSERVER);
+        ensemble = EmbeddedEnsemble.start(4, 1, PATIENT);
+        assertThat(ensemble.server(4).status().role()).isEqualTo(Role.OBSERVER);
         create(4, "/through-the-observer");
-        for (long id : ensemble.ids()) {
+        for (int id : ids()) {
             assertThat(exists(id, "/through-the-observer")).isTrue();
         }
-        ensemble.awaitEqual(LIMIT);
-        ensemble.kill(4);
+        awaitEqualTrees();
+        ensemble.member(4).kill();
         create(leader(), "/without");
-        ensemble.restart(4);
-        ensemble.awaitServing(LIMIT);
+        ensemble.member(4).restart();
+        ensemble.awaitServing();
         assertThat(exists(4, "/without")).isTrue();
     }
 
@@ -246,9 +259,9 @@ class InProcessEnsembleTest {
                 .contains("serverId=" + followers().get(0) + "\n")
                 .contains("server.1=127.0.0.1:")
                 .contains("syncLimit=20\n");
-        long left = leader();
-        followers().forEach(ensemble::kill);
-        await().atMost(LIMIT).until(() -> ensemble.member(left).status().role() == Role.NOT_SERVING);
+        int left = leader();
+        followers().forEach(id -> ensemble.member(id).kill());
+        await().atMost(LIMIT).until(() -> ensemble.server(left).status().role() == Role.NOT_SERVING);
         for (String word : List.of("srvr", "stat", "mntr")) {
             assertThat(word(left, word)).isEqualTo("This ZooKeeper instance is not currently serving requests\n");
         }
@@ -256,9 +269,9 @@ class InProcessEnsembleTest {
         assertThat(word(left, "ruok")).isEqualTo("imok");
     }
 
-    private String word(long id, String word) throws IOException {
+    private String word(int id, String word) throws IOException {
         try (Socket socket =
-                new Socket(InetAddress.getLoopbackAddress(), ensemble.member(id).clientPort())) {
+                new Socket(InetAddress.getLoopbackAddress(), ensemble.server(id).clientPort())) {
             socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
         }
@@ -266,26 +279,27 @@ class InProcessEnsembleTest {
 
     @Test
     void aFailedStartReleasesThePortsForOtherMembers() throws IOException {
-        int port = ensemble.member(2).clientPort();
-        ensemble.stop(2);
+        int port = ensemble.server(2).clientPort();
+        ensemble.member(2).stop();
         try (ServerSocket other = new ServerSocket()) {
             other.setReuseAddress(true);
             other.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-            assertThatThrownBy(() -> ensemble.restart(2)).hasMessageContaining("Cannot listen on 127.0.0.1:" + port);
+            assertThatThrownBy(() -> ensemble.member(2).restart())
+                    .hasMessageContaining("Cannot listen on 127.0.0.1:" + port);
         }
-        ensemble.restart(2);
-        ensemble.awaitServing(LIMIT);
+        ensemble.member(2).restart();
+        ensemble.awaitServing();
     }
 
     @Test
     void closeDeletesTheData() {
-        Path dir = ensemble.member(1).options().dataDir().getParent();
+        Path dir = ensemble.server(1).options().dataDir().getParent();
         assertThat(Files.isDirectory(dir)).isTrue();
-        ensemble.kill(1);
-        assertThat(ensemble.isRunning(1)).isFalse();
-        assertThatThrownBy(() -> ensemble.member(1)).isInstanceOf(IllegalStateException.class);
-        assertThatThrownBy(() -> ensemble.kill(9)).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> ensemble.deleteData(2)).isInstanceOf(IllegalStateException.class);
+        ensemble.member(1).kill();
+        assertThat(ensemble.member(1).isRunning()).isFalse();
+        assertThatThrownBy(() -> ensemble.server(1)).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> ensemble.member(9).kill()).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> ensemble.member(2).deleteData()).isInstanceOf(IllegalStateException.class);
         ensemble.close();
         assertThat(dir).doesNotExist();
     }
@@ -295,7 +309,7 @@ class InProcessEnsembleTest {
     void startsOnNewPortsIfOneHasBeenTaken(String kind) throws IOException {
         ensemble.close();
         try (ServerSocket other = new ServerSocket()) {
-            ensemble = InProcessEnsemble.start(3, 0, PATIENT, options -> {
+            ensemble = EmbeddedEnsemble.start(3, 0, PATIENT, options -> {
                 EnsembleMember member = options.iterator()
                         .next()
                         .ensembleConfig()
