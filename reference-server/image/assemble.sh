@@ -31,7 +31,7 @@ archive_classes() {
 same_time /app
 archive_classes /app/baton-server.jar
 
-# The command line finds its jar in lib. Its zkCli.sh replaces the small one, which has only the most common commands.
+# The command line finds its jar in lib.
 mkdir $home/lib
 if [ -e /app/baton.jar ]; then
     mv /app/baton.jar $home/lib/

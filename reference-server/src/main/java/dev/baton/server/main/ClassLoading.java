@@ -1,11 +1,26 @@
 package dev.baton.server.main;
 
+import dev.baton.data.Acl;
+import dev.baton.data.CreateMode;
+import dev.baton.data.ErrorCode;
 import dev.baton.server.BatonServer;
 import dev.baton.server.config.ConfigLoader;
 import dev.baton.server.config.ContainerEnvironment;
 import dev.baton.server.options.ServerOptions;
+import dev.baton.wire.io.WireReader;
+import dev.baton.wire.io.WireWriter;
+import dev.baton.wire.op.CloseSession;
+import dev.baton.wire.op.Create;
+import dev.baton.wire.op.GetChildren;
+import dev.baton.wire.op.GetData;
+import dev.baton.wire.op.OpRequest;
+import dev.baton.wire.op.SetData;
+import dev.baton.wire.session.ConnectRequest;
+import dev.baton.wire.session.ReplyHeader;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,6 +28,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -26,7 +42,8 @@ final class ClassLoading {
     /** The timeout for the training run. It must be limited because the real server's startup waits for that run. */
     private static final int SECONDS_MAX = 30;
 
-    private static final int MILLIS_MAX = 5_000;
+    private static final int SESSION_MILLIS = 5_000;
+    private static final int PASSWORD_BYTES = 16;
     private static final long PAUSE_NANOS = 10_000_000;
 
     private ClassLoading() {}
@@ -43,12 +60,13 @@ final class ClassLoading {
         LoggerFactory.getLogger(ClassLoading.class).info(StartLine.of(options, null));
         try (BatonServer server = BatonServer.start(options)) {
             // A member rejects clients until it has become the leader.
-            while (!succeeds(server, "ls /")) {
+            while (!server.status().isServing()) {
                 LockSupport.parkNanos(PAUSE_NANOS);
             }
-            return succeeds(server, "create /a b") && succeeds(server, "set /a c") && succeeds(server, "get /a")
-                    ? 0
-                    : 1;
+            runSession(server.clientPort());
+            return 0;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -73,8 +91,39 @@ final class ClassLoading {
         }
     }
 
-    private static boolean succeeds(BatonServer server, String command) {
-        List<String> words = List.of(command.split(" "));
-        return ShellCommand.run(server.connectString(), MILLIS_MAX, words, System.out, System.err) == 0;
+    /** Sends the most common requests. The server does not depend on a client library, so this writes the frames. */
+    private static void runSession(int port) throws IOException {
+        byte[] data = {1};
+        List<OpRequest> requests = List.of(
+                new GetChildren.Request("/", false),
+                new Create.Request("/a", data, Acl.OPEN, CreateMode.PERSISTENT.flag()),
+                new SetData.Request("/a", data, -1),
+                new GetData.Request("/a", false),
+                new CloseSession.Request());
+        try (Socket socket = new Socket("127.0.0.1", port)) {
+            exchange(socket, new ConnectRequest(0, 0, SESSION_MILLIS, 0, new byte[PASSWORD_BYTES], false)::writeTo);
+            for (OpRequest request : requests) {
+                WireReader reply = exchange(socket, out -> {
+                    out.writeInt(1); // the xid, which can be reused after each reply
+                    out.writeInt(request.op().code());
+                    request.writeTo(out);
+                });
+                int error = ReplyHeader.read(reply).err();
+                if (error != 0) {
+                    throw new IOException(request.op() + " failed with " + ErrorCode.of(error));
+                }
+            }
+        }
+    }
+
+    /** Sends a frame and returns the reply. */
+    private static WireReader exchange(Socket socket, Consumer<WireWriter> content) throws IOException {
+        WireWriter out = new WireWriter();
+        int mark = out.beginFrame();
+        content.accept(out);
+        out.endFrame(mark);
+        socket.getOutputStream().write(out.toByteArray());
+        DataInputStream in = new DataInputStream(socket.getInputStream());
+        return new WireReader(in.readNBytes(in.readInt()));
     }
 }

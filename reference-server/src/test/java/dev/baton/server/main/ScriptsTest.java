@@ -10,7 +10,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -70,12 +69,10 @@ class ScriptsTest {
         conf = Files.createDirectories(home.resolve("conf"));
         data = dir.resolve("the data");
         Files.createDirectories(home.resolve("bin"));
-        // The CLI's zkCli.sh replaces the image's minimal one, as it does in the distribution archive.
         for (String source : List.of("image/bin", "../tools/cli/bin")) {
             try (Stream<Path> files = Files.list(Path.of(source))) {
                 for (Path file : files.toList()) {
-                    Files.copy(
-                            file, home.resolve("bin").resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+                    Files.copy(file, home.resolve("bin").resolve(file.getFileName()));
                 }
             }
         }

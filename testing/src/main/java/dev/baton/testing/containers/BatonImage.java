@@ -57,7 +57,6 @@ final class BatonImage {
             "image/assemble.sh",
             "image/docker-entrypoint.sh",
             "image/bin/nc",
-            "image/bin/zkCli.sh",
             "image/bin/zkEnv.sh",
             "image/bin/zkServer.sh");
 
