@@ -1,8 +1,7 @@
 package dev.baton.recipes.config;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import dev.baton.recipes.internal.node.Json;
+import dev.baton.recipes.internal.json.Json;
+import dev.baton.recipes.internal.json.JsonValue;
 import java.io.IOException;
 
 /** Reads and writes an {@link Acknowledgement} as JSON. The instance id is the name of its znode. */
@@ -23,23 +22,11 @@ final class AcknowledgementJson {
      * @throws IOException if the data is not a valid acknowledgement
      */
     static Acknowledgement read(String id, byte[] json) throws IOException {
-        long number = 0;
-        boolean applied = false;
-        String message = "";
-        try (JsonParser in = Json.FACTORY.createParser(json)) {
-            if (in.nextToken() != JsonToken.START_OBJECT) {
-                throw new IOException("not a JSON object");
-            }
-            for (String member = in.nextFieldName(); member != null; member = in.nextFieldName()) {
-                in.nextToken();
-                switch (member) {
-                    case "number" -> number = in.getValueAsLong();
-                    case "applied" -> applied = in.getValueAsBoolean();
-                    case "message" -> message = in.getValueAsString("");
-                    default -> in.skipChildren();
-                }
-            }
-        }
-        return new Acknowledgement(id, number, applied, message);
+        JsonValue root = JsonValue.parseObject(json);
+        return new Acknowledgement(
+                id,
+                root.get("number").asLong(0),
+                root.get("applied").asBoolean(false),
+                root.get("message").asText());
     }
 }

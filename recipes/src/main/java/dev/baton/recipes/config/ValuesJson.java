@@ -1,11 +1,9 @@
 package dev.baton.recipes.config;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import dev.baton.recipes.internal.node.Json;
+import dev.baton.recipes.internal.json.Json;
+import dev.baton.recipes.internal.json.JsonValue;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -38,10 +36,9 @@ final class ValuesJson {
         if (value.isEmpty() || "{[\"".indexOf(value.charAt(0)) < 0) {
             return false;
         }
-        try (JsonParser in = Json.FACTORY.createParser(value)) {
-            in.nextToken();
-            in.skipChildren();
-            return in.nextToken() == null;
+        try {
+            JsonValue.parse(value);
+            return true;
         } catch (IOException e) {
             return false;
         }
@@ -54,40 +51,17 @@ final class ValuesJson {
      */
     static SortedMap<String, String> read(byte[] json) {
         SortedMap<String, String> values = new TreeMap<>();
-        try (JsonParser in = Json.FACTORY.createParser(json)) {
-            if (in.nextToken() != JsonToken.START_OBJECT) {
-                throw new IllegalArgumentException("a configuration must be a JSON object, with a member for each key");
-            }
-            for (String key = in.nextFieldName(); key != null; key = in.nextFieldName()) {
-                JsonToken value = in.nextToken();
-                if (value == JsonToken.VALUE_STRING) {
-                    values.put(key, string(in.getText()));
-                } else if (value.isStructStart()) {
-                    values.put(key, structure(in, json));
-                } else if (value != JsonToken.VALUE_NULL) {
-                    values.put(key, in.getText());
+        try {
+            for (var field : JsonValue.parseObject(json).fields().entrySet()) {
+                JsonValue value = field.getValue();
+                if (!value.isNull()) {
+                    boolean plain = value.isScalar() && !isJson(value.asText());
+                    values.put(field.getKey(), plain ? value.asText() : value.toJson());
                 }
             }
         } catch (IOException e) {
             throw new IllegalArgumentException("a configuration must be a JSON object: " + e.getMessage(), e);
         }
         return values;
-    }
-
-    private static String string(String text) throws IOException {
-        if (!isJson(text)) {
-            return text;
-        }
-        return Json.text(out -> out.writeString(text));
-    }
-
-    /**
-     * Returns a JSON object or array as its original text, because parsing and rewriting it would round its numbers.
-     */
-    private static String structure(JsonParser in, byte[] json) throws IOException {
-        int from = (int) in.currentTokenLocation().getByteOffset();
-        in.skipChildren();
-        int to = (int) in.currentLocation().getByteOffset();
-        return new String(json, from, to - from, StandardCharsets.UTF_8);
     }
 }

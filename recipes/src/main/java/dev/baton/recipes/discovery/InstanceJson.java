@@ -1,10 +1,9 @@
 package dev.baton.recipes.discovery;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import dev.baton.recipes.discovery.ServiceInstance.Builder;
-import dev.baton.recipes.internal.node.Json;
+import dev.baton.recipes.internal.json.Json;
+import dev.baton.recipes.internal.json.JsonValue;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.function.Function;
@@ -103,11 +102,8 @@ final class InstanceJson {
             out.writeNull();
             return;
         }
-        try (JsonParser in = Json.FACTORY.createParser(json)) {
-            if (in.nextToken() == null) {
-                throw new IOException(name + " is empty");
-            }
-            out.copyCurrentStructure(in);
+        try {
+            JsonValue.parse(json).writeTo(out);
         } catch (IOException e) {
             throw new IllegalArgumentException("payload or uriSpec is not JSON: " + e.getMessage(), e);
         }
@@ -128,76 +124,54 @@ final class InstanceJson {
      * @throws IOException if the data is not a valid instance
      */
     static Entry readEntry(byte[] json) throws IOException {
-        return readEntry(json, new Switches());
-    }
-
-    /** Returns whether the instance was written by Baton rather than by Curator or a library built on it. */
-    static boolean hasExtensions(byte[] json) throws IOException {
-        Switches switches = new Switches();
-        readEntry(json, switches);
-        return !switches.state.isEmpty();
-    }
-
-    private static Entry readEntry(byte[] json, Switches switches) throws IOException {
+        JsonValue root = JsonValue.parseObject(json);
+        JsonValue extensions = root.get("baton");
         Builder builder = new Builder();
-        try (JsonParser in = Json.FACTORY.createParser(json)) {
-            if (in.nextToken() != JsonToken.START_OBJECT) {
-                throw new IOException("not a JSON object");
-            }
-            for (String member = in.nextFieldName(); member != null; member = in.nextFieldName()) {
-                JsonToken value = in.nextToken();
-                readMember(builder, switches, member, value, in);
-            }
-        }
+        builder.name = root.get("name").asText();
+        builder.id = root.get("id").asText();
+        builder.address = root.get("address").asText();
+        builder.port = port(root.get("port"));
+        builder.sslPort = port(root.get("sslPort"));
+        builder.payload = copy(root.get("payload"));
+        builder.registrationTimeMillis = root.get("registrationTimeUTC").asLong(0);
+        builder.type = type(root.get("serviceType").asText());
+        builder.uriSpec = copy(root.get("uriSpec"));
+        builder.zone = extensions.get("zone").asText();
+        builder.weight = extensions.get("weight").asInt(ServiceInstance.WEIGHT_DEFAULT);
+
+        // An operator may have changed only "enabled", so it takes precedence over the state that the owner has set.
+        boolean enabled = root.get("enabled").asBoolean(true);
+        builder.state =
+                enabled ? InstanceState.UP : state(extensions.get("state").asText());
+        boolean disabled = !enabled
+                && (builder.state == InstanceState.UP
+                        || extensions.get("switchedOff").asBoolean(false));
         try {
-            builder.state = switches.ownState();
-            return new Entry(builder.build(), switches.isDisabled());
+            return new Entry(builder.build(), disabled);
         } catch (IllegalArgumentException e) {
             throw new IOException(e.getMessage(), e);
         }
     }
 
-    private static void readMember(Builder builder, Switches switches, String member, JsonToken value, JsonParser in)
-            throws IOException {
-        switch (member) {
-            case "name" -> builder.name = in.getValueAsString("");
-            case "id" -> builder.id = in.getValueAsString("");
-            case "address" -> builder.address = in.getValueAsString("");
-            case "port" -> builder.port = value == JsonToken.VALUE_NULL ? null : in.getValueAsInt();
-            case "sslPort" -> builder.sslPort = value == JsonToken.VALUE_NULL ? null : in.getValueAsInt();
-            case "payload" -> builder.payload = copy(value, in);
-            case "registrationTimeUTC" -> builder.registrationTimeMillis = in.getValueAsLong();
-            case "serviceType" -> builder.type = type(in.getValueAsString(""));
-            case "uriSpec" -> builder.uriSpec = copy(value, in);
-            case "enabled" -> switches.enabled = in.getValueAsBoolean(true);
-            case "baton" -> readExtension(builder, switches, value, in);
-            default -> in.skipChildren();
-        }
+    /** Returns whether the instance was written by Baton rather than by Curator or a library built on it. */
+    static boolean hasExtensions(byte[] json) throws IOException {
+        return !JsonValue.parseObject(json).get("baton").get("state").asText().isEmpty();
     }
 
-    private static void readExtension(Builder builder, Switches switches, JsonToken value, JsonParser in)
-            throws IOException {
-        if (value != JsonToken.START_OBJECT) {
-            in.skipChildren();
-            return;
-        }
-        for (String member = in.nextFieldName(); member != null; member = in.nextFieldName()) {
-            in.nextToken();
-            switch (member) {
-                case "state" -> switches.state = in.getValueAsString("");
-                case "zone" -> builder.zone = in.getValueAsString("");
-                case "switchedOff" -> switches.switchedOff = in.getValueAsBoolean(false);
-                case "weight" -> builder.weight = in.getValueAsInt(ServiceInstance.WEIGHT_DEFAULT);
-                default -> in.skipChildren();
-            }
-        }
+    private static @Nullable Integer port(JsonValue value) throws IOException {
+        return value.isNull() ? null : value.asInt(0);
     }
 
-    private static @Nullable String copy(JsonToken value, JsonParser in) throws IOException {
-        if (value == JsonToken.VALUE_NULL) {
-            return null;
-        }
-        return Json.text(out -> out.copyCurrentStructure(in));
+    private static @Nullable String copy(JsonValue value) {
+        return value.isNull() ? null : value.toJson();
+    }
+
+    private static InstanceState state(String name) {
+        return switch (name) {
+            case "STARTING" -> InstanceState.STARTING;
+            case "DRAINING" -> InstanceState.DRAINING;
+            default -> InstanceState.UP;
+        };
     }
 
     private static ServiceType type(String name) {
@@ -207,25 +181,5 @@ final class InstanceJson {
             }
         }
         return ServiceType.DYNAMIC;
-    }
-
-    /** The JSON fields that together determine an instance's state. */
-    private static final class Switches {
-        boolean enabled = true;
-        String state = "";
-        boolean switchedOff;
-
-        /** Returns whether an operator has set {@code enabled} to false, which takes precedence over the state. */
-        boolean isDisabled() {
-            return !enabled && (switchedOff || ownState() == InstanceState.UP);
-        }
-
-        /** Returns the state that the owner of the instance has set. */
-        InstanceState ownState() {
-            if (!enabled && state.equals(InstanceState.STARTING.name())) {
-                return InstanceState.STARTING;
-            }
-            return !enabled && state.equals(InstanceState.DRAINING.name()) ? InstanceState.DRAINING : InstanceState.UP;
-        }
     }
 }

@@ -1,10 +1,9 @@
 package dev.baton.recipes.discovery;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import dev.baton.client.internal.Arguments;
-import dev.baton.recipes.internal.node.Json;
+import dev.baton.recipes.internal.json.Json;
+import dev.baton.recipes.internal.json.JsonValue;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -64,37 +63,16 @@ final class UriTemplate {
      */
     static String expand(String json, ServiceInstance instance) {
         StringBuilder text = new StringBuilder();
-        try (JsonParser in = Json.FACTORY.createParser(json)) {
-            if (in.nextToken() != JsonToken.START_OBJECT) {
-                throw new IllegalArgumentException("invalid URI template: " + json);
-            }
-            for (String member = in.nextFieldName(); member != null; member = in.nextFieldName()) {
-                if (in.nextToken() == JsonToken.START_ARRAY && member.equals("parts")) {
-                    while (in.nextToken() == JsonToken.START_OBJECT) {
-                        appendPart(in, instance, text);
-                    }
-                } else {
-                    in.skipChildren();
-                }
+        try {
+            for (JsonValue part :
+                    JsonValue.parse(json).requireObject().get("parts").elements()) {
+                String value = part.get("value").asText();
+                text.append(part.get("variable").asBoolean(false) ? valueOf(value, instance) : value);
             }
         } catch (IOException e) {
             throw new IllegalArgumentException("invalid URI template: " + json, e);
         }
         return text.toString();
-    }
-
-    private static void appendPart(JsonParser in, ServiceInstance instance, StringBuilder text) throws IOException {
-        String value = "";
-        boolean variable = false;
-        for (String member = in.nextFieldName(); member != null; member = in.nextFieldName()) {
-            in.nextToken();
-            switch (member) {
-                case "value" -> value = in.getValueAsString("");
-                case "variable" -> variable = in.getValueAsBoolean();
-                default -> in.skipChildren();
-            }
-        }
-        text.append(variable ? valueOf(value, instance) : value);
     }
 
     /** Returns "" for an unknown variable, and for a value that the instance does not have. */

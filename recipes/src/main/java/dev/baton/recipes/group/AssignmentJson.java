@@ -1,8 +1,7 @@
 package dev.baton.recipes.group;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import dev.baton.recipes.internal.node.Json;
+import dev.baton.recipes.internal.json.Json;
+import dev.baton.recipes.internal.json.JsonValue;
 import java.io.IOException;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -25,19 +24,6 @@ final class AssignmentJson {
      * @throws IOException if the data is not a valid assignment
      */
     static SortedMap<String, String> read(byte[] json) throws IOException {
-        SortedMap<String, String> assignment = new TreeMap<>();
-        if (json.length == 0) {
-            return assignment;
-        }
-        try (JsonParser in = Json.FACTORY.createParser(json)) {
-            if (in.nextToken() != JsonToken.START_OBJECT) {
-                throw new IOException("not a JSON object");
-            }
-            for (String partition = in.nextFieldName(); partition != null; partition = in.nextFieldName()) {
-                in.nextToken();
-                assignment.put(partition, in.getValueAsString(""));
-            }
-        }
-        return assignment;
+        return json.length == 0 ? new TreeMap<>() : JsonValue.parseObject(json).asTextMap();
     }
 }

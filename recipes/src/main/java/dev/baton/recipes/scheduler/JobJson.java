@@ -1,9 +1,8 @@
 package dev.baton.recipes.scheduler;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import dev.baton.recipes.internal.node.Json;
+import dev.baton.recipes.internal.json.Json;
+import dev.baton.recipes.internal.json.JsonValue;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -66,92 +65,56 @@ final class JobJson {
      * @throws IOException if the data is not a valid state
      */
     static JobState read(byte[] json) throws IOException {
-        Long cursor = null;
-        JobState.Mode mode = JobState.Mode.ACTIVE;
-        boolean runRequested = false;
-        boolean cancelRequested = false;
-        long retry = 0;
-        String schedule = "";
-        long next = 0;
-        long created = 0;
-        long unmet = 0;
-        JobRun lastSuccess = null;
-        JobRun running = null;
-        List<JobRun> history = null;
-        try (JsonParser in = Json.FACTORY.createParser(json)) {
-            if (in.nextToken() != JsonToken.START_OBJECT) {
-                throw new IOException("not a JSON object");
-            }
-            for (String member = in.nextFieldName(); member != null; member = in.nextFieldName()) {
-                in.nextToken();
-                switch (member) {
-                    case "cursor" -> cursor = in.getLongValue();
-                    case "mode" -> mode = constantOf(JobState.Mode.class, in);
-                    case "runRequested" -> runRequested = in.getValueAsBoolean();
-                    case "cancelRequested" -> cancelRequested = in.getValueAsBoolean();
-                    case "retry" -> retry = in.getValueAsLong();
-                    case "schedule" -> schedule = in.getValueAsString("");
-                    case "next" -> next = in.getValueAsLong();
-                    case "created" -> created = in.getValueAsLong();
-                    case "unmet" -> unmet = in.getValueAsLong();
-                    case "lastSuccess" -> lastSuccess = readRun(in);
-                    case "running" -> running = readRun(in);
-                    case "history" -> {
-                        history = new ArrayList<>();
-                        while (in.nextToken() == JsonToken.START_OBJECT) {
-                            history.add(readRun(in));
-                        }
-                    }
-                    default -> in.skipChildren();
-                }
-            }
-        }
+        JsonValue root = JsonValue.parseObject(json);
         // Require both fields, so that another program's znode is not mistaken for a job's state and overwritten. Some
         // programs also store a "cursor" in a znode named "state".
-        if (cursor == null || history == null) {
+        if (!root.get("cursor").isNumber() || root.get("history").isNull()) {
             throw new IOException("the job state is missing its cursor or history");
         }
-        return new JobState(
-                cursor,
-                running,
-                history,
-                new JobState.Control(mode, runRequested, cancelRequested, history.isEmpty() ? 0 : retry),
-                new JobState.Plan(schedule, next),
-                new JobState.Progress(created, lastSuccess, unmet));
-    }
-
-    private static JobRun readRun(JsonParser in) throws IOException {
-        Instant due = Instant.EPOCH;
-        Instant started = Instant.EPOCH;
-        Instant ended = Instant.EPOCH;
-        long token = 0;
-        JobOutcome outcome = JobOutcome.RUNNING;
-        String instance = "";
-        String message = "";
-        boolean manual = false;
-        int attempt = 1;
-        for (@Nullable String member = in.nextFieldName(); member != null; member = in.nextFieldName()) {
-            in.nextToken();
-            switch (member) {
-                case "due" -> due = Instant.ofEpochMilli(in.getValueAsLong());
-                case "started" -> started = Instant.ofEpochMilli(in.getValueAsLong());
-                case "ended" -> ended = Instant.ofEpochMilli(in.getValueAsLong());
-                case "token" -> token = in.getValueAsLong();
-                case "outcome" -> outcome = constantOf(JobOutcome.class, in);
-                case "manual" -> manual = in.getValueAsBoolean();
-                case "attempt" -> attempt = in.getValueAsInt();
-                case "instance" -> instance = in.getValueAsString("");
-                case "message" -> message = in.getValueAsString("");
-                default -> in.skipChildren();
-            }
+        List<JobRun> history = new ArrayList<>();
+        for (JsonValue run : root.get("history").elements()) {
+            history.add(readRun(run));
         }
-        return new JobRun(due, started, ended, outcome, instance, token, message, manual, attempt);
+        return new JobState(
+                root.get("cursor").asLong(0),
+                readOptionalRun(root.get("running")),
+                history,
+                new JobState.Control(
+                        constantOf(root.get("mode"), JobState.Mode.ACTIVE),
+                        root.get("runRequested").asBoolean(false),
+                        root.get("cancelRequested").asBoolean(false),
+                        history.isEmpty() ? 0 : root.get("retry").asLong(0)),
+                new JobState.Plan(
+                        root.get("schedule").asText(), root.get("next").asLong(0)),
+                new JobState.Progress(
+                        root.get("created").asLong(0),
+                        readOptionalRun(root.get("lastSuccess")),
+                        root.get("unmet").asLong(0)));
     }
 
-    private static <E extends Enum<E>> E constantOf(Class<E> type, JsonParser in) throws IOException {
-        String name = in.getValueAsString("");
+    private static @Nullable JobRun readOptionalRun(JsonValue run) throws IOException {
+        return run.isNull() ? null : readRun(run);
+    }
+
+    private static JobRun readRun(JsonValue value) throws IOException {
+        JsonValue run = value.requireObject();
+        return new JobRun(
+                Instant.ofEpochMilli(run.get("due").asLong(0)),
+                Instant.ofEpochMilli(run.get("started").asLong(0)),
+                Instant.ofEpochMilli(run.get("ended").asLong(0)),
+                constantOf(run.get("outcome"), JobOutcome.RUNNING),
+                run.get("instance").asText(),
+                run.get("token").asLong(0),
+                run.get("message").asText(),
+                run.get("manual").asBoolean(false),
+                run.get("attempt").asInt(1));
+    }
+
+    private static <E extends Enum<E>> E constantOf(JsonValue value, E fallback) throws IOException {
+        Class<E> type = fallback.getDeclaringClass();
+        String name = value.asText();
         try {
-            return Enum.valueOf(type, name);
+            return value.isNull() ? fallback : Enum.valueOf(type, name);
         } catch (IllegalArgumentException e) {
             throw new IOException("unknown " + type.getSimpleName() + " " + name, e);
         }

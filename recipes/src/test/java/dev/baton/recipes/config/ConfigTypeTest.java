@@ -31,13 +31,13 @@ class ConfigTypeTest {
                         "flag",
                         "true",
                         "list",
-                        "[1, \"zwölf\",{\"three\":3.10}]",
+                        "[1,\"zwölf\",{\"three\":3.10}]",
                         "number",
                         "1.50",
                         "text",
                         "a\"b"));
         assertThat(TEXT.valueOf(version(values)))
-                .isEqualTo("{\"empty\":\"\",\"flag\":\"true\",\"list\":[1, \"zwölf\",{\"three\":3.10}],"
+                .isEqualTo("{\"empty\":\"\",\"flag\":\"true\",\"list\":[1,\"zwölf\",{\"three\":3.10}],"
                         + "\"number\":\"1.50\",\"text\":\"a\\\"b\"}");
     }
 

@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class InstanceJsonTest {
     private static final ServiceInstance FULL = ServiceInstance.of("orders", "o-1", "10.0.0.7", 8080)
@@ -114,6 +116,31 @@ class InstanceJsonTest {
         assertThat(refused).isPositive();
         assertThatThrownBy(() -> InstanceJson.read(bytes("{\"payload\":" + "[".repeat(5_000))))
                 .isInstanceOf(IOException.class);
+    }
+
+    @Test
+    void aPayloadKeepsItsNumbersAndTheOrderOfItsFields() throws IOException {
+        ServiceInstance exact = FULL.withPayload("{\"z\":0.12345678901234567890,\"a\":[1e999,99999999999999999999]}");
+        assertThat(InstanceJson.read(InstanceJson.write(exact)).payload()).isEqualTo(exact.payload());
+    }
+
+    @Test
+    void readsNumbersAsOtherProgramsWriteThem() throws IOException {
+        ServiceInstance read = readWith("\"port\":\"80\",\"registrationTimeUTC\":17.5");
+        assertThat(read.port()).isEqualTo(80);
+        assertThat(read.registrationTimeMillis()).isEqualTo(17);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"port,{}", "port,4294967376", "registrationTimeUTC,1e999999999", "address,[]", "enabled,{}"})
+    void anErrorNamesTheInvalidField(String field, String value) {
+        assertThatThrownBy(() -> readWith("\"" + field + "\":" + value))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining(field);
+    }
+
+    private static ServiceInstance readWith(String fields) throws IOException {
+        return InstanceJson.read(bytes("{\"name\":\"a\",\"id\":\"1\"," + fields + "}"));
     }
 
     @Test

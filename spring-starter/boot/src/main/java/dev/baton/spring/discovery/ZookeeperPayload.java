@@ -1,12 +1,8 @@
 package dev.baton.spring.discovery;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
+import dev.baton.recipes.internal.json.Json;
+import dev.baton.recipes.internal.json.JsonValue;
 import java.io.IOException;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -20,15 +16,13 @@ final class ZookeeperPayload {
     static final String STATUS = "instance_status";
     private static final String UP = "UP";
     private static final String TYPE = "org.springframework.cloud.zookeeper.discovery.ZookeeperInstance";
-    private static final JsonFactory JSON = new JsonFactory();
 
     private ZookeeperPayload() {}
 
     static String write(String id, String name, Map<String, String> metadata, String status) {
         Map<String, String> all = new TreeMap<>(metadata);
         all.put(STATUS, status);
-        StringWriter text = new StringWriter();
-        try (JsonGenerator out = JSON.createGenerator(text)) {
+        return Json.text(out -> {
             out.writeStartObject();
             out.writeStringField("@class", TYPE);
             out.writeStringField("id", id);
@@ -39,10 +33,7 @@ final class ZookeeperPayload {
             }
             out.writeEndObject();
             out.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e); // cannot happen when writing to memory
-        }
-        return text.toString();
+        });
     }
 
     /** Returns whether the metadata allows a load balancer to use the instance. */
@@ -62,32 +53,15 @@ final class ZookeeperPayload {
         if (payload == null) {
             return metadata;
         }
-        try (JsonParser in = JSON.createParser(payload)) {
-            if (in.nextToken() != JsonToken.START_OBJECT) {
-                return metadata;
-            }
-            for (String member = in.nextFieldName(); member != null; member = in.nextFieldName()) {
-                JsonToken value = in.nextToken();
-                if (member.equals("metadata") && value == JsonToken.START_OBJECT) {
-                    readEntries(in, metadata);
-                } else {
-                    in.skipChildren();
+        try {
+            for (var entry : JsonValue.parse(payload).get("metadata").fields().entrySet()) {
+                if (entry.getValue().isScalar()) {
+                    metadata.put(entry.getKey(), entry.getValue().asText());
                 }
             }
         } catch (IOException otherFormat) {
             return new TreeMap<>();
         }
         return metadata;
-    }
-
-    private static void readEntries(JsonParser in, Map<String, String> metadata) throws IOException {
-        for (String key = in.nextFieldName(); key != null; key = in.nextFieldName()) {
-            in.nextToken();
-            String value = in.getValueAsString();
-            if (value != null) {
-                metadata.put(key, value);
-            }
-            in.skipChildren();
-        }
     }
 }

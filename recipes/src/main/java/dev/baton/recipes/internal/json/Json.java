@@ -1,4 +1,4 @@
-package dev.baton.recipes.internal.node;
+package dev.baton.recipes.internal.json;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
@@ -10,7 +10,7 @@ import java.io.UncheckedIOException;
 /** Writes JSON in memory, for use as znode data. Each recipe defines its own format. */
 public final class Json {
     /** A JSON factory with the default parser limits. */
-    public static final JsonFactory FACTORY = new JsonFactory();
+    static final JsonFactory FACTORY = new JsonFactory();
 
     /** Writes part of a JSON document. */
     @FunctionalInterface
@@ -33,15 +33,13 @@ public final class Json {
         return bytes.toByteArray();
     }
 
-    /**
-     * Returns a single JSON value as a string.
-     *
-     * @throws IOException if the content throws it, for example because it copies from invalid input
-     */
-    public static String text(Content value) throws IOException {
+    /** Returns a single JSON value as a string. */
+    public static String text(Content value) {
         StringWriter text = new StringWriter();
         try (JsonGenerator out = FACTORY.createGenerator(text)) {
             value.writeTo(out);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e); // cannot happen: the generator writes to memory
         }
         return text.toString();
     }
