@@ -132,7 +132,6 @@
     <curator.version>5.9.0</curator.version>
     <redisson.version>4.8.0</redisson.version>
     <kerby.version>2.1.2</kerby.version>
-    <jmh.version>1.37</jmh.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
 
     <!-- The newest Error Prone that runs on JDK 17. -->
@@ -403,11 +402,6 @@
             <artifactId>*</artifactId>
           </exclusion>
         </exclusions>
-      </dependency>
-      <dependency>
-        <groupId>org.openjdk.jmh</groupId>
-        <artifactId>jmh-core</artifactId>
-        <version>${jmh.version}</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>

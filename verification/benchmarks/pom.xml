@@ -14,7 +14,7 @@
   <artifactId>baton-benchmarks</artifactId>
 
   <name>Baton Benchmarks</name>
-  <description>JMH benchmarks and the load driver; not published</description>
+  <description>Benchmarks and the load driver; not published</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -46,10 +46,6 @@
     <dependency>
       <groupId>dev.baton</groupId>
       <artifactId>baton-testing</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.openjdk.jmh</groupId>
-      <artifactId>jmh-core</artifactId>
     </dependency>
     <dependency>
       <groupId>org.hdrhistogram</groupId>
@@ -114,19 +110,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <annotationProcessorPaths combine.children="append">
-            <path>
-              <groupId>org.openjdk.jmh</groupId>
-              <artifactId>jmh-generator-annprocess</artifactId>
-              <version>${jmh.version}</version>
-            </path>
-          </annotationProcessorPaths>
-        </configuration>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>

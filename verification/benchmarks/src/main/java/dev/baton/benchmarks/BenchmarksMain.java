@@ -1,13 +1,8 @@
 package dev.baton.benchmarks;
 
-import dev.baton.benchmarks.backup.BackupCommand;
-import dev.baton.benchmarks.clients.ClientsCommand;
 import dev.baton.benchmarks.compare.CompareCommand;
-import dev.baton.benchmarks.recipes.HoldersCommand;
-import dev.baton.benchmarks.recipes.KeysCommand;
 import dev.baton.benchmarks.recipes.RecipesCommand;
 import dev.baton.benchmarks.restarts.RestartsCommand;
-import dev.baton.benchmarks.scale.ScaleCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -16,16 +11,7 @@ import picocli.CommandLine.Command;
         name = "benchmarks",
         mixinStandardHelpOptions = true,
         description = "Measures Baton against Apache ZooKeeper.",
-        subcommands = {
-            CompareCommand.class,
-            ClientsCommand.class,
-            RecipesCommand.class,
-            KeysCommand.class,
-            HoldersCommand.class,
-            RestartsCommand.class,
-            BackupCommand.class,
-            ScaleCommand.class
-        })
+        subcommands = {CompareCommand.class, RecipesCommand.class, RestartsCommand.class})
 public final class BenchmarksMain {
     private BenchmarksMain() {}
 

@@ -8,12 +8,6 @@ public enum ClientKind {
             return BatonBenchClient.connected(port);
         }
     },
-    APACHE("Apache") {
-        @Override
-        public BenchClient connect(int port) throws Exception {
-            return ApacheBenchClient.connected(port);
-        }
-    },
     CURATOR("Curator") {
         @Override
         public BenchClient connect(int port) throws Exception {

@@ -1,9 +1,6 @@
 package dev.baton.benchmarks.clients;
 
-import com.sun.management.OperatingSystemMXBean;
-import java.lang.management.ManagementFactory;
-
-/** Provides wall-clock time and CPU time for the benchmarks. */
+/** Computes the lengths of a measurement window and its warm-up. */
 final class Clocks {
     /** The warm-up period before each measurement window, as a fraction of the window's length. */
     private static final double SETTLE_SHARE = 0.25;
@@ -16,10 +13,5 @@ final class Clocks {
 
     static long nanos(double seconds) {
         return (long) (seconds * 1e9);
-    }
-
-    /** Returns the CPU time of all threads of this process. */
-    static long processCpuNanos() {
-        return ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getProcessCpuTime();
     }
 }

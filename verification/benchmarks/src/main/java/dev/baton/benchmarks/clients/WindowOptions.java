@@ -13,10 +13,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/**
- * Options shared by the commands that compare clients against each server in turn: the length and number of windows,
- * and the directory.
- */
+/** Options for comparing clients on each server in turn: the length and number of windows, and the directory. */
 public final class WindowOptions {
     private static final int FAILED = 1;
 

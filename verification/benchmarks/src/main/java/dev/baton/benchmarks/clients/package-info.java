@@ -1,7 +1,4 @@
-/**
- * Compares the clients of Baton, Apache ZooKeeper and Curator. They take turns running the same workload in this
- * process, against the same server. CPU time per operation is measured for this process, so it covers only the client.
- */
+/** Runs the clients of Baton and Curator in measurement windows, for the benchmarks of the recipes. */
 @NullMarked
 package dev.baton.benchmarks.clients;
 

@@ -22,37 +22,25 @@ public final class RawConnection implements AutoCloseable {
 
     private final SocketChannel channel;
     private final DataInputStream in;
-    private final ConnectResponse session;
     private int lastXid;
 
-    private RawConnection(SocketChannel channel, byte[] connectRequest) throws IOException {
+    private RawConnection(SocketChannel channel) throws IOException {
         this.channel = channel;
         in = new DataInputStream(channel.socket().getInputStream());
-        channel.write(ByteBuffer.wrap(connectRequest));
-        session = ConnectResponse.read(new WireReader(readFrame()));
-        if (session.isExpired()) {
+        channel.write(ByteBuffer.wrap(Frames.connect(SESSION_TIMEOUT_MILLIS)));
+        if (ConnectResponse.read(new WireReader(readFrame())).isExpired()) {
             throw new LoadFailedException("the server reported that the session has expired");
         }
     }
 
     /** Connects to a local port and opens a session. */
     public static RawConnection open(int port, int answerWithinMillis) throws IOException {
-        return connect(port, answerWithinMillis, Frames.connect(SESSION_TIMEOUT_MILLIS));
-    }
-
-    /** Resumes this session on a new connection, even after {@link #drop()}. */
-    public RawConnection resume(int port, int answerWithinMillis) throws IOException {
-        byte[] request = Frames.connect(SESSION_TIMEOUT_MILLIS, session.sessionId(), session.password());
-        return connect(port, answerWithinMillis, request);
-    }
-
-    private static RawConnection connect(int port, int answerWithinMillis, byte[] request) throws IOException {
         SocketChannel channel = SocketChannel.open();
         try {
             channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
             channel.socket().connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), answerWithinMillis);
             channel.socket().setSoTimeout(answerWithinMillis);
-            return new RawConnection(channel, request);
+            return new RawConnection(channel);
         } catch (IOException | RuntimeException e) {
             channel.close();
             throw e;
@@ -76,24 +64,14 @@ public final class RawConnection implements AutoCloseable {
 
     /** Returns the body of the reply to the last request. Watch events that arrive before the reply are dropped. */
     public WireReader awaitReply() throws IOException {
-        return awaitReply(lastXid);
-    }
-
-    /** Sends a ping and waits for its reply. */
-    public void ping() throws IOException {
-        channel.write(ByteBuffer.wrap(Frames.ping()).putInt(Frames.XID_AT, ReservedXids.PING));
-        awaitReply(ReservedXids.PING);
-    }
-
-    private WireReader awaitReply(int xid) throws IOException {
         while (true) {
             var reader = new WireReader(readFrame());
             ReplyHeader header = ReplyHeader.read(reader);
             if (header.xid() == ReservedXids.NOTIFICATION) {
                 continue;
             }
-            if (header.xid() != xid) {
-                throw new LoadFailedException("reply has xid " + header.xid() + ", expected " + xid);
+            if (header.xid() != lastXid) {
+                throw new LoadFailedException("reply has xid " + header.xid() + ", expected " + lastXid);
             }
             if (header.err() != 0) {
                 throw new LoadFailedException("request failed: " + describe(header.err()));
@@ -129,11 +107,6 @@ public final class RawConnection implements AutoCloseable {
 
     int lastXid() {
         return lastXid;
-    }
-
-    /** Closes the connection but not the session, which stays until it expires. */
-    public void drop() throws IOException {
-        channel.close();
     }
 
     /** Closes the session, then the connection. */

@@ -16,8 +16,6 @@ import org.jspecify.annotations.Nullable;
  * syncLimit of 4. Baton's members also share a session secret. Not thread-safe.
  */
 public final class EnsembleProcesses implements Deployment {
-    /** The number of voters in an ensemble with observers. */
-    public static final int VOTERS = 3;
 
     private static final String SECRET = "sessionSecret=of the benchmarks";
     private static final List<String> DEFAULT_LIMITS = List.of("tickTime=2000", "initLimit=10", "syncLimit=5");
@@ -78,28 +76,8 @@ public final class EnsembleProcesses implements Deployment {
         return ensemble;
     }
 
-    /**
-     * Configures three Baton voters and some observers, without starting them. Each member has a separate loopback
-     * address, because all voters use the same {@code observerMasterPort}.
-     *
-     * @param observerMasters whether the followers serve the observers
-     */
-    public static EnsembleProcesses withObservers(int observers, boolean observerMasters) {
-        // Many members share few cores, so the limits tolerate long pauses.
-        var lines = new ArrayList<>(DEFAULT_LIMITS);
-        lines.add(SECRET);
-        if (observerMasters) {
-            lines.add("observerMasterPort=" + Ports.free());
-        }
-        for (int id = 1; id <= VOTERS + observers; id++) {
-            String role = id <= VOTERS ? "participant" : "observer";
-            lines.add("server.%d=127.0.0.%d:%d:%d:%s".formatted(id, id, Ports.free(), Ports.free(), role));
-        }
-        return new EnsembleProcesses(ServerKind.BATON, id -> lines, null);
-    }
-
     /** Starts configured members in id order until {@code size} of them are running. */
-    public void growTo(int size, ServerOptions options) throws IOException {
+    private void growTo(int size, ServerOptions options) throws IOException {
         try {
             for (int id = members.size() + 1; id <= size; id++) {
                 members.add(ServerProcess.start(kind, options, Ports.free(), id, configurations.apply(id)));

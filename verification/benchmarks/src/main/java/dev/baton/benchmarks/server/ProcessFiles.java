@@ -24,22 +24,6 @@ public final class ProcessFiles {
         return cpuNanos(read(pid, "stat"));
     }
 
-    /** Returns the CPU time of the threads of the JIT compiler. */
-    static long compilerCpuNanos(long pid) throws IOException {
-        long sum = 0;
-        try (var threads = Files.newDirectoryStream(Path.of("/proc", Long.toString(pid), "task"))) {
-            for (Path thread : threads) {
-                try {
-                    String stat = Files.readString(thread.resolve("stat"));
-                    sum += stat.contains(" CompilerThre") ? cpuNanos(stat) : 0;
-                } catch (IOException ended) {
-                    // The thread has exited since the listing.
-                }
-            }
-        }
-        return sum;
-    }
-
     private static long cpuNanos(String stat) {
         // The second field is the name, which may contain spaces and parentheses, so count the fields from its end.
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");

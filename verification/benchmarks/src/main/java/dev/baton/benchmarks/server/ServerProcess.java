@@ -191,11 +191,6 @@ public final class ServerProcess implements Deployment {
         return ProcessFiles.writtenBytes(pid());
     }
 
-    /** Returns the CPU time excluding the JIT compiler, which dominates short periods of light load. */
-    public long cpuNanosWithoutCompiler() throws IOException {
-        return cpuNanos() - ProcessFiles.compilerCpuNanos(pid());
-    }
-
     /** Waits for some time, and returns the share of one core that the process has used meanwhile, in percent. */
     public double cpuPercentDuring(Duration time) throws InterruptedException {
         long cpuBefore = cpuNanos();
@@ -225,11 +220,6 @@ public final class ServerProcess implements Deployment {
      */
     String mode() {
         return reported("srvr", "Mode:");
-    }
-
-    /** Returns a value from {@code mntr}, such as {@code zk_watch_count}, or an empty string if there is none. */
-    public String monitored(String name) {
-        return reported("mntr", name + "\t");
     }
 
     /** Returns the number of sessions that are connected to this server. */
