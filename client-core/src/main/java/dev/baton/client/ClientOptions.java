@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -152,16 +151,6 @@ public final class ClientOptions {
         return with(v -> v.auth.add(auth));
     }
 
-    /**
-     * Sets the executor that runs callbacks: watchers, listeners and the dependent stages of futures. The client
-     * submits one task at a time, so any executor will do. By default, callbacks run on daemon threads shared by all
-     * clients.
-     */
-    ClientOptions withCallbackExecutor(Executor executor) {
-        Objects.requireNonNull(executor, "executor");
-        return with(v -> v.callbackExecutor = executor);
-    }
-
     /** Sets whether the client tries the servers in random order, which spreads the load. The default is true. */
     public ClientOptions withShuffledServers(boolean shuffled) {
         return with(v -> v.shuffled = shuffled);
@@ -264,12 +253,6 @@ public final class ClientOptions {
         return List.copyOf(values.auth);
     }
 
-    /** Returns the executor for callbacks, or null for the shared threads. */
-    @Nullable
-    Executor callbackExecutor() {
-        return values.callbackExecutor;
-    }
-
     /** Returns whether the client tries the servers in random order. */
     public boolean shuffledServers() {
         return values.shuffled;
@@ -355,9 +338,6 @@ public final class ClientOptions {
         AclProvider aclProvider = AclProvider.OPEN;
 
         @Nullable
-        Executor callbackExecutor;
-
-        @Nullable
         RequestListener listener;
 
         @Nullable
@@ -389,7 +369,6 @@ public final class ClientOptions {
             readOnlyAllowed = that.readOnlyAllowed;
             shuffled = that.shuffled;
             auth.addAll(that.auth);
-            callbackExecutor = that.callbackExecutor;
             tls = that.tls;
             listener = that.listener;
             sasl = that.sasl;

@@ -53,8 +53,7 @@ final class DriverConfigFactory {
                 options.tls() == null ? null : options.tls().engines(),
                 options.sasl() == null ? null : options.sasl().steps(),
                 hostSource(options),
-                listener == null ? null : listener::onEnd,
-                options.callbackExecutor());
+                listener == null ? null : listener::onEnd);
     }
 
     /** Converts server addresses to the state machine's {@code HostPort} values, optionally shuffling them. */

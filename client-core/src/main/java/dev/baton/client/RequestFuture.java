@@ -34,10 +34,6 @@ final class RequestFuture<T> extends CompletableFuture<T> implements Completion 
         T from(@Nullable OpResponse response, long zxid);
     }
 
-    RequestFuture(Answer<T> answer) {
-        this(answer, null, Caller.USER, () -> false);
-    }
-
     RequestFuture(
             Answer<T> answer, RequestListener.@Nullable Pending pending, Caller caller, BooleanSupplier abandoned) {
         this.abandoned = abandoned;

@@ -169,21 +169,4 @@ class BlockedCallbackTest {
             calls.forEach(CompletableFuture::join);
         }
     }
-
-    /**
-     * A user's executor may run a task on the submitting thread, for example when its pool is full. That must not block
-     * the event loop.
-     */
-    @Test
-    void anExecutorThatUsesTheCallersThreadDoesNotBlockTheEventLoop() throws InterruptedException {
-        try (FakeServer server = new FakeServer(FakeServer.wellBehavedAfter(asked));
-                BatonClient client =
-                        BatonClient.connect(ClientOptions.of(server.address()).withCallbackExecutor(Runnable::run))) {
-            var unused = client.existsAsync("/x").thenRun(this::block);
-            asked.complete(null);
-            blocked.await();
-            assertThat(client.getData("/x").data()).hasSize(3);
-            release.countDown();
-        }
-    }
 }

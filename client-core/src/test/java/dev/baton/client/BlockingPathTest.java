@@ -22,7 +22,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -36,27 +35,6 @@ class BlockingPathTest {
 
     private static ClientOptions options(FakeServer server) {
         return ClientOptions.of(server.address()).withOperationTimeout(SECONDS_30);
-    }
-
-    @Test
-    void aWaitingThreadNeedsNoCallbackThread() {
-        AtomicInteger tasks = new AtomicInteger();
-        try (FakeServer server = new FakeServer(FakeServer::wellBehaved);
-                BatonClient client = BatonClient.connect(options(server).withCallbackExecutor(task -> {
-                    tasks.incrementAndGet();
-                    CompletableFuture.runAsync(task);
-                }))) {
-            client.getDataAsync("/x").join();
-            await().atMost(SECONDS_30).until(() -> {
-                // The callback thread may still be finishing earlier callbacks.
-                client.getData("/x");
-                int used = tasks.get();
-                for (int i = 0; i < 100; i++) {
-                    client.getData("/x");
-                }
-                return tasks.get() == used;
-            });
-        }
     }
 
     @Test

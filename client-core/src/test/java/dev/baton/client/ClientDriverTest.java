@@ -36,8 +36,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -394,12 +392,10 @@ class ClientDriverTest {
     }
 
     @Test
-    void usesTheExecutorGivenOneTaskAtATimeAndItsOwnThreadsWhenThatIsGone() throws Exception {
-        ExecutorService pool = Executors.newFixedThreadPool(4);
+    void callbacksRunOneAtATime() throws Exception {
         CompletableFuture<Void> asked = new CompletableFuture<>();
         try (FakeServer server = new FakeServer(FakeServer.wellBehavedAfter(asked));
-                BatonClient client =
-                        BatonClient.connect(options(server.address()).withCallbackExecutor(pool))) {
+                BatonClient client = BatonClient.connect(options(server.address()))) {
             AtomicInteger inside = new AtomicInteger();
             List<CompletableFuture<Boolean>> alone = new ArrayList<>();
             for (int i = 0; i < 1_000; i++) {
@@ -414,9 +410,6 @@ class ClientDriverTest {
             for (CompletableFuture<Boolean> call : alone) {
                 assertThat(call.get(30, TimeUnit.SECONDS)).isTrue();
             }
-            pool.shutdown();
-            assertThat(client.getDataAsync("/x").get(30, TimeUnit.SECONDS).data())
-                    .hasSize(3);
         }
     }
 
@@ -443,9 +436,11 @@ class ClientDriverTest {
         })) {
             DriverConfig config = DriverConfigFactory.of(options(server.address()));
             SessionDriver driver = SessionDriver.start(config);
-            RequestFuture<NodeData> before = new RequestFuture<>((body, zxid) -> ResponseMapper.data(body));
+            RequestFuture<NodeData> before =
+                    new RequestFuture<>((body, zxid) -> ResponseMapper.data(body), null, Caller.USER, () -> false);
             driver.submit(Operation.of(new GetData.Request("/x", false), "/x", "/x", Long.MAX_VALUE, before));
-            RequestFuture<NodeData> fault = new RequestFuture<>((body, zxid) -> ResponseMapper.data(body));
+            RequestFuture<NodeData> fault =
+                    new RequestFuture<>((body, zxid) -> ResponseMapper.data(body), null, Caller.USER, () -> false);
             List<Acl> cannotBeEncoded = List.of(new Acl(31, null));
             driver.submit(
                     Operation.of(new SetAcl.Request("/x", cannotBeEncoded, -1), "/x", "/x", Long.MAX_VALUE, fault));

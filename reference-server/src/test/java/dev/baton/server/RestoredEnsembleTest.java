@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.baton.data.Acl;
 import dev.baton.server.backup.Backup;
 import dev.baton.server.backup.History;
+import dev.baton.server.backup.ProgressListener;
 import dev.baton.server.backup.Restore;
 import dev.baton.server.file.NewHistory;
 import dev.baton.server.options.OptionTable;
@@ -70,7 +71,12 @@ class RestoredEnsembleTest {
         String servers = LongStream.rangeClosed(1, 3)
                 .mapToObj(id -> restored.member(id).toString().replaceFirst("^server\\.", ""))
                 .collect(Collectors.joining(","));
-        Path backup = Backup.save(live.dataDir(2), live.dataDir(2), dir.resolve("backup.zip"), Instant.now())
+        Path backup = Backup.save(
+                        live.dataDir(2),
+                        live.dataDir(2),
+                        dir.resolve("backup.zip"),
+                        Instant.now(),
+                        ProgressListener.NONE)
                 .file();
         try (History history = History.open(backup, null)) {
             NewHistory next = NewHistory.after(history.range().lastZxid(), Instant.now());

@@ -10,8 +10,6 @@ import dev.baton.wire.op.Exists;
 import dev.baton.wire.op.GetChildren;
 import dev.baton.wire.op.OpCode;
 import dev.baton.wire.op.OpRequest;
-import dev.baton.wire.op.SetWatches;
-import dev.baton.wire.op.SetWatches2;
 import dev.baton.wire.path.ZnodePath;
 import java.util.List;
 import java.util.Objects;
@@ -222,10 +220,6 @@ public final class Operation {
 
     boolean isCloseSession() {
         return request instanceof CloseSession.Request;
-    }
-
-    boolean isSetWatches() {
-        return request instanceof SetWatches.Request || request instanceof SetWatches2.Request;
     }
 
     /** Returns whether the request is safe to retry after its reply was lost. */

@@ -94,10 +94,6 @@ final class WatchManager implements OperationQueue.WatchIndex {
         registry.clear();
     }
 
-    int size() {
-        return registry.size();
-    }
-
     /** Passes a server event to its watchers, or drops it if there are none. */
     void onEvent(WatcherEvent event, long zxid, SessionOutbox out) {
         List<Watcher> watchers = registry.fire(event.type(), event.path());

@@ -120,11 +120,6 @@ final class WatchRegistry {
         tables.values().forEach(Map::clear);
     }
 
-    /** Returns the number of paths in all tables. */
-    int size() {
-        return tables.values().stream().mapToInt(Map::size).sum();
-    }
-
     Set<String> paths(Table table) {
         return table(table).keySet();
     }

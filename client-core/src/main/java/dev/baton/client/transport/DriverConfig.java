@@ -5,7 +5,6 @@ import dev.baton.client.session.HostPort;
 import dev.baton.client.session.SessionConfig;
 import dev.baton.client.tls.TlsEngines;
 import java.util.List;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * @param hostSource supplies the server list before the first attempt, and in the background for each later one; null
  *     for a fixed list
  * @param listener is notified of each completed operation, on the event loop; null for none
- * @param callbackExecutor runs the callbacks; null for the shared threads
  */
 public record DriverConfig(
         SessionConfig session,
@@ -31,8 +29,7 @@ public record DriverConfig(
         @Nullable TlsEngines tls,
         @Nullable SaslExchange saslExchange,
         @Nullable Supplier<List<HostPort>> hostSource,
-        @Nullable Listener listener,
-        @Nullable Executor callbackExecutor) {
+        @Nullable Listener listener) {
     /** A listener that is notified on the event loop when an operation completes or fails. */
     @FunctionalInterface
     public interface Listener {

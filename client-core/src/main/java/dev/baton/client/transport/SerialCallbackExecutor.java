@@ -14,13 +14,12 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a client's callbacks one at a time, in the order of the state machine's outputs. The event loop adds them in
- * batches, and a single task on the underlying executor works through several batches.
+ * batches, and a single task on a shared worker thread works through several batches.
  */
 final class SerialCallbackExecutor {
     private static final SafeLogger LOG = SafeLogger.of(SerialCallbackExecutor.class);
@@ -29,7 +28,6 @@ final class SerialCallbackExecutor {
     private static final AtomicReferenceFieldUpdater<SerialCallbackExecutor, Thread> RUNNER =
             AtomicReferenceFieldUpdater.newUpdater(SerialCallbackExecutor.class, Thread.class, "runner");
 
-    private final Executor executor;
     private final Executor workers;
     private final StateListeners stateListeners;
     private final Listener listener;
@@ -39,11 +37,7 @@ final class SerialCallbackExecutor {
     private final AtomicInteger batchCount = new AtomicInteger();
     private final AtomicInteger itemCount = new AtomicInteger();
 
-    /** The thread that is currently submitting a task to the executor. */
-    private final AtomicReference<@Nullable Thread> starter = new AtomicReference<>();
-
     private volatile @Nullable Thread runner;
-    private volatile boolean rejectionTold;
 
     /** A queue entry: either a list of outputs or a single callback. */
     private record Batch(
@@ -62,20 +56,13 @@ final class SerialCallbackExecutor {
         void drained(int itemsLeft);
     }
 
-    /**
-     * Creates the callback executor of one client.
-     *
-     * @param executor the executor that the user has supplied, or null to use the shared worker threads
-     */
     SerialCallbackExecutor(
-            @Nullable Executor executor,
             Executor workers,
             StateListeners stateListeners,
             StateListeners loopStateListeners,
             LoopTasks loopTasks,
             Listener listener) {
         this.loopTasks = loopTasks;
-        this.executor = executor == null ? workers : executor;
         this.workers = workers;
         this.stateListeners = stateListeners;
         this.loopStateListeners = loopStateListeners;
@@ -146,31 +133,11 @@ final class SerialCallbackExecutor {
     }
 
     private void start() {
-        Thread current = Thread.currentThread();
-        starter.set(current);
-        try {
-            executor.execute(this::run);
-        } catch (Throwable e) {
-            runOnOwnThread("rejects tasks: " + e);
-        }
-        starter.compareAndSet(current, null);
-    }
-
-    private void runOnOwnThread(String why) {
-        if (!rejectionTold) {
-            rejectionTold = true;
-            LOG.warn("the callback executor {}; the client uses its own threads instead", why);
-        }
         workers.execute(this::run);
     }
 
     private void run() {
         Thread current = Thread.currentThread();
-        if (starter.get() == current) {
-            // Callbacks must not run on the submitting thread, which may be the event loop or hold a recipe's lock.
-            runOnOwnThread("runs tasks on the submitting thread");
-            return;
-        }
         runner = current;
         int left;
         int done = 0;

@@ -120,12 +120,7 @@ public final class SessionDriver {
         leaseExpiryNanos = baseNanos;
         permits = new Semaphore(config.maxInFlight());
         callbackExecutor = new SerialCallbackExecutor(
-                config.callbackExecutor(),
-                application.workers(),
-                stateListeners,
-                loopStateListeners,
-                tasks,
-                new CallbackListener());
+                application.workers(), stateListeners, loopStateListeners, tasks, new CallbackListener());
         loop = SharedEventLoops.acquire(application);
         stateLog = new StateLog(loop, timeline);
         dialing = new Dialer.Setup(loop, application.workers(), config.lookup(), new AddressOrder(), config.tls());

@@ -1,7 +1,6 @@
 package dev.baton.recipes.config;
 
 import com.google.errorprone.annotations.CheckReturnValue;
-import dev.baton.client.BatonClient;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.EventFutures;
 import dev.baton.client.internal.SafeLogger;
@@ -30,7 +29,6 @@ public final class ConfigView implements AutoCloseable {
     private static final SafeLogger LOG = SafeLogger.of(ConfigView.class);
 
     private final RecipeContext context;
-    private final BatonClient client;
     private final String path;
     private final @Nullable LastKnownFile file;
     private final boolean savesAll;
@@ -46,14 +44,13 @@ public final class ConfigView implements AutoCloseable {
      * @param savesAll whether the view saves every version to the file; otherwise only {@link #save} does
      */
     ConfigView(ConfigUpdater updater, @Nullable Path lastKnown, boolean savesAll) {
-        this.client = updater.client();
         this.context = updater.context();
         this.path = updater.current();
         this.savesAll = savesAll;
         this.file = lastKnown == null ? null : new LastKnownFile(lastKnown, context.newWorker());
         load(); // load synchronously, because the caller needs the version immediately
-        this.watch =
-                NodeWatch.start(client, path, this::onSnapshot, () -> ready.completeExceptionally(updater.closed()));
+        this.watch = NodeWatch.start(
+                updater.client(), path, this::onSnapshot, () -> ready.completeExceptionally(updater.closed()));
     }
 
     /** Returns the last known version, or {@link ConfigVersion#NONE}. */
@@ -152,10 +149,6 @@ public final class ConfigView implements AutoCloseable {
         if (file != null) {
             file.save(List.of(VersionJson.write(known)));
         }
-    }
-
-    BatonClient client() {
-        return client;
     }
 
     String path() {

@@ -5,6 +5,7 @@ import dev.baton.client.error.RequestInterruptedException;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.recipe.ConnectFailures;
 import dev.baton.recipes.internal.node.Failures;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -38,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  * first.
  */
 public final class LoadBalancer implements AutoCloseable {
+    private static final Duration FIRST_EJECTION = Duration.ofSeconds(10);
+    private static final Duration EJECTION_MAX = Duration.ofMinutes(5);
+
     private final Supplier<List<ServiceInstance>> source;
     private final LoadBalancingPolicy policy;
     private final OutlierOptions outliers;
@@ -201,10 +205,7 @@ public final class LoadBalancer implements AutoCloseable {
         }
         List<ServiceInstance> up = source.get();
         if (ejected(up, now).size() < ejectedMax(up)) {
-            stats.eject(
-                    now,
-                    outliers.baseEjectionTime().toNanos(),
-                    outliers.ejectionTimeMax().toNanos());
+            stats.eject(now, FIRST_EJECTION.toNanos(), EJECTION_MAX.toNanos());
         }
     }
 

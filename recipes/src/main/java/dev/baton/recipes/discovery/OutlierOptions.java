@@ -1,7 +1,6 @@
 package dev.baton.recipes.discovery;
 
 import dev.baton.client.internal.Arguments;
-import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
@@ -20,14 +19,11 @@ public final class OutlierOptions {
     /** Holds the option values. Must not be modified after being passed to the options constructor. */
     private static final class Values {
         private int consecutiveFailures = 5;
-        private Duration baseEjectionTime = Duration.ofSeconds(10);
-        private Duration ejectionTimeMax = Duration.ofMinutes(5);
         private double maxEjectedFraction = 0.5;
     }
 
     private OutlierOptions(Values values) {
         Arguments.atLeast("consecutiveFailures", values.consecutiveFailures, 0);
-        Arguments.between("baseEjectionTime", values.baseEjectionTime, Duration.ZERO, values.ejectionTimeMax);
         Arguments.fraction("maxEjectedFraction", values.maxEjectedFraction);
         this.values = values;
     }
@@ -35,8 +31,6 @@ public final class OutlierOptions {
     private OutlierOptions with(Consumer<Values> change) {
         Values copy = new Values();
         copy.consecutiveFailures = values.consecutiveFailures;
-        copy.baseEjectionTime = values.baseEjectionTime;
-        copy.ejectionTimeMax = values.ejectionTimeMax;
         copy.maxEjectedFraction = values.maxEjectedFraction;
         change.accept(copy);
         return new OutlierOptions(copy);
@@ -51,19 +45,6 @@ public final class OutlierOptions {
     }
 
     /**
-     * Sets how long an instance stays ejected. Intended for tests.
-     *
-     * @param base the duration of the first ejection, which doubles with each consecutive one
-     * @param max the maximum duration
-     */
-    OutlierOptions withEjectionTime(Duration base, Duration max) {
-        return with(v -> {
-            v.baseEjectionTime = base;
-            v.ejectionTimeMax = max;
-        });
-    }
-
-    /**
      * Sets the maximum fraction of instances, from 0 to 1, that can be ejected at the same time. At least one instance
      * always remains in use.
      */
@@ -73,14 +54,6 @@ public final class OutlierOptions {
 
     int consecutiveFailures() {
         return values.consecutiveFailures;
-    }
-
-    Duration baseEjectionTime() {
-        return values.baseEjectionTime;
-    }
-
-    Duration ejectionTimeMax() {
-        return values.ejectionTimeMax;
     }
 
     double maxEjectedFraction() {

@@ -163,11 +163,6 @@ final class ElectionMachine {
         return stopped;
     }
 
-    /** Returns whether this participant has been announced as the leader and still is. */
-    boolean isLeading() {
-        return phase == Phase.LEADING;
-    }
-
     /** Returns whether the participant is in the cooldown period after resigning. */
     boolean isCooling() {
         return cooling;

@@ -45,11 +45,8 @@ class LoadBalancerTest {
         assertThat(Stream.generate(balancer::choose).limit(4)).containsExactlyInAnyOrderElementsOf(up);
     }
 
-    private static OutlierOptions outliers(int failures, Duration base, Duration max, double fraction) {
-        return OutlierOptions.DEFAULT
-                .withConsecutiveFailures(failures)
-                .withEjectionTime(base, max)
-                .withMaxEjectedFraction(fraction);
+    private static OutlierOptions outliers(int failures, double fraction) {
+        return OutlierOptions.DEFAULT.withConsecutiveFailures(failures).withMaxEjectedFraction(fraction);
     }
 
     private static NoInstanceException noInstance() {
@@ -186,17 +183,15 @@ class LoadBalancerTest {
 
     @Test
     void theEjectionTimeGrowsWithEachEjection() {
-        LoadBalancer balancer = balancer(
-                LoadBalancingPolicy.roundRobin(), outliers(3, Duration.ofSeconds(10), Duration.ofSeconds(15), 0.5));
-        fail(balancer, "i1", 3);
-        assertThat(balancer.ejectedIds()).containsExactly("i1");
-        assertThat(calls(balancer, 9)).doesNotContainKey("i1");
-        now += 10 * SECOND;
-        assertThat(balancer.ejectedIds()).isEmpty();
-        fail(balancer, "i1", 3);
-        now += 14 * SECOND;
-        assertThat(balancer.ejectedIds()).containsExactly("i1");
-        now += SECOND;
+        LoadBalancer balancer = balancer(LoadBalancingPolicy.roundRobin(), outliers(3, 0.5));
+        for (int seconds : List.of(10, 20, 40, 80, 160, 300, 300)) {
+            fail(balancer, "i1", 3);
+            now += (seconds - 1) * SECOND;
+            assertThat(balancer.ejectedIds()).containsExactly("i1");
+            assertThat(calls(balancer, 9)).doesNotContainKey("i1");
+            now += SECOND;
+            assertThat(balancer.ejectedIds()).isEmpty();
+        }
         assertThat(calls(balancer, 8)).containsEntry("i1", 2);
     }
 
@@ -222,8 +217,7 @@ class LoadBalancerTest {
 
     @Test
     void theNumberOfEjectedInstancesIsLimited() {
-        LoadBalancer balancer = balancer(
-                LoadBalancingPolicy.roundRobin(), outliers(2, Duration.ofSeconds(10), Duration.ofSeconds(10), 0.5));
+        LoadBalancer balancer = balancer(LoadBalancingPolicy.roundRobin(), outliers(2, 0.5));
         for (String id : List.of("i0", "i1", "i2", "i3")) {
             fail(balancer, id, 4);
         }
@@ -239,9 +233,7 @@ class LoadBalancerTest {
     void anEjectedInstanceGetsCallsWhenNoOtherIsLeft() {
         for (double fraction : new double[] {0.5, 1}) {
             up = instances(2);
-            LoadBalancer balancer = balancer(
-                    LoadBalancingPolicy.roundRobin(),
-                    outliers(2, Duration.ofMinutes(5), Duration.ofMinutes(5), fraction));
+            LoadBalancer balancer = balancer(LoadBalancingPolicy.roundRobin(), outliers(2, fraction));
             fail(balancer, "i0", 2);
             assertThat(balancer.ejectedIds()).containsExactly("i0");
             List<ServiceInstance> both = up;
@@ -256,8 +248,7 @@ class LoadBalancerTest {
     @Test
     void theEarliestEjectionsEndWhenTooFewInstancesAreLeft() {
         up = instances(6);
-        LoadBalancer balancer = balancer(
-                LoadBalancingPolicy.roundRobin(), outliers(2, Duration.ofMinutes(5), Duration.ofMinutes(5), 0.5));
+        LoadBalancer balancer = balancer(LoadBalancingPolicy.roundRobin(), outliers(2, 0.5));
         for (String id : List.of("i1", "i0", "i2")) {
             fail(balancer, id, 2);
             now += SECOND;
@@ -388,7 +379,7 @@ class LoadBalancerTest {
             }
         }
         assertThat(balancer.ejectedIds()).containsExactly("i0");
-        now += OutlierOptions.DEFAULT.baseEjectionTime().toNanos();
+        now += 10 * SECOND;
         assertThat(balancer.ejectedIds()).isEmpty();
         fail(balancer, "i0", OutlierOptions.DEFAULT.consecutiveFailures());
         assertThat(balancer.ejectedIds())
@@ -416,7 +407,7 @@ class LoadBalancerTest {
     void aSubsetGetsAllCallsUntilOneOfItsInstancesFails() {
         up = instances(10);
         LoadBalancingPolicy policy = LoadBalancingPolicy.subset("client-1", 5, LoadBalancingPolicy.roundRobin());
-        LoadBalancer balancer = balancer(policy, outliers(1, Duration.ofSeconds(10), Duration.ofMinutes(5), 0.5));
+        LoadBalancer balancer = balancer(policy, outliers(1, 0.5));
         List<String> subset = List.copyOf(RendezvousHash.closest(
                 "client-1", up.stream().map(ServiceInstance::id).toList(), 5));
         assertThat(calls(balancer, 50)).hasSize(5).containsOnlyKeys(subset).containsValue(10);

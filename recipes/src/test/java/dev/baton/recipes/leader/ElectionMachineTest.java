@@ -111,7 +111,6 @@ class ElectionMachineTest {
     void leadsUntilItIsStopped() {
         assertThat(tell(Input.START)).containsExactly(Output.CONTEND);
         assertThat(tell(Input.ADMITTED)).containsExactly(Output.ANNOUNCE);
-        assertThat(machine.isLeading()).isTrue();
         assertThat(tell(Input.STOP)).containsExactly(Output.END, Output.WITHDRAW);
         assertThat(tell(Input.FINISHED)).isEmpty();
         assertThat(tell(Input.START)).isEmpty();
@@ -260,7 +259,6 @@ class ElectionMachineTest {
                 }
             }
             recorder.tell(input).forEach(this::execute);
-            assertThat(machine.isLeading()).as("%s", history).isEqualTo(announced);
         }
 
         private void execute(Output output) {

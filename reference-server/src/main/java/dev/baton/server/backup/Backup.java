@@ -69,11 +69,6 @@ public record Backup(Path file, Manifest manifest) {
      *     has those transactions
      * @throws StorageException if the member's files are damaged
      */
-    public static Backup save(Path dataDir, @Nullable Path logDir, Path target, Instant now) throws IOException {
-        return save(dataDir, logDir, target, now, ProgressListener.NONE);
-    }
-
-    /** Backs up a member's data, and reports progress. */
     public static Backup save(Path dataDir, @Nullable Path logDir, Path target, Instant now, ProgressListener progress)
             throws IOException {
         if (!Files.isDirectory(dataDir.resolve("version-2"))) {
@@ -399,11 +394,6 @@ public record Backup(Path file, Manifest manifest) {
      * @return the loaded tree
      * @throws StorageException if the backup is damaged
      */
-    public static PastTree verify(Path file) throws IOException {
-        return verify(file, ProgressListener.NONE);
-    }
-
-    /** Like {@link #verify(Path)}, but reports progress. */
     public static PastTree verify(Path file, ProgressListener progress) throws IOException {
         try (History history = History.open(file, null, progress)) {
             PastTree tree = history.at(history.range().lastZxid());

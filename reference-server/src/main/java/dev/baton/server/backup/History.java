@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
@@ -220,15 +219,6 @@ public final class History implements AutoCloseable {
             last[0] = Math.max(last[0], zxid);
             return true;
         });
-    }
-
-    /** Returns the manifest of a backup, or null for a data directory. */
-    public @Nullable Manifest manifest() {
-        return extract == null ? null : extract.manifest();
-    }
-
-    List<StoredHistory.Snapshot> snapshots() throws IOException {
-        return stored.snapshots();
     }
 
     @Override

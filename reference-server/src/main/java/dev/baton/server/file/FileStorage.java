@@ -61,11 +61,6 @@ public final class FileStorage implements Storage {
     private boolean closed;
 
     /** Creates the storage. No file is accessed before {@link #recover()}. */
-    public FileStorage(FileStorageOptions options, StorageListener listener) {
-        this(options, listener, FileOpener.REAL);
-    }
-
-    /** Creates a storage with a custom file opener, for example to inject disk faults. */
     public FileStorage(FileStorageOptions options, StorageListener listener, FileOpener files) {
         this(options, listener, files, WorkerThread::new, System::nanoTime);
     }

@@ -53,48 +53,6 @@ public record FileStorageOptions(
                 memberId);
     }
 
-    public FileStorageOptions withCompress(boolean gz) {
-        return new FileStorageOptions(
-                dataDir,
-                logDir,
-                forceSync,
-                preallocBytes,
-                gz,
-                trustEmpty,
-                autocreate,
-                slowSyncMillis,
-                hashSeed,
-                memberId);
-    }
-
-    public FileStorageOptions withTrustEmpty(boolean trust) {
-        return new FileStorageOptions(
-                dataDir,
-                logDir,
-                forceSync,
-                preallocBytes,
-                compress,
-                trust,
-                autocreate,
-                slowSyncMillis,
-                hashSeed,
-                memberId);
-    }
-
-    public FileStorageOptions withAutocreate(boolean create) {
-        return new FileStorageOptions(
-                dataDir,
-                logDir,
-                forceSync,
-                preallocBytes,
-                compress,
-                trustEmpty,
-                create,
-                slowSyncMillis,
-                hashSeed,
-                memberId);
-    }
-
     public FileStorageOptions withLogDir(Path dir) {
         return new FileStorageOptions(
                 dataDir,
@@ -107,19 +65,5 @@ public record FileStorageOptions(
                 slowSyncMillis,
                 hashSeed,
                 memberId);
-    }
-
-    public FileStorageOptions withMemberId(long id) {
-        return new FileStorageOptions(
-                dataDir,
-                logDir,
-                forceSync,
-                preallocBytes,
-                compress,
-                trustEmpty,
-                autocreate,
-                slowSyncMillis,
-                hashSeed,
-                id);
     }
 }

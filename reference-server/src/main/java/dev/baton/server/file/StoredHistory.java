@@ -43,15 +43,7 @@ public final class StoredHistory {
         this.dir = dir;
     }
 
-    /**
-     * Returns the history in a data directory, which contains {@code version-2}. The log directory may be the same as
-     * the data directory.
-     */
-    public static StoredHistory in(Path dataDir, Path logDir) {
-        return in(dataDir, logDir, FileOpener.REAL);
-    }
-
-    /** Returns the history in a data directory, whose files are accessed through the given opener. */
+    /** Returns the history in a data directory, which contains {@code version-2}. The log directory may be the same. */
     public static StoredHistory in(Path dataDir, Path logDir, FileOpener files) {
         return new StoredHistory(new DataDir(dataDir, logDir, files));
     }

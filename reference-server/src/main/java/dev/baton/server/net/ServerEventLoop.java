@@ -84,11 +84,6 @@ public final class ServerEventLoop implements AutoCloseable {
         return create("baton-node", spinNanos, onError, hooks);
     }
 
-    /** Creates the main event loop without hooks. */
-    public static ServerEventLoop create(Consumer<Throwable> onError) {
-        return create(onError, FaultHooks.NONE);
-    }
-
     /** Creates an event loop for infrequent work, which sleeps as soon as it is idle instead of spinning. */
     public static ServerEventLoop createIdle(String threadName, Consumer<Throwable> onError) {
         return create(threadName, 0, onError, FaultHooks.NONE);

@@ -7,6 +7,7 @@ import dev.baton.data.Acl;
 import dev.baton.server.BatonServer;
 import dev.baton.server.PortReservation;
 import dev.baton.server.RawClient;
+import dev.baton.server.file.FileOpener;
 import dev.baton.server.file.NewHistory;
 import dev.baton.server.file.StoredHistory;
 import dev.baton.server.options.OptionTable;
@@ -97,9 +98,10 @@ class BackupTest {
         List<Backup> saved = new ArrayList<>();
         for (int round = 0; round < 12; round++) {
             long last = write(100 * round, 100 * round + 99);
-            Backup backup = Backup.save(data, data, backups, NOW.plus(Duration.ofHours(round)));
+            Backup backup = Backup.save(data, data, backups, NOW.plus(Duration.ofHours(round)), ProgressListener.NONE);
             assertThat(backup.manifest().lastZxid()).isEqualTo(last);
-            assertThat(dataOf(Backup.verify(backup.file()))).isEqualTo(Integer.toString(100 * round + 99));
+            assertThat(dataOf(Backup.verify(backup.file(), ProgressListener.NONE)))
+                    .isEqualTo(Integer.toString(100 * round + 99));
             saved.add(backup);
         }
         for (int i = 1; i < saved.size(); i++) {
@@ -117,13 +119,13 @@ class BackupTest {
         List<StoredHistory.Snapshot> snapshots = List.of();
         while (snapshots.size() < 2) {
             write(1, 10);
-            snapshots = StoredHistory.in(data, data).snapshots();
+            snapshots = StoredHistory.in(data, data, FileOpener.REAL).snapshots();
         }
         StoredHistory.Snapshot newest = snapshots.get(snapshots.size() - 1);
         try (InputStream content = Files.newInputStream(newest.file())) {
             Backup.saveSnapshot(content, -1, newest.zxid(), backups, NOW, ProgressListener.NONE);
         }
-        Backup next = Backup.save(data, data, backups, NOW.plusSeconds(3600));
+        Backup next = Backup.save(data, data, backups, NOW.plusSeconds(3600), ProgressListener.NONE);
 
         assertThat(next.manifest().snapshotZxid()).isLessThan(newest.zxid());
         try (History history = History.open(next.file(), null)) {
@@ -137,7 +139,7 @@ class BackupTest {
     @Test
     void interruptedBackupsAndCopiesDoNotPreventTheNextOne() throws IOException {
         write(0, 9);
-        Backup first = Backup.save(data, data, backups, NOW);
+        Backup first = Backup.save(data, data, backups, NOW, ProgressListener.NONE);
         byte[] part = Arrays.copyOf(Files.readAllBytes(first.file()), 100);
         Path copy = Files.write(backups.resolve("baton-20200101-000000.zip"), part);
         Path old = Files.write(backups.resolve("baton-20200102-000000.zip.tmp"), part);
@@ -145,7 +147,7 @@ class BackupTest {
         Path running = Files.write(backups.resolve("baton-20200103-000000.zip.tmp"), part);
         Files.setLastModifiedTime(running, FileTime.from(NOW));
 
-        Backup second = Backup.save(data, data, backups, NOW.plus(Duration.ofMinutes(1)));
+        Backup second = Backup.save(data, data, backups, NOW.plus(Duration.ofMinutes(1)), ProgressListener.NONE);
 
         assertThat(Backup.list(backups)).containsExactly(first, second);
         assertThat(old).doesNotExist();
@@ -162,7 +164,7 @@ class BackupTest {
             running.add(CompletableFuture.supplyAsync(
                     () -> {
                         try {
-                            return Backup.save(data, data, backups, NOW);
+                            return Backup.save(data, data, backups, NOW, ProgressListener.NONE);
                         } catch (IOException e) {
                             throw new UncheckedIOException(e);
                         }
@@ -173,7 +175,8 @@ class BackupTest {
 
         assertThat(Backup.list(backups)).containsExactlyInAnyOrderElementsOf(saved);
         for (Backup backup : saved) {
-            assertThat(dataOf(Backup.verify(backup.file()))).isEqualTo("99");
+            assertThat(dataOf(Backup.verify(backup.file(), ProgressListener.NONE)))
+                    .isEqualTo("99");
         }
         assertThat(backups).isDirectoryNotContaining("glob:**.tmp");
     }
@@ -183,15 +186,20 @@ class BackupTest {
     void aBackupWithoutTheDirectoryOfTheLogsIsRefused() throws IOException {
         write(0, 9);
         Path snapshots = Files.createDirectories(dir.resolve("split/version-2")).getParent();
-        for (StoredHistory.Snapshot snapshot : StoredHistory.in(data, data).snapshots()) {
+        for (StoredHistory.Snapshot snapshot :
+                StoredHistory.in(data, data, FileOpener.REAL).snapshots()) {
             Files.copy(
                     snapshot.file(),
                     snapshots.resolve("version-2").resolve(snapshot.file().getFileName()));
         }
         Path file = dir.resolve("one.zip");
-        assertThatThrownBy(() -> Backup.save(snapshots, null, file, NOW)).hasMessageContaining("dataLogDir");
+        assertThatThrownBy(() -> Backup.save(snapshots, null, file, NOW, ProgressListener.NONE))
+                .hasMessageContaining("dataLogDir");
         assertThatThrownBy(() -> History.open(snapshots, null)).hasMessageContaining("dataLogDir");
-        assertThat(dataOf(Backup.verify(Backup.save(snapshots, data, file, NOW).file())))
+        assertThat(dataOf(Backup.verify(
+                        Backup.save(snapshots, data, file, NOW, ProgressListener.NONE)
+                                .file(),
+                        ProgressListener.NONE)))
                 .isEqualTo("9");
     }
 
@@ -207,9 +215,10 @@ class BackupTest {
                 task -> new Thread(task).start());
         for (int round = 0; round < 8; round++) {
             long last = write(100 * round, 100 * round + 99);
-            Backup backup = Backup.save(data, data, dir.resolve("one.zip"), NOW);
+            Backup backup = Backup.save(data, data, dir.resolve("one.zip"), NOW, ProgressListener.NONE);
             assertThat(backup.manifest().lastZxid()).isEqualTo(last);
-            assertThat(dataOf(Backup.verify(backup.file()))).isEqualTo(Integer.toString(100 * round + 99));
+            assertThat(dataOf(Backup.verify(backup.file(), ProgressListener.NONE)))
+                    .isEqualTo(Integer.toString(100 * round + 99));
         }
         ended.set(true);
         purging.join();
@@ -219,7 +228,7 @@ class BackupTest {
     private void purge() {
         try {
             List<StoredHistory.Snapshot> snapshots =
-                    StoredHistory.in(data, data).snapshots();
+                    StoredHistory.in(data, data, FileOpener.REAL).snapshots();
             long newest = snapshots.get(snapshots.size() - 1).zxid();
             for (StoredHistory.Snapshot snapshot : snapshots.subList(0, snapshots.size() - 1)) {
                 Files.deleteIfExists(snapshot.file());
@@ -243,7 +252,8 @@ class BackupTest {
     @Test
     void aChangedByteInABackupIsFound() throws IOException {
         write(1, 100);
-        Path file = Backup.save(data, data, dir.resolve("one.zip"), NOW).file();
+        Path file = Backup.save(data, data, dir.resolve("one.zip"), NOW, ProgressListener.NONE)
+                .file();
         byte[] bytes = Files.readAllBytes(file);
         int refused = 0;
         for (int at = 0; at < bytes.length; at += bytes.length / 50) {
@@ -253,7 +263,9 @@ class BackupTest {
             try {
                 // The archive repeats file names and times in its trailer, which is never read, so damage there is
                 // harmless.
-                assertThat(dataOf(Backup.verify(file))).as("byte %d", at).isEqualTo("100");
+                assertThat(dataOf(Backup.verify(file, ProgressListener.NONE)))
+                        .as("byte %d", at)
+                        .isEqualTo("100");
             } catch (StorageException e) {
                 refused++;
             }
@@ -312,8 +324,8 @@ class BackupTest {
     @Test
     void aBackupDoesNotAnswerForLaterTimes() throws IOException {
         write(1, 2);
-        Path file =
-                Backup.save(data, data, dir.resolve("one.zip"), Instant.now()).file();
+        Path file = Backup.save(data, data, dir.resolve("one.zip"), Instant.now(), ProgressListener.NONE)
+                .file();
         try (History history = History.open(file, null)) {
             assertThatThrownBy(() -> history.zxidAt(Instant.now().plusSeconds(60)))
                     .hasMessageContaining("Use a later backup");

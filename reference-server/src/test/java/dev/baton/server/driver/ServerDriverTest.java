@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.data.Acl;
+import dev.baton.server.auth.IpAddress;
 import dev.baton.server.session.SessionPasswords;
 import dev.baton.server.statemachine.CloseReason;
 import dev.baton.server.statemachine.MemoryBudget.Share;
@@ -19,6 +20,8 @@ import dev.baton.server.storage.Storage;
 import dev.baton.server.storage.StorageListener;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.zab.StorageOp;
+import dev.baton.server.zab.identity.EnsembleRecord;
+import dev.baton.server.zab.log.ZxidRanges;
 import dev.baton.wire.op.Create;
 import dev.baton.wire.op.Exists;
 import dev.baton.wire.op.OpRequest;
@@ -41,6 +44,8 @@ import org.junit.jupiter.api.Test;
  * the server.
  */
 class ServerDriverTest {
+    private static final int FRAME_BYTES = 32;
+
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final int SNAPSHOT_EVERY = 100;
     private static final int OLD_STATE_BYTES_MAX = 10_000;
@@ -56,7 +61,7 @@ class ServerDriverTest {
                     .withSnapshots(new SnapshotPolicy(SNAPSHOT_EVERY, 0, 3, 0))
                     .withLimits(ServerLimits.DEFAULTS.withMemory(
                             ServerLimits.DEFAULTS.memory().with(Share.SNAPSHOTS, OLD_STATE_BYTES_MAX))),
-            new RecoveredState(new DataTree(), 0, 0, 0, 0, 0));
+            new RecoveredState(new DataTree(), 0, 0, 0, 0, 0, 0, 0, ZxidRanges.startingAt(0), EnsembleRecord.NONE));
     private final ServerDriver driver = new ServerDriver(executor, server, storage, completions, () -> 0, halts::add);
 
     /** Reports every operation as durable immediately, unless the test takes over. */
@@ -74,7 +79,17 @@ class ServerDriverTest {
 
         @Override
         public RecoveredState recover() {
-            return RecoveredState.empty();
+            return new RecoveredState(
+                    new DataTree(),
+                    0,
+                    RecoveredState.NO_SNAPSHOT,
+                    0,
+                    0,
+                    0,
+                    0,
+                    0,
+                    ZxidRanges.startingAt(0),
+                    EnsembleRecord.NONE);
         }
 
         @Override
@@ -128,7 +143,7 @@ class ServerDriverTest {
         private Runnable onFlush = () -> {};
 
         TestLane(long id) {
-            super(id, RemoteClient.of(new byte[] {127, 0, 0, 1}, 1000 + (int) id));
+            super(id, new RemoteClient(IpAddress.of(new byte[] {127, 0, 0, 1}), 1000 + (int) id, List.of()));
         }
 
         @Override
@@ -189,7 +204,7 @@ class ServerDriverTest {
         TestLane lane = lanes.get(0);
         executor.execute(() -> {
             for (int i = 0; i < 20; i++) {
-                driver.input(s -> s.request(lane, ++xid, new Exists.Request("/none", false)));
+                driver.input(s -> s.request(lane, ++xid, new Exists.Request("/none", false), FRAME_BYTES));
             }
         });
         await().atMost(LONG).until(() -> lane.flushes.size() == 2);
@@ -201,9 +216,9 @@ class ServerDriverTest {
         TestLane lane = open(1);
         lane.onFlush = () -> {
             lane.onFlush = () -> {};
-            driver.input(s -> s.request(lane, 2, new Exists.Request("/none", false)));
+            driver.input(s -> s.request(lane, 2, new Exists.Request("/none", false), FRAME_BYTES));
         };
-        executor.execute(() -> driver.input(s -> s.request(lane, 1, new Exists.Request("/none", false))));
+        executor.execute(() -> driver.input(s -> s.request(lane, 1, new Exists.Request("/none", false), FRAME_BYTES)));
 
         await().atMost(LONG).until(() -> lane.flushes.size() == 3);
         assertThat(lane.flushes).endsWith(20, 20);
@@ -247,7 +262,7 @@ class ServerDriverTest {
     private void write(TestLane lane, int count, OpRequest request) throws Exception {
         executor.submit(() -> {
                     for (int i = 0; i < count; i++) {
-                        driver.input(s -> s.request(lane, ++xid, request));
+                        driver.input(s -> s.request(lane, ++xid, request, FRAME_BYTES));
                     }
                 })
                 .get(60, TimeUnit.SECONDS);
@@ -261,10 +276,10 @@ class ServerDriverTest {
         lane.onFlush = () -> {
             throw new IllegalStateException("defect of the test");
         };
-        executor.execute(() -> driver.input(s -> s.request(lane, 1, new Exists.Request("/none", false))));
+        executor.execute(() -> driver.input(s -> s.request(lane, 1, new Exists.Request("/none", false), FRAME_BYTES)));
 
         await().atMost(LONG).until(() -> !halts.isEmpty());
-        executor.submit(() -> driver.input(s -> s.request(lane, 2, new Exists.Request("/none", false))))
+        executor.submit(() -> driver.input(s -> s.request(lane, 2, new Exists.Request("/none", false), FRAME_BYTES)))
                 .get(60, TimeUnit.SECONDS);
         assertThat(halts)
                 .singleElement()

@@ -46,7 +46,8 @@ class DamagedLogTest {
     @BeforeEach
     void write() throws IOException {
         Recorder recorder = new Recorder();
-        FileStorage storage = new FileStorage(Disks.options(dir).withPreallocBytes(256 << 10), recorder);
+        FileStorage storage =
+                new FileStorage(Disks.options(dir).withPreallocBytes(256 << 10), recorder, FileOpener.REAL);
         storage.recover();
         log = Disks.versionDir(dir).resolve("log.1");
         end = LogFormat.HEADER_BYTES;
@@ -89,7 +90,7 @@ class DamagedLogTest {
     void aChangedByteInARecordWithZerosIsNoInterruptedWrite(boolean marked) throws IOException {
         Path other = dir.resolve("other");
         Recorder recorder = new Recorder();
-        FileStorage storage = new FileStorage(Disks.options(other), recorder);
+        FileStorage storage = new FileStorage(Disks.options(other), recorder, FileOpener.REAL);
         storage.recover();
         for (long zxid = 1; zxid <= 3; zxid++) {
             storage.submit(new StorageOp.Append(zxid, zxid, Entries.create(zxid, new byte[2_000], Entries.TIME)));
@@ -142,7 +143,7 @@ class DamagedLogTest {
         Arrays.fill(data, SECTOR - dataAt, SECTOR - dataAt + 100, (byte) 1);
         data[2 * SECTOR - dataAt + zerosAfterSector] = 1;
         Recorder recorder = new Recorder();
-        FileStorage storage = new FileStorage(Disks.options(other).withPreallocBytes(0), recorder);
+        FileStorage storage = new FileStorage(Disks.options(other).withPreallocBytes(0), recorder, FileOpener.REAL);
         storage.recover();
         if (evidence == CrashEvidence.MEMBER_LOG_WITHOUT_MARK) {
             storage.saveEnsemble(EnsembleRecord.NONE.withId(new EnsembleId(7, 1)));
@@ -175,7 +176,7 @@ class DamagedLogTest {
     @ValueSource(booleans = {true, false})
     void onlyAMemberCanHaveBeenCatchingUp(boolean member, @TempDir Path other) throws IOException {
         Recorder recorder = new Recorder();
-        FileStorage storage = new FileStorage(Disks.options(other).withPreallocBytes(0), recorder);
+        FileStorage storage = new FileStorage(Disks.options(other).withPreallocBytes(0), recorder, FileOpener.REAL);
         storage.recover();
         if (member) {
             storage.saveEnsemble(EnsembleRecord.NONE.withId(new EnsembleId(7, 1)));

@@ -43,7 +43,7 @@ final class Disks {
     }
 
     static RecoveredState recover(FileStorageOptions options) {
-        try (FileStorage storage = new FileStorage(options, new Recorder())) {
+        try (FileStorage storage = new FileStorage(options, new Recorder(), FileOpener.REAL)) {
             return storage.recover();
         }
     }
@@ -51,7 +51,7 @@ final class Disks {
     /** Appends entries 1 to {@code last}, syncing after each, and then simulates a crash. Returns the log file. */
     static Path write(Path dir, long last) {
         Recorder recorder = new Recorder();
-        FileStorage storage = new FileStorage(options(dir), recorder);
+        FileStorage storage = new FileStorage(options(dir), recorder, FileOpener.REAL);
         long begun = storage.recover().lastZxid();
         for (long zxid = begun + 1; zxid <= last; zxid++) {
             storage.submit(new StorageOp.Append(zxid, zxid, Entries.create(zxid)));
@@ -91,5 +91,61 @@ final class Disks {
         byte[] changed = file.clone();
         Arrays.fill(changed, from, changed.length, (byte) 0);
         return changed;
+    }
+
+    static FileStorageOptions withCompress(FileStorageOptions base, boolean gz) {
+        return new FileStorageOptions(
+                base.dataDir(),
+                base.logDir(),
+                base.forceSync(),
+                base.preallocBytes(),
+                gz,
+                base.trustEmpty(),
+                base.autocreate(),
+                base.slowSyncMillis(),
+                base.hashSeed(),
+                base.memberId());
+    }
+
+    static FileStorageOptions withTrustEmpty(FileStorageOptions base, boolean trust) {
+        return new FileStorageOptions(
+                base.dataDir(),
+                base.logDir(),
+                base.forceSync(),
+                base.preallocBytes(),
+                base.compress(),
+                trust,
+                base.autocreate(),
+                base.slowSyncMillis(),
+                base.hashSeed(),
+                base.memberId());
+    }
+
+    static FileStorageOptions withAutocreate(FileStorageOptions base, boolean create) {
+        return new FileStorageOptions(
+                base.dataDir(),
+                base.logDir(),
+                base.forceSync(),
+                base.preallocBytes(),
+                base.compress(),
+                base.trustEmpty(),
+                create,
+                base.slowSyncMillis(),
+                base.hashSeed(),
+                base.memberId());
+    }
+
+    static FileStorageOptions withMemberId(FileStorageOptions base, long id) {
+        return new FileStorageOptions(
+                base.dataDir(),
+                base.logDir(),
+                base.forceSync(),
+                base.preallocBytes(),
+                base.compress(),
+                base.trustEmpty(),
+                base.autocreate(),
+                base.slowSyncMillis(),
+                base.hashSeed(),
+                id);
     }
 }

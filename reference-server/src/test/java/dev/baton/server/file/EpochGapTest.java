@@ -31,7 +31,7 @@ class EpochGapTest {
 
     /** Starts the storage, which begins a new log file, and writes one epoch. */
     private void writeEpoch(long epoch, StorageOp... first) {
-        try (FileStorage storage = new FileStorage(Disks.options(dir), new Recorder())) {
+        try (FileStorage storage = new FileStorage(Disks.options(dir), new Recorder(), FileOpener.REAL)) {
             storage.recover();
             Arrays.stream(first).forEach(storage::submit);
             for (long counter = 1; counter <= PER_EPOCH; counter++) {

@@ -40,7 +40,8 @@ class FileStorageTest {
     @Test
     void writesTheBytesThatApacheWroteForTheSameTransactions() throws IOException {
         List<byte[]> entries = entriesOf(Disks.vector("log.1"));
-        FileStorage storage = new FileStorage(FileStorageOptions.in(dir).withPreallocBytes(16 << 10), recorder);
+        FileStorage storage =
+                new FileStorage(FileStorageOptions.in(dir).withPreallocBytes(16 << 10), recorder, FileOpener.REAL);
         storage.recover();
         List<StorageOp> ops = new ArrayList<>();
         entries.forEach(
@@ -92,7 +93,7 @@ class FileStorageTest {
      */
     @Test
     void progressIsReportedWhileMuchIsWritten() {
-        FileStorage storage = new FileStorage(Disks.options(dir), recorder);
+        FileStorage storage = new FileStorage(Disks.options(dir), recorder, FileOpener.REAL);
         storage.recover();
         List<StorageOp> ops = new ArrayList<>();
         for (long zxid = 1; zxid <= 12; zxid++) {
@@ -132,7 +133,8 @@ class FileStorageTest {
 
     @Test
     void aFullFileIsFollowedByAnotherWithoutAGapAndWithoutPadding() throws IOException {
-        FileStorage storage = new FileStorage(FileStorageOptions.in(dir).withPreallocBytes(4096), recorder);
+        FileStorage storage =
+                new FileStorage(FileStorageOptions.in(dir).withPreallocBytes(4096), recorder, FileOpener.REAL);
         storage.recover();
         for (long zxid = 1; zxid <= 400; zxid++) {
             append(storage, zxid, zxid);
@@ -161,7 +163,7 @@ class FileStorageTest {
 
     @Test
     void entriesLargerThanTheBufferAreWritten() {
-        FileStorage storage = new FileStorage(Disks.options(dir), recorder);
+        FileStorage storage = new FileStorage(Disks.options(dir), recorder, FileOpener.REAL);
         storage.recover();
         storage.submit(new StorageOp.Append(1, 1, Entries.create(1, 3 << 20, Entries.TIME)));
         append(storage, 2, 2);
@@ -174,7 +176,8 @@ class FileStorageTest {
 
     @Test
     void aRollBeginsANewFileAndWithoutPreallocationFilesGrow() throws IOException {
-        FileStorage storage = new FileStorage(FileStorageOptions.in(dir).withPreallocBytes(0), recorder);
+        FileStorage storage =
+                new FileStorage(FileStorageOptions.in(dir).withPreallocBytes(0), recorder, FileOpener.REAL);
         storage.recover();
         append(storage, 1, 2);
         storage.submit(new StorageOp.Roll());
@@ -294,7 +297,7 @@ class FileStorageTest {
     /** The snapshot has a correct checksum but lacks a znode. */
     @Test
     void aSnapshotWithAWrongDigestIsPassedOverWhileAnOlderOneAndTheLogExist() throws IOException {
-        FileStorage storage = new FileStorage(Disks.options(dir), recorder);
+        FileStorage storage = new FileStorage(Disks.options(dir), recorder, FileOpener.REAL);
         DataTree tree = storage.recover().tree();
         appendAndApply(storage, tree, 1, 5);
         DataTree other = new DataTree();
@@ -326,7 +329,8 @@ class FileStorageTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aSnapshotIsPublishedAndReadBack(boolean compress) throws IOException {
-        FileStorage storage = new FileStorage(Disks.options(dir).withCompress(compress), recorder);
+        FileStorage storage =
+                new FileStorage(Disks.withCompress(Disks.options(dir), compress), recorder, FileOpener.REAL);
         DataTree tree = storage.recover().tree();
         appendAndApply(storage, tree, 1, 50);
         Disks.snapshot(storage, tree);
@@ -353,7 +357,7 @@ class FileStorageTest {
 
     @Test
     void aDamagedSnapshotIsPassedOverForAnOlderOne() throws IOException {
-        FileStorage storage = new FileStorage(Disks.options(dir), recorder);
+        FileStorage storage = new FileStorage(Disks.options(dir), recorder, FileOpener.REAL);
         DataTree tree = storage.recover().tree();
         appendAndApply(storage, tree, 1, 5);
         Disks.snapshot(storage, tree);
@@ -407,7 +411,7 @@ class FileStorageTest {
 
     @Test
     void aPurgeKeepsTheNewestSnapshotsAndTheLogsBehindTheOldestOfThem() throws IOException {
-        FileStorage storage = new FileStorage(Disks.options(dir), recorder);
+        FileStorage storage = new FileStorage(Disks.options(dir), recorder, FileOpener.REAL);
         DataTree tree = storage.recover().tree();
         for (long first = 1; first <= 41; first += 10) {
             storage.submit(new StorageOp.Roll());
@@ -433,7 +437,7 @@ class FileStorageTest {
      */
     @Test
     void aPurgeDoesNotCountTheSnapshotsThatRecoveryHasRefused() throws IOException {
-        FileStorage storage = new FileStorage(Disks.options(dir), recorder);
+        FileStorage storage = new FileStorage(Disks.options(dir), recorder, FileOpener.REAL);
         DataTree tree = storage.recover().tree();
         for (long first = 1; first <= 41; first += 10) {
             storage.submit(new StorageOp.Roll());
@@ -449,7 +453,7 @@ class FileStorageTest {
             Files.write(file, damaged);
         }
 
-        FileStorage restarted = new FileStorage(Disks.options(dir), recorder);
+        FileStorage restarted = new FileStorage(Disks.options(dir), recorder, FileOpener.REAL);
         assertThat(restarted.recover().snapshotZxid()).isEqualTo(20);
         restarted.submit(new StorageOp.Purge(3));
         restarted.close();
@@ -465,7 +469,7 @@ class FileStorageTest {
     @ValueSource(longs = {0x1_0000_0001L, 0x1_0000_0000L})
     void aServerAloneRestartsAfterItsCounterIsUsedUp(long next) {
         long last = Zxid.COUNTER_MAX;
-        FileStorage storage = new FileStorage(Disks.options(dir), recorder);
+        FileStorage storage = new FileStorage(Disks.options(dir), recorder, FileOpener.REAL);
         storage.recover();
         WireWriter body = new WireWriter();
         assertThat(new DataTree().beginSnapshot().emitSlice(100, body)).isFalse();
@@ -483,7 +487,7 @@ class FileStorageTest {
 
     @Test
     void aSecondServerOnTheDirectoryIsRefused() {
-        FileStorage first = new FileStorage(Disks.options(dir), recorder);
+        FileStorage first = new FileStorage(Disks.options(dir), recorder, FileOpener.REAL);
         first.recover();
 
         assertThatThrownBy(() -> Disks.recover(dir))
@@ -538,7 +542,7 @@ class FileStorageTest {
             released.complete(null);
         }
 
-        try (FileStorage storage = new FileStorage(Disks.options(dir), recorder)) {
+        try (FileStorage storage = new FileStorage(Disks.options(dir), recorder, FileOpener.REAL)) {
             assertThat(storage.recover().ensemble()).isEqualTo(last);
         }
     }

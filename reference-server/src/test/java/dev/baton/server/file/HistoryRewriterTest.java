@@ -48,7 +48,7 @@ class HistoryRewriterTest {
         before = temp.resolve("before");
         dir = temp.resolve("dir");
         Recorder made = new Recorder();
-        FileStorage storage = new FileStorage(Disks.options(before), made);
+        FileStorage storage = new FileStorage(Disks.options(before), made, FileOpener.REAL);
         DataTree tree = storage.recover().tree();
         for (long zxid = 1; zxid <= LAST; zxid++) {
             storage.submit(new StorageOp.Append(zxid, zxid, Entries.create(zxid)));
@@ -95,7 +95,7 @@ class HistoryRewriterTest {
     }
 
     private FileStorage open() {
-        FileStorage storage = new FileStorage(Disks.options(dir), recorder);
+        FileStorage storage = new FileStorage(Disks.options(dir), recorder, FileOpener.REAL);
         storage.recover();
         return storage;
     }
@@ -222,7 +222,7 @@ class HistoryRewriterTest {
         receive(storage, OTHER, bodyOf(other));
         recorder.awaitReceived(true);
         assertThat(files()).contains("snapshot.6", "log.7");
-        storage.submit(new StorageOp.InstallSnapshot(101, OTHER));
+        storage.submit(new StorageOp.InstallSnapshot(101, OTHER, false));
         recorder.awaitPersisted(101);
         assertThat(recorder.order).containsExactly("tree 101", "persisted 101");
         assertThat(recorder.trees.get(0).digest()).isEqualTo(other.digest());
@@ -246,7 +246,7 @@ class HistoryRewriterTest {
         crashEverywhere(
                 (storage, seen) -> {
                     receive(storage, OTHER, body);
-                    storage.submit(new StorageOp.InstallSnapshot(999, OTHER));
+                    storage.submit(new StorageOp.InstallSnapshot(999, OTHER, false));
                 },
                 recovered -> {
                     assertThat(recovered.lastZxid()).isIn(LAST, OTHER);
@@ -263,7 +263,7 @@ class HistoryRewriterTest {
         receive(storage, OTHER, java.util.Arrays.copyOf(body, body.length - 1));
         recorder.awaitReceived(false);
         assertThat(files()).noneMatch(name -> name.contains("received"));
-        storage.submit(new StorageOp.InstallSnapshot(101, OTHER));
+        storage.submit(new StorageOp.InstallSnapshot(101, OTHER, false));
         recorder.awaitFailure();
         storage.kill();
         assertThat(Disks.recover(dir).lastZxid()).isEqualTo(LAST);
@@ -289,7 +289,7 @@ class HistoryRewriterTest {
         first.write(body, 0, 50);
         receive(storage, OTHER + 1, body);
         recorder.awaitReceived(true);
-        storage.submit(new StorageOp.InstallSnapshot(101, OTHER + 1));
+        storage.submit(new StorageOp.InstallSnapshot(101, OTHER + 1, false));
         recorder.awaitPersisted(101);
         storage.kill();
         assertThat(Disks.recover(dir).lastZxid()).isEqualTo(OTHER + 1);

@@ -55,7 +55,7 @@ class LargeHistoryTest {
         private long zxid = Zxid.start(1);
 
         History(int member) {
-            storage = new FileStorage(Disks.options(dir.resolve("member" + member)), recorder);
+            storage = new FileStorage(Disks.options(dir.resolve("member" + member)), recorder, FileOpener.REAL);
             storage.recover();
             storage.submit(new StorageOp.SetEpochs(1, 1, 1));
         }

@@ -30,7 +30,7 @@ class LoadThreadTest {
     @Test
     void aLargeSnapshotAndALongLogGiveTheSameTree() throws IOException {
         Path snapshot = writeSnapshot();
-        try (FileStorage storage = new FileStorage(Disks.options(dir), new Recorder())) {
+        try (FileStorage storage = new FileStorage(Disks.options(dir), new Recorder(), FileOpener.REAL)) {
             assertThat(storage.recover().tree().digest()).as("%s", snapshot).isEqualTo(tree.digest());
             for (long zxid = ZNODES + 1; zxid <= 2L * ZNODES; zxid++) {
                 storage.submit(new StorageOp.Append(zxid, zxid, apply(zxid)));

@@ -146,7 +146,7 @@ class RecoveryTest {
     /** Writes a log of one small entry and a batch of three larger ones. */
     private static Path writeBatch(Path dir) {
         Recorder recorder = new Recorder();
-        FileStorage storage = new FileStorage(Disks.options(dir), recorder);
+        FileStorage storage = new FileStorage(Disks.options(dir), recorder, FileOpener.REAL);
         storage.recover();
         storage.submit(new StorageOp.Append(1, 1, Entries.create(1, 100, Entries.TIME)));
         recorder.awaitPersisted(1);
@@ -233,7 +233,7 @@ class RecoveryTest {
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("so that it resynchronizes from the others")
                 .hasMessageContaining("snapshot.trust.empty=true");
-        assertThat(Disks.recover(Disks.options(dir).withTrustEmpty(true)).lastZxid())
+        assertThat(Disks.recover(Disks.withTrustEmpty(Disks.options(dir), true)).lastZxid())
                 .isEqualTo(3);
     }
 
@@ -254,7 +254,7 @@ class RecoveryTest {
 
     @Test
     void withoutAutocreateAnEmptyDirectoryAwaitsDataUntilItHasTheMarker() throws IOException {
-        FileStorageOptions options = Disks.options(dir).withAutocreate(false);
+        FileStorageOptions options = Disks.withAutocreate(Disks.options(dir), false);
 
         assertThat(awaitsData(options)).isTrue();
         assertThat(awaitsData(options)).as("after another start").isTrue();
@@ -265,7 +265,7 @@ class RecoveryTest {
     }
 
     private static boolean awaitsData(FileStorageOptions options) {
-        try (FileStorage storage = new FileStorage(options, new Recorder())) {
+        try (FileStorage storage = new FileStorage(options, new Recorder(), FileOpener.REAL)) {
             return storage.awaitsData(storage.recover());
         }
     }
@@ -287,7 +287,7 @@ class RecoveryTest {
     private static void writeLogs(FileStorageOptions options, long... zxids) {
         for (long zxid : zxids) {
             Recorder recorder = new Recorder();
-            try (FileStorage storage = new FileStorage(options, recorder)) {
+            try (FileStorage storage = new FileStorage(options, recorder, FileOpener.REAL)) {
                 storage.recover();
                 storage.submit(new StorageOp.SetEpochs(1, 3, 3));
                 storage.submit(new StorageOp.Append(2, zxid, Entries.create(zxid)));
@@ -315,7 +315,7 @@ class RecoveryTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aMemberWithoutItsNewestLogHasLostDataAlsoAfterAnotherRestart(boolean split) throws IOException {
-        FileStorageOptions options = options(split).withMemberId(7);
+        FileStorageOptions options = Disks.withMemberId(options(split), 7);
         writeLogs(options, Zxid.of(1, 1), Zxid.of(2, 1));
         deleteLog(options, Zxid.of(2, 1));
         assertThat(RecoveryCheck.of(options).logLost()).isTrue();
@@ -331,7 +331,7 @@ class RecoveryTest {
 
     @Test
     void aMemberRefusesToStartWithAnEmptyDataLogDir() {
-        FileStorageOptions options = options(true).withMemberId(7);
+        FileStorageOptions options = Disks.withMemberId(options(true), 7);
         writeLogs(options, Zxid.of(1, 1));
 
         assertThatThrownBy(() -> Disks.recover(options.withLogDir(dir.resolve("unmounted"))))
@@ -365,7 +365,7 @@ class RecoveryTest {
             new EpochFiles(files).set(formerEpoch, formerEpoch);
         }
         Recorder recorder = new Recorder();
-        try (FileStorage storage = new FileStorage(Disks.options(dir), recorder)) {
+        try (FileStorage storage = new FileStorage(Disks.options(dir), recorder, FileOpener.REAL)) {
             storage.serveAlone(storage.recover());
             storage.submit(new StorageOp.Append(1, last, Entries.create(last)));
             storage.submit(new StorageOp.Append(2, Zxid.next(last), Entries.create(Zxid.next(last))));

@@ -34,7 +34,7 @@ class ReplacedFilesTest {
     void keepsRemovedRecordsInASeparateLog() throws IOException {
         Disks.write(dir, 8);
         Recorder recorder = new Recorder();
-        try (FileStorage storage = new FileStorage(Disks.options(dir), recorder)) {
+        try (FileStorage storage = new FileStorage(Disks.options(dir), recorder, FileOpener.REAL)) {
             storage.recover();
             storage.submit(new StorageOp.Truncate(101, 5, true));
             recorder.awaitPersisted(101);

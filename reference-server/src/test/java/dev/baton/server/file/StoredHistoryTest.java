@@ -64,7 +64,7 @@ class StoredHistoryTest {
             long seed = SEED + i;
             RandomHistory written = new RandomHistory(dir.resolve("h" + i), new Random(seed));
             written.write();
-            StoredHistory read = StoredHistory.in(written.root, written.root);
+            StoredHistory read = StoredHistory.in(written.root, written.root, FileOpener.REAL);
             Random random = new Random(seed);
             for (int n = 0; n < 3; n++) {
                 List<Long> zxids = List.copyOf(written.states.keySet());
@@ -193,13 +193,13 @@ class StoredHistoryTest {
     @Test
     void aLogThatGrowsMeanwhileIsNotDamaged() throws IOException {
         Recorder recorder = new Recorder();
-        FileStorage storage = new FileStorage(Disks.options(dir), recorder);
+        FileStorage storage = new FileStorage(Disks.options(dir), recorder, FileOpener.REAL);
         storage.recover();
         storage.submit(new StorageOp.Append(1, 1, Entries.create(1)));
         recorder.awaitPersisted(1);
         List<Long> read = new ArrayList<>();
 
-        StoredHistory.in(dir, dir).forEachEntry(0, entry -> {
+        StoredHistory.in(dir, dir, FileOpener.REAL).forEachEntry(0, entry -> {
             read.add(LogFormat.zxidOf(entry));
             for (long zxid = 2; zxid <= 4 && read.size() == 1; zxid++) {
                 storage.submit(new StorageOp.Append(zxid, zxid, Entries.create(zxid)));
@@ -210,7 +210,8 @@ class StoredHistoryTest {
 
         storage.close();
         assertThat(read).containsExactly(1L);
-        assertThat(StoredHistory.in(dir, dir).stateAt(4).zxid()).isEqualTo(4);
+        assertThat(StoredHistory.in(dir, dir, FileOpener.REAL).stateAt(4).zxid())
+                .isEqualTo(4);
     }
 
     @Test
@@ -218,7 +219,7 @@ class StoredHistoryTest {
         Disks.write(dir, 2);
         Path second = Disks.write(dir, 4);
         Disks.write(dir, 6);
-        StoredHistory history = StoredHistory.in(dir, dir);
+        StoredHistory history = StoredHistory.in(dir, dir, FileOpener.REAL);
         assertThat(history.stateAt(5).tree().find(Entries.path(5))).isNotNull();
 
         byte[] damaged = Files.readAllBytes(second);

@@ -3,6 +3,7 @@ package dev.baton.server.net;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.baton.server.PortReservation;
+import dev.baton.server.internal.FaultHooks;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.logging.LoggingHandler;
@@ -59,7 +60,7 @@ class ClosedPortsTest {
                 Socket successor = new Socket()) {
             successor.setReuseAddress(true);
             InetSocketAddress address;
-            try (ServerEventLoop eventLoop = ServerEventLoop.create(cause -> {})) {
+            try (ServerEventLoop eventLoop = ServerEventLoop.create(cause -> {}, FaultHooks.NONE)) {
                 ServerBootstrap bootstrap = new ServerBootstrap()
                         .group(eventLoop.group())
                         .channelFactory(eventLoop.serverChannels())

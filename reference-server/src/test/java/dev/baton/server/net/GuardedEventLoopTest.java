@@ -3,6 +3,7 @@ package dev.baton.server.net;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.baton.server.internal.FaultHooks;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** Checks that the server receives every error that Netty would only log. */
 class GuardedEventLoopTest {
     private final List<Throwable> errors = new CopyOnWriteArrayList<>();
-    private final ServerEventLoop eventLoop = ServerEventLoop.create(errors::add);
+    private final ServerEventLoop eventLoop = ServerEventLoop.create(errors::add, FaultHooks.NONE);
 
     @AfterEach
     void close() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.server.PortReservation;
+import dev.baton.server.internal.FaultHooks;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
@@ -40,7 +41,7 @@ class ListeningSocketTest {
     private static final String NOT_HERE = "192.0.2.1";
 
     private final List<AutoCloseable> open = new ArrayList<>();
-    private final ServerEventLoop eventLoop = ServerEventLoop.create(cause -> {});
+    private final ServerEventLoop eventLoop = ServerEventLoop.create(cause -> {}, FaultHooks.NONE);
     private final ExecutorService blocking = Executors.newSingleThreadExecutor(eventLoop.workerThreads("test-lookup"));
     private final ConcurrentLinkedQueue<String> meanings = new ConcurrentLinkedQueue<>();
     private final AtomicInteger lookups = new AtomicInteger();

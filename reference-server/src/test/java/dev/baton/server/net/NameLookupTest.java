@@ -2,6 +2,7 @@ package dev.baton.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.baton.server.internal.FaultHooks;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -25,7 +26,7 @@ class NameLookupTest {
     private static final String HANGS = "hangs";
     private static final String FAILS = "fails";
 
-    private final ServerEventLoop eventLoop = ServerEventLoop.create(cause -> {});
+    private final ServerEventLoop eventLoop = ServerEventLoop.create(cause -> {}, FaultHooks.NONE);
     private final ExecutorService blocking = Executors.newCachedThreadPool(eventLoop.workerThreads("test-lookup"));
     private final Map<String, String> addresses = new ConcurrentHashMap<>();
     private final CountDownLatch end = new CountDownLatch(1);

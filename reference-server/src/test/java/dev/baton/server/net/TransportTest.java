@@ -104,7 +104,7 @@ class TransportTest {
                     Socket client = new Socket();
                     ServerSocket successor = new ServerSocket()) {
                 InetSocketAddress address;
-                try (ServerEventLoop eventLoop = ServerEventLoop.create(cause -> {})) {
+                try (ServerEventLoop eventLoop = ServerEventLoop.create(cause -> {}, FaultHooks.NONE)) {
                     ServerBootstrap bootstrap = new ServerBootstrap()
                             .group(eventLoop.group())
                             .channelFactory(eventLoop.serverChannels())

@@ -54,24 +54,8 @@ public record AuthPolicy(
         }
     }
 
-    public AuthPolicy withSuperDigest(@Nullable String digest) {
-        return new AuthPolicy(skipAcl, digest, digestAlgorithm, superX509, sasl, requiredSchemes, schemes);
-    }
-
     public AuthPolicy withSkipAcl(boolean skip) {
         return new AuthPolicy(skip, superDigest, digestAlgorithm, superX509, sasl, requiredSchemes, schemes);
-    }
-
-    public AuthPolicy withSasl(SaslPolicy changed) {
-        return new AuthPolicy(skipAcl, superDigest, digestAlgorithm, superX509, changed, requiredSchemes, schemes);
-    }
-
-    public AuthPolicy withRequiredSchemes(Set<String> required) {
-        return new AuthPolicy(skipAcl, superDigest, digestAlgorithm, superX509, sasl, required, schemes);
-    }
-
-    public AuthPolicy withSchemes(Schemes changed) {
-        return new AuthPolicy(skipAcl, superDigest, digestAlgorithm, superX509, sasl, requiredSchemes, changed);
     }
 
     /** Returns whether clients must authenticate with SASL. */

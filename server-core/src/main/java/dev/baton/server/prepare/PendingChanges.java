@@ -78,11 +78,6 @@ final class PendingChanges {
         return digest;
     }
 
-    /** Returns the number of znodes with pending changes. */
-    int size() {
-        return overlay.size();
-    }
-
     PendingQuotas quotas() {
         return quotas;
     }

@@ -231,16 +231,6 @@ public final class TxnPreparer {
         treeLimit.applied(txn.treeGrowthBytes());
     }
 
-    /** Returns the digest that the tree will have once all prepared transactions are applied. */
-    public long digest() {
-        return pending.digest();
-    }
-
-    /** Returns the number of znodes with pending changes, which is 0 once all proposals are applied. */
-    public int pendingZnodeCount() {
-        return pending.size();
-    }
-
     private PreparedTxn seal(TxnType type, Txn txn, TxnContext context) {
         return seal(type, txn, context, 0);
     }

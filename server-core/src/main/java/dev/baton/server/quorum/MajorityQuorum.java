@@ -1,6 +1,5 @@
 package dev.baton.server.quorum;
 
-import java.util.Collection;
 import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -17,11 +16,6 @@ public record MajorityQuorum(SortedSet<Long> voters) implements QuorumVerifier {
             throw new IllegalArgumentException("an ensemble needs at least one voter");
         }
         voters = Collections.unmodifiableSortedSet(new TreeSet<>(voters));
-    }
-
-    /** Returns a majority quorum over {@code voters}. */
-    public static MajorityQuorum of(Collection<Long> voters) {
-        return new MajorityQuorum(new TreeSet<>(voters));
     }
 
     @Override

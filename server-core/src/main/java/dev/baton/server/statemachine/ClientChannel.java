@@ -44,10 +44,6 @@ public class ClientChannel {
         this.peer = peer;
     }
 
-    public final long id() {
-        return id;
-    }
-
     public final RemoteClient peer() {
         return peer;
     }

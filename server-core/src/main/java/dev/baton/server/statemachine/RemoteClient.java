@@ -17,11 +17,6 @@ public record RemoteClient(IpAddress address, int port, List<AclId> transportIds
         transportIds = List.copyOf(transportIds);
     }
 
-    /** Creates a remote client that has no certificate. */
-    public static RemoteClient of(byte[] address, int port) {
-        return new RemoteClient(IpAddress.of(address), port, List.of());
-    }
-
     /** Returns the address as four-letter commands print it, for example {@code /127.0.0.1:4711}. */
     @Override
     public String toString() {

@@ -19,7 +19,6 @@ import dev.baton.server.zab.election.PeerState;
 import dev.baton.server.zab.log.LogEntry;
 import dev.baton.server.zab.log.Zxid;
 import dev.baton.wire.io.MalformedRecordException;
-import dev.baton.wire.io.WireWriter;
 import dev.baton.wire.op.OpRequest;
 import dev.baton.wire.session.ConnectRequest;
 import org.jspecify.annotations.Nullable;
@@ -228,13 +227,6 @@ public final class Server implements PeerListener {
             service.connect(channel.connection, request);
             takeResults();
         }
-    }
-
-    /** Handles a request that was created inside the server instead of arriving in a frame. */
-    public void request(ClientChannel channel, int xid, OpRequest request) {
-        WireWriter encoded = new WireWriter();
-        request.writeTo(encoded);
-        request(channel, xid, request, encoded.size());
     }
 
     /**

@@ -62,12 +62,6 @@ public record ServerConfig(
             return new Features(
                     extendedTypes, enforceQuota, reconfig, true, votersMin, leaderServes, multiAddress, protectRoot);
         }
-
-        /** Returns a copy with {@code leaderServes=no}, so that the leader does not accept clients. */
-        public Features withoutClientsAtLeader() {
-            return new Features(
-                    extendedTypes, enforceQuota, reconfig, readOnlyMode, votersMin, false, multiAddress, protectRoot);
-        }
     }
 
     public ServerConfig {
@@ -104,10 +98,6 @@ public record ServerConfig(
                 features,
                 seed,
                 member);
-    }
-
-    public ServerConfig withServerId(int id) {
-        return new ServerConfig(id, passwords, sessions, auth, limits, reaper, snapshots, features, seed, ensemble);
     }
 
     public ServerConfig withSessions(SessionPolicy policy) {

@@ -648,11 +648,6 @@ public final class ServerView {
         return List.copyOf(counters.digests);
     }
 
-    /** Returns the zxid of the last published snapshot, or null if none was published since startup. */
-    public @Nullable Long lastSnapshotZxid() {
-        return service.snapshots.lastZxid();
-    }
-
     /** Resets the latency and packet counters of the server, and all summaries. */
     public void resetServerStats() {
         counters.resetServerStats();

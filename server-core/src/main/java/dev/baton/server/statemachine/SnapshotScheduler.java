@@ -44,7 +44,6 @@ final class SnapshotScheduler {
     /** The snapshot in progress, if it still has slices to write. */
     private @Nullable TreeSnapshotter running;
 
-    private @Nullable Long lastZxid;
     private long begunNanos;
     private long retryNanos = NEVER;
     private long nextPurgeNanos = NEVER;
@@ -171,18 +170,12 @@ final class SnapshotScheduler {
     void done(long zxid, boolean ok) {
         open = false;
         if (ok) {
-            lastZxid = zxid;
             context.counters.snapshotCount++;
             context.counters.snapshotMillis.record(TimeUnit.NANOSECONDS.toMillis(context.nowNanos - begunNanos));
         } else {
             retryNanos = context.nowNanos + RETRY_NANOS;
         }
         context.out.report(events -> events.snapshotEnded(zxid, ok));
-    }
-
-    @Nullable
-    Long lastZxid() {
-        return lastZxid;
     }
 
     /** Throws if the running snapshots keep more copies of modified znodes in memory than the limit allows. */

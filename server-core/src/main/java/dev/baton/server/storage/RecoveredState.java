@@ -35,55 +35,6 @@ public record RecoveredState(
     /** The value of {@link #snapshotZxid()} if no snapshot was found at startup. */
     public static final long NO_SNAPSHOT = -1;
 
-    /** Creates the state of a data directory that does not record which ensemble it belongs to. */
-    public RecoveredState(
-            DataTree tree,
-            long lastZxid,
-            long snapshotZxid,
-            long logBytesSinceSnapshot,
-            long logTxnsSinceSnapshot,
-            long digestMismatches,
-            long acceptedEpoch,
-            long currentEpoch,
-            ZxidRanges history) {
-        this(
-                tree,
-                lastZxid,
-                snapshotZxid,
-                logBytesSinceSnapshot,
-                logTxnsSinceSnapshot,
-                digestMismatches,
-                acceptedEpoch,
-                currentEpoch,
-                history,
-                EnsembleRecord.NONE);
-    }
-
-    /** Creates a state without stored epochs. Both epochs default to that of the last transaction. */
-    public RecoveredState(
-            DataTree tree,
-            long lastZxid,
-            long snapshotZxid,
-            long logBytesSinceSnapshot,
-            long logTxnsSinceSnapshot,
-            long digestMismatches) {
-        this(
-                tree,
-                lastZxid,
-                snapshotZxid,
-                logBytesSinceSnapshot,
-                logTxnsSinceSnapshot,
-                digestMismatches,
-                Zxid.epoch(lastZxid),
-                Zxid.epoch(lastZxid),
-                ZxidRanges.startingAt(lastZxid));
-    }
-
-    /** Returns the state of an empty database. */
-    public static RecoveredState empty() {
-        return new RecoveredState(new DataTree(), 0, NO_SNAPSHOT, 0, 0, 0);
-    }
-
     /** Returns a copy with a different record of the ensemble that the data belongs to. */
     public RecoveredState withEnsemble(EnsembleRecord owner) {
         return new RecoveredState(

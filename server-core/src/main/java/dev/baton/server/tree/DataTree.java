@@ -85,13 +85,6 @@ public final class DataTree {
         return node == null || PathBytes.isLossless(path, bytes) ? node : null;
     }
 
-    /** Returns the child with this name, or null. */
-    public @Nullable Znode child(Znode parent, String name) {
-        byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
-        Znode node = store.child(parent, bytes, 0, bytes.length);
-        return node == null || PathBytes.isLossless(name, bytes) ? node : null;
-    }
-
     /** Returns this tree's seeded hash function, for use by other tables with client-chosen keys. */
     public NameHash hashing() {
         return store.hashing;
@@ -305,9 +298,5 @@ public final class DataTree {
     /** Returns the memory that all running snapshots use for copies of znodes that have since changed, in bytes. */
     public long oldStateBytes() {
         return store.oldStateBytes();
-    }
-
-    TreeStore store() {
-        return store;
     }
 }

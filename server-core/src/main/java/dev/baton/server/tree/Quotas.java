@@ -29,11 +29,6 @@ public final class Quotas {
         this.store = store;
     }
 
-    /** Returns the number of quotas that have a limits node. */
-    public int size() {
-        return quotaCount;
-    }
-
     /**
      * Returns the nearest quota at or above a path, or null. The path need not exist. Invalid limits are ignored, and
      * invalid statistics count as 0.

@@ -20,11 +20,6 @@ public final class SessionTable {
         return timeouts.containsKey(sessionId);
     }
 
-    /** Returns the negotiated timeout of a session in milliseconds, or -1 if the session does not exist. */
-    public int timeoutMillis(long sessionId) {
-        return timeouts.getOrDefault(sessionId, -1);
-    }
-
     public int size() {
         return timeouts.size();
     }

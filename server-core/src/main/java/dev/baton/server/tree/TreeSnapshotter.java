@@ -169,11 +169,6 @@ public final class TreeSnapshotter {
         return ended;
     }
 
-    /** Returns the number of znodes written so far. */
-    public long nodesWritten() {
-        return nodesWritten;
-    }
-
     /** Cancels the snapshot, which then ignores changes to the tree. Does nothing if the snapshot has already ended. */
     public void cancel() {
         if (!ended) {

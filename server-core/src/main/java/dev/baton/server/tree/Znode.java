@@ -101,20 +101,12 @@ public final class Znode {
         return mtime;
     }
 
-    public int version() {
-        return version;
-    }
-
     /**
      * Returns the number of children created so far, which is the next sequence number. This differs from the cversion
      * that clients see in {@link #stat()}.
      */
     public int cversion() {
         return cversion;
-    }
-
-    public int aversion() {
-        return aversion;
     }
 
     /** Returns the raw value of the owner field; see {@link ZnodeLifetime}. */
@@ -222,11 +214,6 @@ public final class Znode {
         if (children != null) {
             children.forEach(visitor);
         }
-    }
-
-    /** Appends the children's names as a vector of strings, without allocating any strings. */
-    public void writeChildNames(WireWriter out) {
-        writeChildNames(out, () -> {});
     }
 
     /** Appends the children's names and runs an action after each one, which may drain the writer. */

@@ -7,15 +7,7 @@ package dev.baton.server.txn;
 public final class UnknownTxnTypeException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    private final int type;
-
     public UnknownTxnTypeException(int type) {
         super("transaction type " + type + " is not supported by this version");
-        this.type = type;
-    }
-
-    /** Returns the unknown type code. */
-    public int type() {
-        return type;
     }
 }

@@ -40,10 +40,6 @@ public sealed interface PeerCommand {
      * @param port the member's observer master port, or 0 for its configured quorum port
      */
     record Connect(long peer, int port) implements PeerCommand {
-        /** Creates a command that connects to the member's quorum port. */
-        public Connect(long peer) {
-            this(peer, 0);
-        }
 
         @Override
         public Kind kind() {

@@ -24,9 +24,4 @@ public record PersistentZabState(long acceptedEpoch, long currentEpoch, ZxidRang
     public PersistentZabState(long acceptedEpoch, long currentEpoch, ZxidRanges history) {
         this(acceptedEpoch, currentEpoch, history, EnsembleRecord.NONE);
     }
-
-    /** Returns the state of a member that starts for the first time. */
-    public static PersistentZabState empty() {
-        return new PersistentZabState(0, 0, ZxidRanges.startingAt(0));
-    }
 }

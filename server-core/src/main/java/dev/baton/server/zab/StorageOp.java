@@ -116,10 +116,6 @@ public sealed interface StorageOp {
      *     files
      */
     record InstallSnapshot(long token, long zxid, boolean diverged) implements StorageOp {
-        /** Creates an operation that installs a snapshot in place of data that is out of date but has not diverged. */
-        public InstallSnapshot(long token, long zxid) {
-            this(token, zxid, false);
-        }
 
         @Override
         public Kind kind() {

@@ -1,23 +1,13 @@
 package dev.baton.server.zab;
 
-/** The protocol phase that a member is in. The numeric codes are stable, because metrics and the console show them. */
+/** The protocol phase that a member is in. */
 public enum ZabPhase {
     /** Looking for a leader. */
-    ELECTION(0),
+    ELECTION,
     /** Agreeing on an epoch. */
-    DISCOVERY(1),
+    DISCOVERY,
     /** Synchronizing the learners with the leader's history. */
-    SYNCHRONIZATION(2),
+    SYNCHRONIZATION,
     /** Serving clients and replicating transactions. */
-    BROADCAST(3);
-
-    private final int code;
-
-    ZabPhase(int code) {
-        this.code = code;
-    }
-
-    public int code() {
-        return code;
-    }
+    BROADCAST
 }

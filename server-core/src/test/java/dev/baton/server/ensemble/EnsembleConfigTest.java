@@ -8,6 +8,7 @@ import dev.baton.server.quorum.MajorityQuorum;
 import dev.baton.server.quorum.QuorumVerifier;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,7 +35,7 @@ class EnsembleConfigTest {
         assertThat(config.voters()).containsExactly(1L, 2L);
         assertThat(config.observers()).containsExactly(3L);
         assertThat(config.members().get(3L).host()).isEqualTo("fe80::1");
-        assertThat(QuorumVerifier.of(config)).isEqualTo(MajorityQuorum.of(List.of(1L, 2L)));
+        assertThat(QuorumVerifier.of(config)).isEqualTo(new MajorityQuorum(new TreeSet<>(List.of(1L, 2L))));
         assertThat(config.isVoter(3)).isFalse();
         assertThat(config.isObserver(3)).isTrue();
         assertThat(config.isVoter(4) || config.isObserver(4)).isFalse();

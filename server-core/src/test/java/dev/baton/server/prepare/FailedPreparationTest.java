@@ -46,11 +46,9 @@ class FailedPreparationTest {
                 create("/a", "x"), create("/a/b", "x"), create("/zookeeper/quota/a", ""), create("/q/second", ""))));
         assertThat(defects).singleElement().hasToString("java.lang.IllegalStateException: defect at /q");
         assertThat(failed.entry().txn()).isEqualTo(new ErrorTxn(ErrorCode.MARSHALLING_ERROR.code()));
-        assertThat(preparer.pendingZnodeCount()).isZero();
-        assertThat(preparer.digest()).isEqualTo(tree.digest());
-        apply(create("/a", "x"));
+        PreparedTxn next = apply(create("/a", "x"));
         assertThat(tree.find("/a")).isNotNull();
-        assertThat(preparer.digest()).isEqualTo(tree.digest());
+        assertThat(next.entry().digest().treeDigest()).isEqualTo(tree.digest());
     }
 
     private PreparedTxn apply(OpRequest request) {

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongPredicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -110,7 +111,8 @@ class QuorumPropertyTest {
 
     @Test
     void impossibleQuorumsAreRefused() {
-        assertThatThrownBy(() -> MajorityQuorum.of(List.of())).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> new MajorityQuorum(new TreeSet<>(List.of())))
+                .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> oneGroup(new TreeMap<>(Map.of(1L, 0L)))).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> oneGroup(new TreeMap<>(Map.of(1L, -1L, 2L, 1L))))
                 .isInstanceOf(IllegalArgumentException.class);
@@ -177,7 +179,7 @@ class QuorumPropertyTest {
 
     static QuorumVerifier randomVerifier(Random random, int forms) {
         return switch (random.nextInt(forms + 1)) {
-            case 0 -> MajorityQuorum.of(randomVoters(random).keySet());
+            case 0 -> new MajorityQuorum(new TreeSet<>(randomVoters(random).keySet()));
             case 1 -> weighted(random);
             case 2 -> hierarchical(random);
             default -> new JointQuorum(randomVerifier(random, 1), randomVerifier(random, 1));

@@ -34,8 +34,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class AccessTest {
     private static final String USER_PASS = "user:smGaoVKd/cQkjm7b88GyorAUz20=";
 
-    private final TestServer server = new TestServer(
-            TestServer.config().withAuth(AuthPolicy.DEFAULTS.withSchemes(Schemes.of("digest", "ip", "x509", "sasl"))));
+    private final TestServer server =
+            new TestServer(TestServer.config().withAuth(TestServer.auth(Schemes.of("digest", "ip", "x509", "sasl"))));
     private final TestClient client = server.connect();
 
     @Test
@@ -135,8 +135,7 @@ class AccessTest {
     @ParameterizedTest
     @CsvSource({"sasl, bob", "x509, CN=client", "digest, a:b"})
     void noAclCanNameASchemeThatTheServerLacks(String scheme, String id) {
-        TestClient any = new TestServer(TestServer.config().withAuth(AuthPolicy.DEFAULTS.withSchemes(Schemes.of("ip"))))
-                .connect();
+        TestClient any = new TestServer(TestServer.config().withAuth(TestServer.auth(Schemes.of("ip")))).connect();
         List<Acl> acl = List.of(new Acl(31, new AclId(scheme, id)));
         assertThat(any.errorOf(new Create.Request("/n", null, acl, 0))).isEqualTo(ErrorCode.INVALID_ACL);
         assertThat(any.errorOf(new SetAcl.Request("/", acl, -1))).isEqualTo(ErrorCode.INVALID_ACL);
@@ -244,7 +243,7 @@ class AccessTest {
     @Test
     void theSuperUserMayDoEverything() {
         String digest = "super:lK75jTNcA+U9vtVEw5vB51mj/w4=";
-        TestServer guarded = new TestServer(TestServer.config().withAuth(AuthPolicy.DEFAULTS.withSuperDigest(digest)));
+        TestServer guarded = new TestServer(TestServer.config().withAuth(TestServer.superUser(digest)));
         TestClient root = guarded.connect();
         root.ok(new Create.Request("/n", null, List.of(new Acl(0, AclId.ANYONE)), 0));
         root.auth("super:wrong");

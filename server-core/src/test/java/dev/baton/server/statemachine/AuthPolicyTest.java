@@ -44,7 +44,7 @@ class AuthPolicyTest {
 
     @Test
     void requestsWithoutARequiredIdentityEndTheConnection() {
-        TestServer server = server(AuthPolicy.DEFAULTS.withRequiredSchemes(Set.of("sasl", "digest")));
+        TestServer server = server(TestServer.auth(Schemes.DEFAULTS, SaslPolicy.DEFAULTS, Set.of("sasl", "digest")));
         TestClient stranger = server.connect();
         assertThat(stranger.errorOf(EXISTS)).isEqualTo(ErrorCode.SESSION_CLOSED_REQUIRE_SASL_AUTH);
         assertThat(stranger.closeReason()).isEqualTo(CloseReason.AUTH_REQUIRED);
@@ -68,9 +68,8 @@ class AuthPolicyTest {
     })
     void aFailedProofOfSaslHasTheOutcomeThatTheOperatorChose(
             boolean allowed, boolean required, ErrorCode error, CloseReason reason) {
-        TestServer server = server(AuthPolicy.DEFAULTS
-                .withSasl(new SaslPolicy(Set.of(), null, allowed))
-                .withRequiredSchemes(required ? Set.of("sasl") : Set.of()));
+        TestServer server = server(TestServer.auth(
+                Schemes.DEFAULTS, new SaslPolicy(Set.of(), null, allowed), required ? Set.of("sasl") : Set.of()));
         TestClient client = server.connect();
         client.prove(SaslStep.failed("bob"));
         assertThat(client.receive().get(0).error()).isEqualTo(error);
@@ -83,9 +82,8 @@ class AuthPolicyTest {
 
     @Test
     void usersOfSaslCanBeSuperUsersOrMatchTheIdForAllOfThem() {
-        TestServer server = server(AuthPolicy.DEFAULTS
-                .withSchemes(Schemes.of("sasl"))
-                .withSasl(new SaslPolicy(Set.of("admin@EXAMPLE.COM"), "anyone", false)));
+        TestServer server = server(TestServer.auth(
+                Schemes.of("sasl"), new SaslPolicy(Set.of("admin@EXAMPLE.COM"), "anyone", false), Set.of()));
         TestClient owner = server.connect();
         owner.ok(new Create.Request("/closed", null, List.of(new Acl(Perms.ALL, new AclId("sasl", "x"))), 0));
         owner.ok(new Create.Request("/users", null, List.of(new Acl(Perms.ALL, new AclId("sasl", "anyone"))), 0));
@@ -105,7 +103,7 @@ class AuthPolicyTest {
     @ParameterizedTest
     @CsvSource({"'', 7, true", "5, 10, true", "5, 7, false", "0, 7, true", "5, x, false", "x, 5, false"})
     void theKeySchemeAcceptsMultiplesOfTheZnodeKey(String key, String proof, boolean accepted) {
-        TestServer server = server(AuthPolicy.DEFAULTS.withSchemes(Schemes.of("key")));
+        TestServer server = server(TestServer.auth(Schemes.of("key")));
         TestClient client = server.connect();
         if (!key.isEmpty()) {
             client.ok(new Create.Request("/key", bytes(key), Acl.OPEN, 0));
@@ -120,7 +118,7 @@ class AuthPolicyTest {
 
     @Test
     void aClientOfAnotherEnsembleGetsNoReply() {
-        TestServer server = server(AuthPolicy.DEFAULTS.withSchemes(new Schemes(Set.of("ensemble"), Set.of("a", "b"))));
+        TestServer server = server(TestServer.auth(new Schemes(Set.of("ensemble"), Set.of("a", "b"))));
         TestClient client = server.connect();
         assertThat(client.errorOf(auth("ensemble", "b"))).isEqualTo(ErrorCode.OK);
         assertThat(client.errorOf(auth("ensemble", ""))).isEqualTo(ErrorCode.OK);
@@ -131,7 +129,7 @@ class AuthPolicyTest {
 
     @Test
     void theProviderDecidesAboutItsScheme() {
-        TestServer server = server(AuthPolicy.DEFAULTS.withSchemes(Schemes.of("team")));
+        TestServer server = server(TestServer.auth(Schemes.of("team")));
         TestClient member = server.connect();
         member.prove(new ProviderAnswer("team", List.of(new AclId("team", "red"), new AclId("team", "blue"))));
         assertThat(member.receive().get(0).error()).isEqualTo(ErrorCode.OK);

@@ -7,6 +7,7 @@ import dev.baton.data.AclId;
 import dev.baton.data.CreateMode;
 import dev.baton.data.ErrorCode;
 import dev.baton.data.Perms;
+import dev.baton.server.auth.IpAddress;
 import dev.baton.server.statemachine.MemoryBudget.Share;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.tree.TreeListener;
@@ -99,7 +100,7 @@ class ChildListCacheTest {
         for (OpRequest request :
                 List.of(LIST, new GetChildren2.Request("/p", false), new MultiRead.Request(List.of(LIST)))) {
             List<byte[]> pieces = new ArrayList<>();
-            ClientChannel channel = new ClientChannel(100, RemoteClient.of(new byte[4], 1)) {
+            ClientChannel channel = new ClientChannel(100, new RemoteClient(IpAddress.of(new byte[4]), 1, List.of())) {
                 @Override
                 protected void append(byte[] piece) {
                     pieces.add(piece);

@@ -351,7 +351,7 @@ class ClientCostTest {
 
     private static WeakReference<OpRequest> sendSync(TestClient sender) {
         OpRequest sync = new Sync.Request("/" + "x".repeat(60_000));
-        sender.server.step(server -> server.request(sender.channel, 1, sync));
+        sender.server.step(server -> server.request(sender.channel, 1, sync, TestClient.sizeOf(sync)));
         return new WeakReference<>(sync);
     }
 

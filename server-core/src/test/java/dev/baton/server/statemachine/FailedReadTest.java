@@ -5,25 +5,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.baton.server.auth.AccessControl;
 import dev.baton.server.auth.AuthPolicy;
 import dev.baton.server.auth.Identities;
+import dev.baton.server.auth.IpAddress;
 import dev.baton.server.op.Handlers;
-import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.watch.WatchManager;
 import dev.baton.wire.op.Ping;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests that an internal error in a read closes only the connection that sent it. */
 class FailedReadTest {
     @Test
     void aFailedReadEndsItsConnectionWithoutAReply() {
-        ServerContext context = new ServerContext(TestServer.config(), RecoveredState.empty());
+        ServerContext context = new ServerContext(TestServer.config(), TestServer.emptyState());
         ServerOutbox out = context.out;
         DataTree tree = context.tree;
         AccessControl access = new AccessControl(AuthPolicy.DEFAULTS);
         WatchManager watches = new WatchManager(tree, access, (type, count) -> {});
         ReplyWriter replies =
                 new ReplyWriter(context, new Handlers(tree, access, watches, 1), new ReplyMemory(context, watches));
-        ClientChannel channel = new ClientChannel(1, RemoteClient.of(new byte[] {127, 0, 0, 1}, 40_000));
+        ClientChannel channel =
+                new ClientChannel(1, new RemoteClient(IpAddress.of(new byte[] {127, 0, 0, 1}), 40_000, List.of()));
         ClientConnection connection =
                 new ClientConnection(channel, context.backlog, 1, Identities.SERVER, watches, replies, 1);
         context.connections.add(connection);

@@ -16,6 +16,9 @@ import dev.baton.server.tree.TreeListener;
 import dev.baton.server.txn.CreateTxn;
 import dev.baton.server.txn.TxnHeader;
 import dev.baton.server.txn.TxnType;
+import dev.baton.server.zab.identity.EnsembleRecord;
+import dev.baton.server.zab.log.Zxid;
+import dev.baton.server.zab.log.ZxidRanges;
 import dev.baton.wire.op.Create;
 import dev.baton.wire.op.CreateContainer;
 import dev.baton.wire.op.Delete;
@@ -61,7 +64,19 @@ class FullServerTest {
 
     private void restart() {
         tree.closeAllSessions(tree.lastZxid());
-        server = new TestServer(CONFIG, new RecoveredState(tree, tree.lastZxid(), 0, 0, 0, 0));
+        server = new TestServer(
+                CONFIG,
+                new RecoveredState(
+                        tree,
+                        tree.lastZxid(),
+                        0,
+                        0,
+                        0,
+                        0,
+                        Zxid.epoch(tree.lastZxid()),
+                        Zxid.epoch(tree.lastZxid()),
+                        ZxidRanges.startingAt(tree.lastZxid()),
+                        EnsembleRecord.NONE));
         client = server.connect(40_000);
     }
 

@@ -3,7 +3,6 @@ package dev.baton.server.statemachine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.baton.server.auth.AuthPolicy;
 import dev.baton.server.statemachine.ClientVectors.Exchange;
 import dev.baton.wire.io.WireReader;
 import dev.baton.wire.op.Delete;
@@ -165,7 +164,7 @@ class GoldenReplayTest {
 
     private void start() {
         ClientVectors.OPERATIONS.forEach(file -> times.putAll(ClientVectors.times(file)));
-        server = new TestServer(TestServer.config().withAuth(AuthPolicy.DEFAULTS.withSuperDigest(SUPER_DIGEST)));
+        server = new TestServer(TestServer.config().withAuth(TestServer.superUser(SUPER_DIGEST)));
         server.wallMillis = ID_CLOCK;
     }
 

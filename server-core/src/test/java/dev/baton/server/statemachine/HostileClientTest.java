@@ -91,6 +91,6 @@ class HostileClientTest {
         server.stepOnly(
                 request == null
                         ? s -> s.malformed(channel, xid, OpCode.CREATE.code())
-                        : s -> s.request(channel, xid, request));
+                        : s -> s.request(channel, xid, request, TestClient.sizeOf(request)));
     }
 }

@@ -3,11 +3,12 @@ package dev.baton.server.statemachine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.server.auth.Identities;
+import dev.baton.server.auth.IpAddress;
 import dev.baton.server.ensemble.TestConfigs;
-import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.txn.TxnHeader;
 import dev.baton.server.txn.TxnType;
 import dev.baton.server.zab.ZabConfig;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests a learner's queue of forwarded requests, using session creation requests. */
@@ -28,11 +29,12 @@ class ProposerTest {
         ServerConfig config = TestServer.config()
                 .withLimits(new ServerLimits(8, 1_000, 2_000, 1, ROOM * REQUEST_BYTES, 8, 100))
                 .withEnsemble(ZabConfig.of(SELF, TestConfigs.of(3, 0), TICK_MILLIS * TestServer.MILLI, 10, 5));
-        return new ServerContext(config, RecoveredState.empty());
+        return new ServerContext(config, TestServer.emptyState());
     }
 
     private ClientConnection begin(long session) {
-        ClientChannel channel = new ClientChannel(session, RemoteClient.of(new byte[] {127, 0, 0, 1}, 1));
+        ClientChannel channel =
+                new ClientChannel(session, new RemoteClient(IpAddress.of(new byte[] {127, 0, 0, 1}), 1, List.of()));
         ClientConnection connection =
                 new ClientConnection(channel, context.backlog, session, Identities.SERVER, null, null, 0);
         context.connections.add(connection);

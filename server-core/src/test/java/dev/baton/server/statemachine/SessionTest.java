@@ -11,6 +11,9 @@ import dev.baton.server.tree.TreeListener;
 import dev.baton.server.txn.CreateSessionTxn;
 import dev.baton.server.txn.TxnHeader;
 import dev.baton.server.txn.TxnType;
+import dev.baton.server.zab.identity.EnsembleRecord;
+import dev.baton.server.zab.log.Zxid;
+import dev.baton.server.zab.log.ZxidRanges;
 import dev.baton.wire.op.CloseSession;
 import dev.baton.wire.op.Exists;
 import dev.baton.wire.op.Ping;
@@ -41,7 +44,17 @@ class SessionTest {
     @Test
     void anIdOfALiveSessionIsNotGivenTwice() {
         TestClient first = server.connect();
-        RecoveredState state = new RecoveredState(treeWithSession(first.id(), 10_000), 1, 0, 0, 0, 0);
+        RecoveredState state = new RecoveredState(
+                treeWithSession(first.id(), 10_000),
+                1,
+                0,
+                0,
+                0,
+                0,
+                Zxid.epoch(1),
+                Zxid.epoch(1),
+                ZxidRanges.startingAt(1),
+                EnsembleRecord.NONE);
         TestServer restarted = new TestServer(TestServer.config(), state);
         assertThat(restarted.connect().id()).isNotEqualTo(first.id());
     }
@@ -261,7 +274,17 @@ class SessionTest {
     @Test
     void afterARestartSessionsHaveTheirWholeTimeoutAgain() {
         long id = 0x0100_0000_0000_0007L;
-        RecoveredState state = new RecoveredState(treeWithSession(id, 6_000), 1, 0, 0, 0, 0);
+        RecoveredState state = new RecoveredState(
+                treeWithSession(id, 6_000),
+                1,
+                0,
+                0,
+                0,
+                0,
+                Zxid.epoch(1),
+                Zxid.epoch(1),
+                ZxidRanges.startingAt(1),
+                EnsembleRecord.NONE);
         TestServer restarted = new TestServer(TestServer.config(), state);
         restarted.nowNanos = -7_000 * TestServer.MILLI;
         restarted.step(Server::deadline);

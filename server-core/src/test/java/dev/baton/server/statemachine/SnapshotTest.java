@@ -12,6 +12,8 @@ import dev.baton.server.txn.DeleteTxn;
 import dev.baton.server.txn.TxnHeader;
 import dev.baton.server.txn.TxnType;
 import dev.baton.server.zab.StorageOp;
+import dev.baton.server.zab.identity.EnsembleRecord;
+import dev.baton.server.zab.log.ZxidRanges;
 import dev.baton.wire.op.Create;
 import dev.baton.wire.op.Multi;
 import dev.baton.wire.op.OpRequest;
@@ -28,9 +30,11 @@ class SnapshotTest {
         assertThat(server.snapshotOps)
                 .containsExactly(new StorageOp.SnapshotBegin(0), new StorageOp.SnapshotCommit(new DataTree().digest()));
         assertThat(server.otherOps).as("no log to roll yet").isEmpty();
-        assertThat(server.server.view().lastSnapshotZxid()).isNull();
+        assertThat(server.server.view().serverStats().counters().snapshotCount())
+                .isZero();
         server.step(s -> s.snapshotDone(0, true));
-        assertThat(server.server.view().lastSnapshotZxid()).isZero();
+        assertThat(server.server.view().serverStats().counters().snapshotCount())
+                .isOne();
     }
 
     @Test
@@ -83,7 +87,7 @@ class SnapshotTest {
         }
         TestServer server = new TestServer(
                 TestServer.config().withSnapshots(new SnapshotPolicy(0, 0, 3, 0, 110_000)),
-                new RecoveredState(tree, 0, 0, 0, 0, 0));
+                new RecoveredState(tree, 0, 0, 0, 0, 0, 0, 0, ZxidRanges.startingAt(0), EnsembleRecord.NONE));
         return untilSnapshot(server, server.connect());
     }
 
@@ -108,7 +112,8 @@ class SnapshotTest {
         untilSnapshot(server, client);
         drain(server);
         server.step(s -> s.snapshotDone(begun(server), false));
-        assertThat(server.server.view().lastSnapshotZxid()).isNull();
+        assertThat(server.server.view().serverStats().counters().snapshotCount())
+                .isZero();
         server.run(9_000);
         drain(server);
         assertThat(server.snapshotOps).hasSize(2);
@@ -125,7 +130,7 @@ class SnapshotTest {
                         .withSnapshots(new SnapshotPolicy(70_000, 0, 3, 0))
                         .withLimits(ServerLimits.of(
                                 MemoryBudget.of(1L << 30).with(Share.SNAPSHOTS, 2_000_000), 16 << 20, 1_000)),
-                new RecoveredState(new DataTree(), 0, 0, 0, 0, 0));
+                new RecoveredState(new DataTree(), 0, 0, 0, 0, 0, 0, 0, ZxidRanges.startingAt(0), EnsembleRecord.NONE));
         TestClient client = server.connect(1_000_000);
         int count = ServerLimits.DEFAULTS.multiOpsMax();
         client.ok(multi(count, i -> new Create.Request("/n" + i, new byte[100], Acl.OPEN, 0)));
@@ -184,7 +189,8 @@ class SnapshotTest {
 
     private static TestServer withSnapshot(SnapshotPolicy policy) {
         return new TestServer(
-                TestServer.config().withSnapshots(policy), new RecoveredState(new DataTree(), 0, 0, 0, 0, 0));
+                TestServer.config().withSnapshots(policy),
+                new RecoveredState(new DataTree(), 0, 0, 0, 0, 0, 0, 0, ZxidRanges.startingAt(0), EnsembleRecord.NONE));
     }
 
     private static int untilSnapshot(TestServer server, TestClient client) {

@@ -116,7 +116,7 @@ final class TestClient {
 
     void send(int xid, OpRequest request) {
         sent.put(xid, request.op());
-        server.step(s -> s.request(channel, xid, request));
+        server.step(s -> s.request(channel, xid, request, sizeOf(request)));
     }
 
     void sendMalformed(int xid, int type) {
@@ -248,5 +248,11 @@ final class TestClient {
 
     static String event(WatchEventType type, String path) {
         return type + " " + path;
+    }
+
+    static int sizeOf(OpRequest request) {
+        WireWriter encoded = new WireWriter();
+        request.writeTo(encoded);
+        return encoded.size();
     }
 }

@@ -1,12 +1,20 @@
 package dev.baton.server.statemachine;
 
+import dev.baton.server.auth.AuthPolicy;
+import dev.baton.server.auth.AuthPolicy.SaslPolicy;
+import dev.baton.server.auth.AuthPolicy.Schemes;
+import dev.baton.server.auth.IpAddress;
 import dev.baton.server.session.SessionPasswords;
 import dev.baton.server.storage.RecoveredState;
+import dev.baton.server.tree.DataTree;
 import dev.baton.server.txn.TxnEntry;
 import dev.baton.server.zab.StorageOp;
+import dev.baton.server.zab.identity.EnsembleRecord;
+import dev.baton.server.zab.log.ZxidRanges;
 import dev.baton.wire.io.WireReader;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -47,7 +55,7 @@ final class TestServer {
     }
 
     TestServer(ServerConfig config) {
-        this(config, RecoveredState.empty());
+        this(config, emptyState());
     }
 
     TestServer() {
@@ -65,7 +73,8 @@ final class TestServer {
     }
 
     ClientChannel openLane(byte[] address) {
-        ClientChannel channel = new ClientChannel(++laneCount, RemoteClient.of(address, 40_000 + laneCount));
+        ClientChannel channel =
+                new ClientChannel(++laneCount, new RemoteClient(IpAddress.of(address), 40_000 + laneCount, List.of()));
         step(s -> s.opened(channel));
         return channel;
     }
@@ -179,5 +188,31 @@ final class TestServer {
             halt = out.haltReason();
         }
         out.clear();
+    }
+
+    static AuthPolicy auth(Schemes schemes) {
+        return auth(schemes, SaslPolicy.DEFAULTS, Set.of());
+    }
+
+    static AuthPolicy auth(Schemes schemes, SaslPolicy sasl, Set<String> requiredSchemes) {
+        return new AuthPolicy(false, null, "SHA1", null, sasl, requiredSchemes, schemes);
+    }
+
+    static AuthPolicy superUser(String digest) {
+        return new AuthPolicy(false, digest, "SHA1", null, SaslPolicy.DEFAULTS, Set.of(), Schemes.DEFAULTS);
+    }
+
+    static RecoveredState emptyState() {
+        return new RecoveredState(
+                new DataTree(),
+                0,
+                RecoveredState.NO_SNAPSHOT,
+                0,
+                0,
+                0,
+                0,
+                0,
+                ZxidRanges.startingAt(0),
+                EnsembleRecord.NONE);
     }
 }

@@ -39,7 +39,10 @@ class QuotasTest {
         assertThat(used("/a")).isEqualTo("count=3,bytes=4");
         applied.delete("/a/c");
         assertThat(used("/a")).isEqualTo("count=2,bytes=3");
-        assertThat(applied.tree.find("/zookeeper/quota/a/zookeeper_stats").version())
+        assertThat(applied.tree
+                        .find("/zookeeper/quota/a/zookeeper_stats")
+                        .stat()
+                        .version())
                 .isZero();
     }
 
@@ -59,7 +62,6 @@ class QuotasTest {
         assertThat(applied.tree.quotas().enclosing("/")).isNull();
         applied.delete("/zookeeper/quota/a/b/zookeeper_limits");
         assertThat(applied.tree.quotas().enclosing("/a/b/c").path()).isEqualTo("/a");
-        assertThat(applied.tree.quotas().size()).isEqualTo(1);
     }
 
     @Test
@@ -68,7 +70,6 @@ class QuotasTest {
         define("/a");
         applied.set("/zookeeper/quota/a/zookeeper_stats", "count=99,bytes=99");
         DataTree loaded = Bodies.read(Bodies.write(applied.tree), applied.tree.lastZxid());
-        assertThat(loaded.quotas().size()).isEqualTo(1);
         assertThat(loaded.quotas().enclosing("/a").used()).isEqualTo(new QuotaValues(1, 1, -1, -1));
     }
 

@@ -81,7 +81,7 @@ record TreeImage(Map<String, NodeImage> nodes, Map<Long, Integer> sessions) {
     private static void assertToldAsStored(Znode node, List<String> names) {
         WireWriter out = new WireWriter();
         node.writeStat(out);
-        node.writeChildNames(out);
+        node.writeChildNames(out, () -> {});
         node.writeData(out);
         WireReader in = new WireReader(out.toByteArray());
         Stat stat = DataRecords.readStat(in);

@@ -30,7 +30,6 @@ class TreeLookupTest {
         applied.create("/?", null);
         applied.create("/a/?", null);
         assertThat(applied.tree.find(path)).isNull();
-        assertThat(applied.tree.child(applied.tree.root(), path.substring(1))).isNull();
     }
 
     @Test
@@ -42,7 +41,6 @@ class TreeLookupTest {
         assertThat(node.path()).isEqualTo("/é猫😀/" + name);
         assertThat(node.name()).isEqualTo(name);
         assertThat(node.parent().name()).isEqualTo("é猫😀");
-        assertThat(applied.tree.child(node.parent(), name)).isSameAs(node);
     }
 
     @Test
@@ -66,7 +64,7 @@ class TreeLookupTest {
         }
         names.add("zookeeper");
         WireWriter out = new WireWriter();
-        applied.tree.root().writeChildNames(out);
+        applied.tree.root().writeChildNames(out, () -> {});
         List<String> written = new ArrayList<>(new WireReader(out.toByteArray()).readStrings());
         Collections.sort(written);
         Collections.sort(names);

@@ -64,7 +64,6 @@ class TreeSnapshotterTest {
         } while (snapshotter.emitSlice(random.nextInt(1, sliceMax + 1), out));
         assertThat(snapshotter.zxid()).isEqualTo(zxid);
         assertThat(snapshotter.digest()).isEqualTo(digest);
-        assertThat(snapshotter.nodesWritten()).isEqualTo(expected.nodes().size());
         byte[] body = out.toByteArray();
         BodyReader.read(body).assertSameAs(expected);
 

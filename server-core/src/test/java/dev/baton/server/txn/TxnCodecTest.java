@@ -188,8 +188,8 @@ class TxnCodecTest {
         out.writeLong(1);
         out.writeInt(99);
         assertThatThrownBy(() -> TxnEntry.decode(new WireReader(out.toByteArray())))
-                .isInstanceOfSatisfying(
-                        UnknownTxnTypeException.class, e -> assertThat(e.type()).isEqualTo(99));
+                .isInstanceOf(UnknownTxnTypeException.class)
+                .hasMessageContaining("type 99");
     }
 
     @Test

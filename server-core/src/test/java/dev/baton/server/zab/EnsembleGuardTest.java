@@ -33,7 +33,7 @@ class EnsembleGuardTest {
 
     @Test
     void membersWithoutDataWaitForEveryVoter() {
-        ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty());
+        ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart());
         probe.from(2, vote(new Vote(3, 0, 1, 0)));
         probe.pass(4_900 * ZabProbe.MILLI);
         assertThat(probe.take()).noneMatch(order -> order.startsWith("LEADING"));
@@ -43,7 +43,7 @@ class EnsembleGuardTest {
 
     @Test
     void membersWithoutDataDoNotElectOneOfThemWhileAVoterWithDataIsHeard() {
-        ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty());
+        ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart());
         PeerMessage leads = new PeerMessage.Election(new Notification(PeerState.LEADING, new Vote(1, 5, 9, 0), ""));
         probe.from(1, leads).from(2, vote(new Vote(3, 0, 1, 0)));
         probe.pass(4_900 * ZabProbe.MILLI);
@@ -55,7 +55,7 @@ class EnsembleGuardTest {
      * growing ensemble fails before the others have its data.
      */
     private static ZabProbe afterTheLossOfAMemberWithTransactions() {
-        ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty());
+        ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart());
         probe.from(1, vote(new Vote(1, 5, 1, 0)));
         probe.pass(300 * ZabProbe.MILLI);
         probe.forget().step(zab -> zab.peerDown(1, PeerConnectionType.ELECTION));

@@ -106,7 +106,7 @@ class IncompleteVoterTest {
      */
     @Test
     void aMemberThatHasLostDataFollowsNoCandidateOfAnIncompleteQuorum() {
-        ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty());
+        ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart());
         Map<Long, HistoryEnd> reported = Map.of(3L, new HistoryEnd(1, E1 + 4));
         Vote vote = new Vote(2, E1 + 1, 1, 1);
         probe.from(2, vote(vote, new HistoryEnd(1, E1 + 1), reported));
@@ -146,7 +146,7 @@ class IncompleteVoterTest {
      */
     @Test
     void aNewDiskDoesNotVoteAmongMembersThatReportNothing() {
-        ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty());
+        ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart());
         probe.forget().from(2, vote(new Vote(2, E1 + 1, 1, 1)));
         assertThat(probe.take()).contains("to 2: LOOKING none/r1").noneMatch(order -> order.contains("LOOKING 2("));
 
@@ -156,7 +156,7 @@ class IncompleteVoterTest {
 
     @Test
     void aNewMemberVotesIfNobodyHasHeardOfItsData() {
-        ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty());
+        ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart());
         probe.forget().from(2, vote(new Vote(2, E1 + 1, 1, 1), new HistoryEnd(1, E1 + 1), Map.of()));
         assertThat(probe.take()).anyMatch(order -> order.startsWith("to 2: LOOKING 2("));
     }
@@ -224,7 +224,7 @@ class IncompleteVoterTest {
     @Test
     void aFormerLeaderWithANewDiskDoesNotLeadAgain() {
         for (long round = 1; round <= 3; round++) {
-            ZabProbe probe = new ZabProbe(1, 3, PersistentZabState.empty());
+            ZabProbe probe = new ZabProbe(1, 3, ZabProbe.firstStart());
             HistoryEnd end = new HistoryEnd(1, E1 + 4);
             PeerMessage following =
                     new PeerMessage.Election(new Notification(PeerState.FOLLOWING, new Vote(1, E1, round, 1), "")
@@ -250,7 +250,7 @@ class IncompleteVoterTest {
         ZabProbe probe = new ZabProbe(
                 3,
                 3,
-                PersistentZabState.empty(),
+                ZabProbe.firstStart(),
                 config -> config.withElection(config.election().withEmptyStart(ElectionSettings.EmptyStart.NEVER)));
         assertThat(probe.elected().pass(60_000 * ZabProbe.MILLI).take())
                 .noneMatch(order -> order.startsWith("LEADING"));

@@ -10,7 +10,7 @@ class LeaderMoveTest {
     private static final long E1 = Zxid.start(1);
 
     private static ZabProbe leader() {
-        return new ZabProbe(3, 3, PersistentZabState.empty())
+        return new ZabProbe(3, 3, ZabProbe.firstStart())
                 .withLearnerVersion(PeerVersion.CURRENT)
                 .serving(1, 2, 4);
     }
@@ -95,7 +95,7 @@ class LeaderMoveTest {
 
     @Test
     void aServerOfApacheZooKeeperIsNoNextLeader() {
-        ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty()).serving(1, 2);
+        ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart()).serving(1, 2);
         assertThat(probe.zab.moveRefusal(1)).contains("Apache ZooKeeper");
         assertThat(probe.zab.bestFollower()).isEqualTo(-1);
     }
@@ -108,7 +108,7 @@ class LeaderMoveTest {
     }
 
     private static ZabProbe follower(long self) {
-        ZabProbe probe = new ZabProbe(self, 3, PersistentZabState.empty()).elected3();
+        ZabProbe probe = new ZabProbe(self, 3, ZabProbe.firstStart()).elected3();
         probe.linkUp(3).from(3, new PeerMessage.LeaderInfo(Zxid.start(7), 0x10000, PeerVersion.CURRENT));
         probe.persistAll().from(3, new PeerMessage.Diff(0)).from(3, new PeerMessage.NewLeader(Zxid.start(7), ""));
         return probe.persistAll().from(3, new PeerMessage.UpToDate()).forget();

@@ -43,7 +43,7 @@ class LeaderTest {
     /** Walks through every step of the first leader of an empty ensemble. */
     @Test
     void fromElectionToService() {
-        ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty()).elected();
+        ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart()).elected();
         assertThat(probe.take())
                 .containsExactly(
                         "LOOKING ELECTION START",
@@ -73,7 +73,7 @@ class LeaderTest {
 
     @Test
     void aLeaderWhoseDiskHangsCommitsAndAppliesWhatAQuorumHas() {
-        ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty()).serving(1, 2);
+        ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart()).serving(1, 2);
         probe.propose(1);
         probe.from(1, new PeerMessage.Ack(E1 + 1)).forget();
         probe.from(2, new PeerMessage.Ack(E1 + 1));
@@ -87,7 +87,7 @@ class LeaderTest {
      */
     @Test
     void aLeaderWhoseDiskHangsForSyncLimitStepsDownAndVotesWhenTheDiskAnswers() {
-        ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty()).serving(1, 2);
+        ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart()).serving(1, 2);
         probe.propose(1);
         for (int i = 0; i < 9; i++) {
             probe.pass(250 * ZabProbe.MILLI)
@@ -105,7 +105,7 @@ class LeaderTest {
 
     @Test
     void aLeaderStepsDownWhenTooMuchWaitsForItsDisk() {
-        ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty()).serving(1, 2);
+        ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart()).serving(1, 2);
         byte[] large = new byte[1 << 20];
         for (int i = 1; i <= ReplicaLog.BACKLOG_BYTES_MAX / large.length; i++) {
             assertThat(probe.zab.isServingLeader()).isTrue();
@@ -118,8 +118,7 @@ class LeaderTest {
     /** etcd 14370: the only member of an ensemble commits an entry after its disk has written it, not before. */
     @Test
     void et14370_aSingleMemberDecidesAfterItsDisk() {
-        ZabProbe probe =
-                new ZabProbe(1, 1, PersistentZabState.empty()).persistAll().persistAll();
+        ZabProbe probe = new ZabProbe(1, 1, ZabProbe.firstStart()).persistAll().persistAll();
         assertThat(probe.zab.isServingLeader()).isTrue();
         probe.forget().propose(2);
         assertThat(probe.take()).containsExactly("#3 persist 0x100000001", "#4 persist 0x100000002");
@@ -129,7 +128,7 @@ class LeaderTest {
 
     @Test
     void proposalsArePipelinedAndDecidedInOrder() {
-        ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty()).serving(1);
+        ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart()).serving(1);
         probe.propose(3).persistAll().forget();
         probe.from(1, new PeerMessage.Ack(E1 + 2));
         assertThat(probe.take())
@@ -143,7 +142,7 @@ class LeaderTest {
     /** ZOOKEEPER-3104: a learner that connects under load receives NEWLEADER after all uncommitted proposals. */
     @Test
     void zk3104_newLeaderComesBehindWhatIsUnderWay() {
-        ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty()).serving(1);
+        ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart()).serving(1);
         probe.propose(3).persistAll().from(1, new PeerMessage.Ack(E1 + 1)).forget();
         probe.linkUp(2).from(2, probe.info(2, 0)).forget();
         probe.from(2, new PeerMessage.AckEpoch(0, 0));
@@ -164,7 +163,7 @@ class LeaderTest {
     /** ZOOKEEPER-3911: a learner returns to its leader with uncommitted entries. It must not keep them as committed. */
     @Test
     void zk3911_anUndecidedTailIsCutAndProposedAgain() {
-        ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty()).serving(1, 2);
+        ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart()).serving(1, 2);
         probe.propose(2).linkDown(1).forget();
         probe.linkUp(1).from(1, probe.info(1, 1)).forget();
         probe.from(1, new PeerMessage.AckEpoch(PeerMessage.AckEpoch.NOT_A_PROMISE, E1 + 2));
@@ -179,7 +178,7 @@ class LeaderTest {
     /** ZOOKEEPER-2247: a leader stops leading when its disk fails. */
     @Test
     void zk2247_aLeaderWithoutADiskStopsAtOnce() {
-        ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty()).serving(1, 2);
+        ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart()).serving(1, 2);
         probe.propose(1).forget();
         probe.step(ZabMachine::storageFailed);
         assertThat(probe.take())
@@ -194,7 +193,7 @@ class LeaderTest {
 
     @Test
     void aLeaderWithoutAQuorumStepsDown() {
-        ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty()).serving(1, 2);
+        ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart()).serving(1, 2);
         probe.linkDown(1);
         assertThat(probe.zab.isServingLeader()).isTrue();
         probe.linkDown(2);
@@ -203,7 +202,7 @@ class LeaderTest {
 
     @Test
     void silentLearnersAreNoQuorum() {
-        ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty()).serving(1, 2);
+        ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart()).serving(1, 2);
         probe.pass(3_000 * ZabProbe.MILLI);
         assertThat(probe.take())
                 .contains(
@@ -219,7 +218,7 @@ class LeaderTest {
      */
     @Test
     void whoWaitsForTheOthersIsNotSilent() {
-        ZabProbe probe = new ZabProbe(5, 5, PersistentZabState.empty()).elected();
+        ZabProbe probe = new ZabProbe(5, 5, ZabProbe.firstStart()).elected();
         probe.linkUp(1).from(1, probe.info(1, 0)).promises(2, 0, 0, 0).from(1, new PeerMessage.AckEpoch(0, 0));
         probe.persistAll().from(1, new PeerMessage.Ack(E1));
         probe.pass(3_000 * ZabProbe.MILLI).from(2, new PeerMessage.Ack(E1));
@@ -238,7 +237,7 @@ class LeaderTest {
      */
     @Test
     void silenceEndsWhenItsLimitPasses() {
-        ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty()).serving(1, 2);
+        ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart()).serving(1, 2);
         probe.pass(100 * ZabProbe.MILLI);
         probe.from(1, new PeerMessage.Ack(E1)).from(2, new PeerMessage.Ack(E1));
         probe.pass(2_500 * ZabProbe.MILLI);
@@ -271,7 +270,7 @@ class LeaderTest {
      */
     @Test
     void strangeAcknowledgementsAreNotCounted() {
-        ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty()).serving(1, 2);
+        ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart()).serving(1, 2);
         probe.propose(1).forget();
         probe.from(1, new PeerMessage.Ack(E1 + 2));
         assertThat(probe.take()).containsExactly("disconnect 1 PROTOCOL_VIOLATION");
@@ -370,7 +369,7 @@ class LeaderTest {
      */
     @Test
     void aVoterWithALaterEpochEndsNothing() {
-        ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty()).serving(1);
+        ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart()).serving(1);
         probe.linkUp(2).from(2, probe.info(2, 5));
         assertThat(probe.take()).containsExactly("to 2: LEADERINFO 0x100000000 after #1");
         assertThat(probe.zab.isServingLeader()).isTrue();
@@ -378,7 +377,7 @@ class LeaderTest {
 
     @Test
     void aSyncIsAnsweredWhenAQuorumStillFollows() {
-        ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty()).serving(1, 2);
+        ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart()).serving(1, 2);
         probe.propose(1).persistAll().from(1, new PeerMessage.Ack(E1 + 1)).forget();
         PeerMessage.Request question = new PeerMessage.Request(7, 42, 9, NO_BODY, null);
         probe.step(zab -> zab.sync(question));
@@ -389,7 +388,7 @@ class LeaderTest {
 
     @Test
     void aSyncOfALearnerIsAnsweredInItsStreamBehindTheCommits() {
-        ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty()).serving(1, 2);
+        ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart()).serving(1, 2);
         probe.propose(1).persistAll().forget();
         probe.from(2, new PeerMessage.Request(7, 42, 9, NO_BODY, null));
         probe.from(1, new PeerMessage.Pong(E1 + 1, List.of()));
@@ -406,7 +405,7 @@ class LeaderTest {
      */
     @Test
     void aSyncOfAFormerConnectionIsNotAnsweredOnTheNext() {
-        ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty()).serving(1, 2);
+        ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart()).serving(1, 2);
         probe.from(2, new PeerMessage.Request(7, 42, 9, NO_BODY, null)).linkDown(2);
         probe.linkUp(2)
                 .from(2, probe.info(2, 1))
@@ -422,7 +421,7 @@ class LeaderTest {
     /** A reply to a ping that was sent before the sync request proves nothing about the time after it. */
     @Test
     void anOlderPongDoesNotConfirm() {
-        ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty()).serving(1, 2);
+        ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart()).serving(1, 2);
         probe.pass(250 * ZabProbe.MILLI);
         assertThat(probe.take()).containsExactly("to 1: PING", "to 2: PING");
         probe.step(zab -> zab.sync(new PeerMessage.Request(7, 42, 9, NO_BODY, null)))
@@ -435,7 +434,7 @@ class LeaderTest {
 
     @Test
     void aCongestedLearnerRestsAndCatchesUp() {
-        ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty()).serving(1, 2);
+        ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart()).serving(1, 2);
         probe.step(zab -> zab.congested(2, true)).propose(2).persistAll().from(1, new PeerMessage.Ack(E1 + 2));
         assertThat(probe.take()).noneMatch(order -> order.startsWith("to 2"));
         probe.step(zab -> zab.congested(2, false));
@@ -454,7 +453,7 @@ class LeaderTest {
     @Test
     void aCongestedLearnerThatMissesCommitsComesAnew() {
         ZabConfig.WindowLimits tiny = new ZabConfig.WindowLimits(1, 1 << 20, 100);
-        ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty(), tiny).serving(1, 2);
+        ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart(), tiny).serving(1, 2);
         probe.propose(4).persistAll().step(zab -> zab.congested(2, true)).from(1, new PeerMessage.Ack(E1 + 4));
         probe.forget().step(zab -> zab.congested(2, false));
         assertThat(probe.take()).containsExactly("disconnect 2 FELL_BEHIND");
@@ -463,7 +462,7 @@ class LeaderTest {
     @Test
     void aLearnerFarBehindIsBroughtUpFromTheLog() {
         ZabConfig.WindowLimits tiny = new ZabConfig.WindowLimits(1, 1 << 20, 100);
-        ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty(), tiny).serving(1);
+        ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart(), tiny).serving(1);
         probe.propose(4).persistAll().from(1, new PeerMessage.Ack(E1 + 4)).forget();
         probe.linkUp(2).from(2, probe.info(2, 0)).forget();
         probe.from(2, new PeerMessage.AckEpoch(0, 0));
@@ -481,7 +480,7 @@ class LeaderTest {
     @Test
     void aLearnerMayBeSilentWhileItsConnectionTakesASnapshot() {
         ZabConfig.WindowLimits tiny = new ZabConfig.WindowLimits(1, 1 << 20, 0);
-        ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty(), tiny).serving(1);
+        ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart(), tiny).serving(1);
         probe.propose(4).persistAll().from(1, new PeerMessage.Ack(E1 + 4));
         probe.linkUp(2)
                 .from(2, probe.info(2, 0))
@@ -514,7 +513,7 @@ class LeaderTest {
      */
     @Test
     void aLearnerGetsEntriesInPortions() {
-        ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty()).serving(1);
+        ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart()).serving(1);
         byte[] large = new byte[1 << 19];
         for (int i = 1; i <= 10; i++) {
             probe.propose(new LogEntry(E1 + i, large));
@@ -534,7 +533,7 @@ class LeaderTest {
     @Test
     void aLearnerThatLacksManyBytesGetsASnapshotAlsoIfTheEntriesAreFew() {
         ZabConfig.WindowLimits window = new ZabConfig.WindowLimits(10, 64 << 20, 1_000);
-        ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty(), window).serving(1);
+        ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart(), window).serving(1);
         byte[] large = new byte[1 << 20];
         for (int i = 1; i <= 150; i++) {
             probe.propose(new LogEntry(E1 + i, large)).persistAll();
@@ -547,7 +546,7 @@ class LeaderTest {
     @Test
     void aSyncThatCannotBeReadEndsTheConnection() {
         ZabConfig.WindowLimits tiny = new ZabConfig.WindowLimits(1, 1 << 20, 0);
-        ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty(), tiny).serving(1);
+        ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart(), tiny).serving(1);
         probe.propose(4).persistAll().from(1, new PeerMessage.Ack(E1 + 4));
         probe.linkUp(2).from(2, probe.info(2, 0)).forget().from(2, new PeerMessage.AckEpoch(0, 0));
         assertThat(probe.take()).singleElement().isEqualTo("snapshot to 2");
@@ -582,7 +581,7 @@ class LeaderTest {
 
     @Test
     void anObserverIsInformedOfWhatIsDecided() {
-        ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty()).serving(1);
+        ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart()).serving(1);
         probe.linkUp(4)
                 .from(4, probe.info(4, 0))
                 .from(4, new PeerMessage.AckEpoch(0, 0))
@@ -595,7 +594,7 @@ class LeaderTest {
 
     @Test
     void onlyTheNextZxidCanBeProposed() {
-        ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty()).serving(1);
+        ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart()).serving(1);
         assertThat(probe.zab.nextZxid()).isEqualTo(E1 + 1);
         assertThatThrownBy(() -> probe.step(zab -> zab.propose(ZabProbe.entry(1, 2))))
                 .isInstanceOf(InvariantViolationException.class);

@@ -67,7 +67,7 @@ class ReconfigurationTest {
      * the configuration.
      */
     private static ZabProbe leader() {
-        ZabProbe probe = probe(3, TestConfigs.of("1,2,3/", OLD), null, PersistentZabState.empty())
+        ZabProbe probe = probe(3, TestConfigs.of("1,2,3/", OLD), null, ZabProbe.firstStart())
                 .elected();
         for (long learner : new long[] {1, 2, 4, 5}) {
             probe.linkUp(learner).from(learner, info(learner, false)).persistAll();
@@ -84,7 +84,7 @@ class ReconfigurationTest {
 
     /** Returns a member that follows member 3 in epoch 1. */
     private static ZabProbe follower(long self, String members) {
-        ZabProbe probe = probe(self, TestConfigs.of(members, OLD), null, PersistentZabState.empty());
+        ZabProbe probe = probe(self, TestConfigs.of(members, OLD), null, ZabProbe.firstStart());
         for (long voter : TestConfigs.of(members, OLD).voters()) {
             if (voter != self) {
                 PeerState state = voter == 3 ? PeerState.LEADING : PeerState.FOLLOWING;
@@ -110,7 +110,7 @@ class ReconfigurationTest {
         ZabProbe probe = new ZabProbe(
                 ZabConfig.of(1, TestConfigs.of("1,2,3/", 0), 500 * ZabProbe.MILLI, 10, 5)
                         .changedByFiles(),
-                PersistentZabState.empty());
+                ZabProbe.firstStart());
         probe.follow(3, 1).from(3, new PeerMessage.Diff(0)).from(3, new PeerMessage.NewLeader(E1, text("1,2,3/", 0)));
         probe.persistAll().from(3, new PeerMessage.UpToDate());
         assertThat(probe.storedEnsemble().active()).isEqualTo(TestConfigs.of("1,2,3/", E1));
@@ -370,7 +370,7 @@ class ReconfigurationTest {
     /** The snapshot of a new leader contains two configurations, and the connection breaks before NEWLEADER. */
     @Test
     void aMemberCountsTheConfigurationInASnapshotAndTheOneBeforeIt() {
-        ZabProbe probe = probe(1, TestConfigs.of("1,2,3/", OLD), null, PersistentZabState.empty());
+        ZabProbe probe = probe(1, TestConfigs.of("1,2,3/", OLD), null, ZabProbe.firstStart());
         probe.settle(3, 2).linkUp(3);
         probe.from(
                 3,
@@ -502,7 +502,7 @@ class ReconfigurationTest {
      */
     @Test
     void zk1783_theFirstConfigurationGetsAVersion() {
-        ZabProbe probe = probe(3, TestConfigs.of("1,2,3/", 0), null, PersistentZabState.empty())
+        ZabProbe probe = probe(3, TestConfigs.of("1,2,3/", 0), null, ZabProbe.firstStart())
                 .elected();
         probe.linkUp(1).from(1, info(1, false));
         assertThat(probe.take()).contains("configure 1,2,3/@0 pending 1,2,3/@100000000");
@@ -518,8 +518,8 @@ class ReconfigurationTest {
      */
     @Test
     void aMemberToBeLearnsTheConfigurationWhileItLooks() {
-        ZabProbe probe = probe(4, TestConfigs.of("1,4/", 0), null, PersistentZabState.empty())
-                .forget();
+        ZabProbe probe =
+                probe(4, TestConfigs.of("1,4/", 0), null, ZabProbe.firstStart()).forget();
         probe.from(
                 1,
                 new PeerMessage.Election(
@@ -539,7 +539,7 @@ class ReconfigurationTest {
      */
     @Test
     void aMemberWithoutAVotePassesOnTheBestVote() {
-        ZabProbe probe = probe(5, TestConfigs.of("1,2,3/", OLD), null, PersistentZabState.empty());
+        ZabProbe probe = probe(5, TestConfigs.of("1,2,3/", OLD), null, ZabProbe.firstStart());
         probe.from(1, new PeerMessage.Election(new Notification(PeerState.LOOKING, new Vote(3, 9, 0, 0), "")));
         assertThat(probe.take()).contains("to 1: LOOKING 3(0x9 e0)/r1", "to 2: LOOKING 3(0x9 e0)/r1");
     }
@@ -560,7 +560,7 @@ class ReconfigurationTest {
      */
     @Test
     void withoutTheOptionConfigurationsAreIgnored() {
-        ZabProbe probe = new ZabProbe(4, 3, PersistentZabState.empty()).forget();
+        ZabProbe probe = new ZabProbe(4, 3, ZabProbe.firstStart()).forget();
         probe.from(
                 1,
                 new PeerMessage.Election(

@@ -351,4 +351,9 @@ final class ZabProbe {
             default -> message.toString();
         };
     }
+
+    /** Returns the state of a member that starts for the first time. */
+    static PersistentZabState firstStart() {
+        return new PersistentZabState(0, 0, ZxidRanges.startingAt(0));
+    }
 }

@@ -164,11 +164,6 @@ public final class BatonCommand implements AutoCloseable {
         return new BatonCommand(settings, this);
     }
 
-    /** Returns the shell in which this command runs, or null. */
-    public @Nullable BatonCommand shell() {
-        return shell;
-    }
-
     /**
      * Looks up a setting in the options, the shell's options, the environment and the configuration file; null if
      * unset.

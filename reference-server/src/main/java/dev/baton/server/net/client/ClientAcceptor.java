@@ -323,11 +323,6 @@ public final class ClientAcceptor {
                 refusals.count(RefusalReason.TLS_HANDSHAKE));
     }
 
-    /** Returns how many connections have been refused for this reason since startup. */
-    public long refusedCount(RefusalReason reason) {
-        return refusals.count(reason);
-    }
-
     /**
      * Closes a percentage of the connections, spread evenly by age. The sessions stay open.
      *

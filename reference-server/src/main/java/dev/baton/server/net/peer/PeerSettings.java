@@ -38,27 +38,6 @@ public record PeerSettings(
         }
     }
 
-    /** Creates settings that allow only the listed members, without encryption or authentication. */
-    public PeerSettings(
-            long self,
-            SortedMap<Long, EnsembleMember> members,
-            int connectMillis,
-            int leaderConnectMillis,
-            int handshakeMillis,
-            int packetBytesMax) {
-        this(
-                self,
-                members,
-                connectMillis,
-                leaderConnectMillis,
-                handshakeMillis,
-                connectMillis,
-                packetBytesMax,
-                false,
-                false,
-                PeerSecurity.NONE);
-    }
-
     /** Returns a copy with different members. This member keeps its address if it is not among them. */
     PeerSettings withMembers(SortedMap<Long, EnsembleMember> others) {
         SortedMap<Long, EnsembleMember> all = new TreeMap<>(others);

@@ -32,11 +32,6 @@ public final class SaslUsers implements SaslMechanism {
         return new SaslUsers(passwords, accepted);
     }
 
-    /** Creates the list of users that other members log in as, from a map of user names to passwords. */
-    public static SaslUsers ofMembers(Map<String, String> passwords) {
-        return of(passwords, SaslService.MEMBERS);
-    }
-
     @Override
     public SaslServer start(Consumer<String> claimedUser) throws SaslException {
         SaslServer server = Sasl.createSaslServer(

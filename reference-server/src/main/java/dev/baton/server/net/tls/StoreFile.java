@@ -23,11 +23,6 @@ public record StoreFile(
     /** The store types that can be configured. */
     public static final List<String> TYPES = List.of(KeyFiles.JKS, KeyFiles.PKCS12, KeyFiles.PEM);
 
-    /** Describes a store that needs no separate key file. */
-    public StoreFile(Path file, String type, String password, @Nullable Path passwordFile) {
-        this(file, type, password, passwordFile, null);
-    }
-
     /** Returns the reader for these files. */
     public KeyFiles files() {
         return new KeyFiles(file, type, keyFile, password.toCharArray(), passwordFile);

@@ -9,7 +9,10 @@ import dev.baton.server.statemachine.ServerConfig;
 import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.storage.SnapshotReceiver;
+import dev.baton.server.tree.DataTree;
 import dev.baton.server.zab.StorageOp;
+import dev.baton.server.zab.identity.EnsembleRecord;
+import dev.baton.server.zab.log.ZxidRanges;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -28,8 +31,19 @@ class AbandonedRequestsTest {
     /** The tasks queued on the event loop. */
     private final Queue<Runnable> eventLoop = new ArrayDeque<>();
 
-    private final Server server =
-            new Server(ServerConfig.standalone(SessionPasswords.apacheCompatible()), RecoveredState.empty());
+    private final Server server = new Server(
+            ServerConfig.standalone(SessionPasswords.apacheCompatible()),
+            new RecoveredState(
+                    new DataTree(),
+                    0,
+                    RecoveredState.NO_SNAPSHOT,
+                    0,
+                    0,
+                    0,
+                    0,
+                    0,
+                    ZxidRanges.startingAt(0),
+                    EnsembleRecord.NONE));
     private final ServerView view = server.view();
     private boolean waits = true;
     private boolean discarded;

@@ -9,6 +9,8 @@ import dev.baton.server.BatonServer;
 import dev.baton.server.RawClient;
 import dev.baton.server.TestServers;
 import dev.baton.server.backup.Backup;
+import dev.baton.server.backup.ProgressListener;
+import dev.baton.server.file.FileOpener;
 import dev.baton.server.file.StoredHistory;
 import dev.baton.server.options.AdminOptions;
 import dev.baton.server.options.OptionTable;
@@ -165,7 +167,7 @@ class HistoryCommandsTest {
     /** Returns the complete snapshots, the oldest one first. */
     private List<Path> snapshots() throws IOException {
         Path data = dir.resolve("data");
-        return StoredHistory.in(data, data).snapshots().stream()
+        return StoredHistory.in(data, data, FileOpener.REAL).snapshots().stream()
                 .map(StoredHistory.Snapshot::file)
                 .toList();
     }
@@ -226,13 +228,13 @@ class HistoryCommandsTest {
                 .isEmpty();
         create("/a", "1");
         Path data = dir.resolve("data");
-        Backup saved = Backup.save(data, data, backups, Instant.parse("2026-12-20T12:30:00Z"));
+        Backup saved = Backup.save(data, data, backups, Instant.parse("2026-12-20T12:30:00Z"), ProgressListener.NONE);
         JsonNode listed =
                 HttpCalls.get(port, "/commands/backups").json().get("backups").get(0);
         assertThat(listed.get("file").asText()).isEqualTo("baton-20261220-123000.zip");
         assertThat(listed.get("bytes").asLong()).isEqualTo(Files.size(saved.file()));
         assertThat(listed.get("verified").isNull()).isTrue();
-        Backup.verify(saved.file());
+        Backup.verify(saved.file(), ProgressListener.NONE);
         Backup.markVerified(saved.file());
         assertThat(HttpCalls.get(port, "/commands/backups")
                         .json()

@@ -38,7 +38,7 @@ class ElectionConnectionsTest extends PeerSuite {
     @Test
     void aMemberThatComesBackIsFoundAgain() throws IOException {
         TestPeer one = member(1).started();
-        TestPeer three = new TestPeer(new PeerSettings(3, members, 5_000, 5_000, HANDSHAKE_MILLIS, PACKET_BYTES_MAX));
+        TestPeer three = new TestPeer(TestPeer.settings(3, members, 5_000, 5_000, HANDSHAKE_MILLIS, PACKET_BYTES_MAX));
         three.started();
         one.awaitTold(up(3, PeerConnectionType.ELECTION));
 
@@ -81,7 +81,7 @@ class ElectionConnectionsTest extends PeerSuite {
     void aMemberThatOthersDoNotListCallsThemLessAndLessOften() throws IOException {
         SortedMap<Long, EnsembleMember> without3 = new TreeMap<>(members);
         without3.remove(3L);
-        PeerSettings settings = new PeerSettings(1, without3, 5_000, 5_000, HANDSHAKE_MILLIS, PACKET_BYTES_MAX);
+        PeerSettings settings = TestPeer.settings(1, without3, 5_000, 5_000, HANDSHAKE_MILLIS, PACKET_BYTES_MAX);
         TestPeer one = kept(new TestPeer(settings)).started();
         long begin = System.nanoTime();
         member(3).started();

@@ -67,7 +67,7 @@ class PeerNetworkStartTest {
         SortedMap<Long, EnsembleMember> members = new TreeMap<>();
         members.put(1L, EnsembleMember.of(1L, "127.0.0.1", quorum.port(), election.port()));
         members.put(2L, EnsembleMember.of(2L, "127.0.0.1", other.port(), other.port()));
-        return new TestPeer(new PeerSettings(1, members, 5_000, 5_000, handshakeMillis, 1 << 20));
+        return new TestPeer(TestPeer.settings(1, members, 5_000, 5_000, handshakeMillis, 1 << 20));
     }
 
     private static void assertStaysOpen(Socket socket) throws IOException {

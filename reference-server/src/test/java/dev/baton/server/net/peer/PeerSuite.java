@@ -66,7 +66,7 @@ abstract class PeerSuite {
     }
 
     TestPeer member(long self, int handshakeMillis) throws IOException {
-        PeerSettings settings = new PeerSettings(self, members, 5_000, 5_000, handshakeMillis, PACKET_BYTES_MAX);
+        PeerSettings settings = TestPeer.settings(self, members, 5_000, 5_000, handshakeMillis, PACKET_BYTES_MAX);
         return kept(new TestPeer(settings)).accepting();
     }
 

@@ -29,7 +29,7 @@ class QuorumConnectionsTest extends PeerSuite {
     private Pair pair() throws IOException {
         TestPeer leader = member(3);
         TestPeer learner = member(1);
-        learner.order(new PeerCommand.Connect(3));
+        learner.order(new PeerCommand.Connect(3, 0));
         learner.awaitTold(up(3, PeerConnectionType.QUORUM));
         learner.send(3, learner(1));
         leader.awaitTold(event(listener -> listener.received(1, learner(1))));
@@ -78,7 +78,7 @@ class QuorumConnectionsTest extends PeerSuite {
     @Test
     void anUnreachableLeaderIsReportedAsDown() throws IOException {
         TestPeer one = member(1);
-        one.order(new PeerCommand.Connect(3));
+        one.order(new PeerCommand.Connect(3, 0));
         one.awaitTold(down(3, PeerConnectionType.QUORUM));
         assertThat(one.told).endsWith(down(3, PeerConnectionType.QUORUM)).hasSize(2);
     }
@@ -88,9 +88,9 @@ class QuorumConnectionsTest extends PeerSuite {
         TestPeer three = member(3);
         TestPeer one = member(1);
         one.order(
-                new PeerCommand.Connect(3),
+                new PeerCommand.Connect(3, 0),
                 new PeerCommand.Disconnect(3, TransitionReason.LEFT),
-                new PeerCommand.Connect(2));
+                new PeerCommand.Connect(2, 0));
         one.awaitTold(down(2, PeerConnectionType.QUORUM));
         assertThat(one.told).endsWith(down(2, PeerConnectionType.QUORUM)).hasSize(2);
         assertThat(three.told).isEmpty();
@@ -244,7 +244,7 @@ class QuorumConnectionsTest extends PeerSuite {
     void aCapturedLeaderIsUnderstoodWhateverTheSizeOfTheReads() throws IOException {
         ServerSocket three = played(members.get(3L).quorumPort());
         TestPeer one = member(1);
-        one.order(new PeerCommand.Connect(3));
+        one.order(new PeerCommand.Connect(3, 0));
         try (Socket learner = three.accept()) {
             learner.setTcpNoDelay(true);
             byte[] stream = CapturedSnap.leaderBytes();

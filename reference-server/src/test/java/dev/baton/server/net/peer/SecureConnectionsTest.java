@@ -9,7 +9,7 @@ import dev.baton.server.PortReservation;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.net.Endpoint;
 import dev.baton.server.net.sasl.PasswordLogin;
-import dev.baton.server.net.sasl.SaslUsers;
+import dev.baton.server.net.sasl.TestUsers;
 import dev.baton.server.net.tls.StoreFile;
 import dev.baton.server.net.tls.TlsMaterial;
 import dev.baton.server.net.tls.TlsSettings;
@@ -45,14 +45,14 @@ class SecureConnectionsTest extends PeerSuite {
 
     private static PeerSecurity.Sasl sasl(String password, boolean required) {
         return new PeerSecurity.Sasl(
-                PasswordLogin.of("member", password), SaslUsers.ofMembers(Map.of("member", password)), required);
+                PasswordLogin.of("member", password), TestUsers.ofMembers(Map.of("member", password)), required);
     }
 
     private static TlsMaterial material(String key, String trusted, Revocation revocation) {
         return new TlsMaterial(
                 new TlsSettings(
-                        new StoreFile(FILES.resolve(key), "PEM", "", null),
-                        new StoreFile(FILES.resolve(trusted), "PEM", "", null),
+                        new StoreFile(FILES.resolve(key), "PEM", "", null, null),
+                        new StoreFile(FILES.resolve(trusted), "PEM", "", null, null),
                         TlsSettings.ClientAuth.NEED,
                         List.of("TLSv1.3", "TLSv1.2"),
                         List.of(),
@@ -79,7 +79,7 @@ class SecureConnectionsTest extends PeerSuite {
     private void assertConnected(TestPeer one, TestPeer three) {
         exchangeVotes(one, three);
 
-        one.order(new PeerCommand.Connect(3));
+        one.order(new PeerCommand.Connect(3, 0));
         one.awaitTold(up(3, PeerConnectionType.QUORUM));
         one.send(3, learner(1));
         three.awaitTold(event(listener -> listener.received(1, learner(1))));
@@ -107,7 +107,7 @@ class SecureConnectionsTest extends PeerSuite {
         TestPeer follower = member(2, both).accepting();
         int port = kept(PortReservation.open()).port();
         follower.run(() -> follower.network.listenForObservers(List.of(new Endpoint(own.host(), port))));
-        follower.order(new PeerCommand.Connect(3));
+        follower.order(new PeerCommand.Connect(3, 0));
         follower.awaitTold(up(3, PeerConnectionType.QUORUM));
         PeerMessage info = new PeerMessage.LearnerInfo(true, 0, 1, PeerMessage.LearnerInfo.PROTOCOL_VERSION, 0, 0);
         for (PeerSecurity security : List.of(new PeerSecurity(null, LOGIN), withTls("member.pem"), both)) {
@@ -158,7 +158,7 @@ class SecureConnectionsTest extends PeerSuite {
         List<PeerSecurity> steps = List.of(
                 PeerSecurity.NONE,
                 new PeerSecurity(
-                        null, new PeerSecurity.Sasl(null, SaslUsers.ofMembers(Map.of("member", "secret")), false)),
+                        null, new PeerSecurity.Sasl(null, TestUsers.ofMembers(Map.of("member", "secret")), false)),
                 new PeerSecurity(null, sasl("secret", false)),
                 new PeerSecurity(null, LOGIN));
         assertConnected(
@@ -194,7 +194,7 @@ class SecureConnectionsTest extends PeerSuite {
         member(3, withTls("member.pem")).accepting();
         TestPeer learner = member(1, withTls("stranger.pem"));
 
-        learner.order(new PeerCommand.Connect(3));
+        learner.order(new PeerCommand.Connect(3, 0));
 
         learner.awaitTold(told -> told.stream()
                 .anyMatch(input -> input.is("unreachable")
@@ -248,7 +248,7 @@ class SecureConnectionsTest extends PeerSuite {
                 .accepting();
         TestPeer stranger = member(1, withTls(key));
 
-        stranger.order(new PeerCommand.Connect(3));
+        stranger.order(new PeerCommand.Connect(3, 0));
         stranger.awaitTold(up(3, PeerConnectionType.QUORUM));
         stranger.send(3, learner(1));
 
@@ -277,7 +277,7 @@ class SecureConnectionsTest extends PeerSuite {
                 .accepting();
         TestPeer stranger = member(1, PeerSecurity.NONE);
         try (CapturedLog log = CapturedLog.of(PeerNetwork.class)) {
-            stranger.order(new PeerCommand.Connect(3));
+            stranger.order(new PeerCommand.Connect(3, 0));
             stranger.awaitTold(up(3, PeerConnectionType.QUORUM));
             stranger.send(3, learner(77));
             leader.awaitTold(up(77, PeerConnectionType.QUORUM));
@@ -322,7 +322,7 @@ class SecureConnectionsTest extends PeerSuite {
         "alice@EXAMPLE.COM, , ''"
     })
     void aPrincipalBelongsToAMember(String principal, String own, String objection) {
-        PeerSettings settings = new PeerSettings(1, members, 5_000, 5_000, HANDSHAKE_MILLIS, PACKET_BYTES_MAX);
+        PeerSettings settings = TestPeer.settings(1, members, 5_000, 5_000, HANDSHAKE_MILLIS, PACKET_BYTES_MAX);
         assertThat(PeerLoginCheck.objectionTo(principal, own, settings))
                 .isEqualTo(objection.isEmpty() ? "" : "principal " + principal + " " + objection);
     }

@@ -56,7 +56,7 @@ class SeveralAddressesTest extends PeerSuite {
     }
 
     private static void join(TestPeer learner, TestPeer leader) {
-        learner.order(new PeerCommand.Connect(3));
+        learner.order(new PeerCommand.Connect(3, 0));
         learner.awaitTold(up(3, PeerConnectionType.QUORUM));
         learner.send(3, learner(1));
         leader.awaitTold(event(listener -> listener.received(1, learner(1))));
@@ -85,7 +85,7 @@ class SeveralAddressesTest extends PeerSuite {
             }
         });
         TestPeer learner = start(1, new Address(HOST, full.getLocalPort(), 1), addressOfLeader());
-        learner.order(new PeerCommand.Connect(3));
+        learner.order(new PeerCommand.Connect(3, 0));
         learner.awaitTold(down(3, PeerConnectionType.QUORUM));
         assertThat(learner.told)
                 .contains(event(listener -> listener.unreachable(3, PeerConnectionType.QUORUM, "connection refused")));

@@ -27,7 +27,7 @@ class StaleDnsTest extends PeerSuite {
         SortedMap<Long, EnsembleMember> list = new TreeMap<>(members);
         EnsembleMember entry = members.get(moved);
         list.put(moved, EnsembleMember.of(moved, host, entry.quorumPort(), entry.electionPort()));
-        PeerSettings settings = new PeerSettings(self, list, 1_000, 1_000, HANDSHAKE_MILLIS, PACKET_BYTES_MAX);
+        PeerSettings settings = TestPeer.settings(self, list, 1_000, 1_000, HANDSHAKE_MILLIS, PACKET_BYTES_MAX);
         return kept(new TestPeer(settings, name -> {
                     if (answer.equals(NO_ADDRESS)) {
                         throw new UnknownHostException(name + ": Name or service not known");
@@ -43,7 +43,7 @@ class StaleDnsTest extends PeerSuite {
         TestPeer one = memberWithStaleDns(1, 3, NAME, answer);
         exchangeVotes(one, member(3).started());
 
-        one.order(new PeerCommand.Connect(3));
+        one.order(new PeerCommand.Connect(3, 0));
 
         one.awaitTold(up(3, PeerConnectionType.QUORUM));
     }
@@ -61,7 +61,7 @@ class StaleDnsTest extends PeerSuite {
         TestPeer one = memberWithStaleDns(1, 3, OLD_ADDRESS, NO_ADDRESS);
         exchangeVotes(one, member(3).started());
 
-        one.order(new PeerCommand.Connect(3));
+        one.order(new PeerCommand.Connect(3, 0));
 
         one.awaitTold(down(3, PeerConnectionType.QUORUM));
         assertThat(one.told).doesNotContain(up(3, PeerConnectionType.QUORUM));

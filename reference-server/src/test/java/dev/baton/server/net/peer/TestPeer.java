@@ -4,6 +4,7 @@ import static dev.baton.server.net.peer.PeerEvent.event;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.server.ensemble.EnsembleMember;
+import dev.baton.server.internal.FaultHooks;
 import dev.baton.server.net.NameLookup;
 import dev.baton.server.net.ServerEventLoop;
 import dev.baton.server.options.ServerOptions;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -24,7 +26,7 @@ import java.util.function.Predicate;
 final class TestPeer implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
-    final ServerEventLoop eventLoop = ServerEventLoop.create(cause -> {});
+    final ServerEventLoop eventLoop = ServerEventLoop.create(cause -> {}, FaultHooks.NONE);
     final FakeStorage storage = new FakeStorage();
     final List<PeerEvent> told = new CopyOnWriteArrayList<>();
     final PeerNetwork network;
@@ -106,5 +108,26 @@ final class TestPeer implements AutoCloseable {
     public void close() {
         run(network::close);
         eventLoop.close();
+    }
+
+    /** Creates settings that allow only the listed members, without encryption or authentication. */
+    static PeerSettings settings(
+            long self,
+            SortedMap<Long, EnsembleMember> members,
+            int connectMillis,
+            int leaderConnectMillis,
+            int handshakeMillis,
+            int packetBytesMax) {
+        return new PeerSettings(
+                self,
+                members,
+                connectMillis,
+                leaderConnectMillis,
+                handshakeMillis,
+                connectMillis,
+                packetBytesMax,
+                false,
+                false,
+                PeerSecurity.NONE);
     }
 }

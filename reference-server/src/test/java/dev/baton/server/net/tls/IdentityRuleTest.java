@@ -17,7 +17,7 @@ class IdentityRuleTest {
     /** The subject is {@code CN=issued}. The names are 127.0.0.1 and {@code spiffe://example.org/issued}. */
     @BeforeAll
     static void readCertificate() throws GeneralSecurityException {
-        StoreFile file = new StoreFile(Path.of("src/test/resources/tls/issued.pem"), "PEM", "", null);
+        StoreFile file = new StoreFile(Path.of("src/test/resources/tls/issued.pem"), "PEM", "", null, null);
         certificate = file.files().identity().chains().get(0).get(0);
     }
 

@@ -23,14 +23,6 @@ final class LogSizes {
 
     private int count;
 
-    LogSizes copy() {
-        LogSizes copy = new LogSizes();
-        copy.zxids = zxids.clone();
-        copy.totals = totals.clone();
-        copy.count = count;
-        return copy;
-    }
-
     void append(long zxid, long bytes) {
         if (count >= MARKS_MAX) {
             thinOut();

@@ -38,14 +38,6 @@ public final class ZxidRanges {
         return new ZxidRanges(zxid, new ArrayList<>());
     }
 
-    /** Returns an independent copy. */
-    public ZxidRanges copy() {
-        ZxidRanges copy = startingAt(floor);
-        ranges.forEach(range -> copy.ranges.add(new Range(range.first, range.last)));
-        copy.sizes = sizes.copy();
-        return copy;
-    }
-
     /** Returns the zxid above which every transaction is in the log. Transactions up to it are only in the snapshot. */
     public long floor() {
         return floor;

@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.baton.server.quorum.MajorityQuorum;
 import dev.baton.server.quorum.QuorumVerifier;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 class AckTrackerTest {
     private final AtomicReference<QuorumVerifier> quorum =
-            new AtomicReference<>(MajorityQuorum.of(List.of(1L, 2L, 3L)));
+            new AtomicReference<>(new MajorityQuorum(new TreeSet<>(List.of(1L, 2L, 3L))));
     private final AckTracker acks = new AckTracker(quorum::get);
 
     @Test
@@ -41,7 +42,7 @@ class AckTrackerTest {
         acks.onAck(1, 7);
         acks.onAck(2, 7);
         assertThat(acks.committed()).isEqualTo(7);
-        quorum.set(MajorityQuorum.of(List.of(1L, 2L, 3L, 4L, 5L)));
+        quorum.set(new MajorityQuorum(new TreeSet<>(List.of(1L, 2L, 3L, 4L, 5L))));
         assertThat(acks.committed()).isEqualTo(QuorumVerifier.NOTHING);
         acks.onAck(4, 3);
         assertThat(acks.committed()).isEqualTo(3);

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.server.quorum.MajorityQuorum;
 import java.util.List;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** Tests which learners must reply before a sync is confirmed. */
 class PingRoundsTest {
-    private final PingRounds<String> rounds = new PingRounds<>(() -> MajorityQuorum.of(List.of(1L, 2L, 3L)), 1);
+    private final PingRounds<String> rounds =
+            new PingRounds<>(() -> new MajorityQuorum(new TreeSet<>(List.of(1L, 2L, 3L))), 1);
 
     private void begin(long... pinged) {
         assertThat(rounds.wantsRound()).isTrue();

@@ -38,11 +38,6 @@ public record GuardedCall(
         return body.proceed(arguments);
     }
 
-    /** Returns a copy of this call with different arguments and a different body. */
-    public GuardedCall with(@Nullable Object[] newArguments, Body newBody) {
-        return new GuardedCall(method, type, newArguments, newBody);
-    }
-
     /** Returns whether the work starts only when the result is subscribed to. */
     public boolean isReactive() {
         return KotlinDetector.isSuspendingFunction(method) || ResultCheck.adapterOf(method.getReturnType()) != null;

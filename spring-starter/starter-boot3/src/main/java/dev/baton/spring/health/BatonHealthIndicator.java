@@ -19,11 +19,6 @@ public final class BatonHealthIndicator extends AbstractHealthIndicator {
     private final BatonClient client;
     private final Supplier<Stream<RecipeSource>> recipes;
 
-    /** Creates an indicator for a client without service registrations. */
-    public BatonHealthIndicator(BatonClient client) {
-        this(client, Stream::empty);
-    }
-
     /**
      * Creates an indicator for a client.
      *

@@ -119,7 +119,7 @@ class BatonHealthTest {
                 BatonClient client = BatonClient.connect(ClientOptions.of(server.connectString())
                         .withSessionTimeout(Duration.ofSeconds(30))
                         .withCloseTimeout(Duration.ofMillis(100)))) {
-            BatonHealthIndicator indicator = new BatonHealthIndicator(client);
+            BatonHealthIndicator indicator = new BatonHealthIndicator(client, Stream::empty);
             Health up = become(indicator, Status.UP);
             assertThat(up.getDetails())
                     .containsEntry("state", "CONNECTED")
@@ -155,17 +155,19 @@ class BatonHealthTest {
         try (TestServer server = TestServer.start(dir);
                 BatonClient client = BatonClient.connect(server.connectString())) {
             assertThat(client.awaitConnected(PATIENCE)).isTrue();
-            Map<String, Object> up = new BatonHealthIndicator(client).health().getDetails();
+            Map<String, Object> up =
+                    new BatonHealthIndicator(client, Stream::empty).health().getDetails();
             assertThat(up).containsEntry("reason", "SESSION_OPENED");
             assertThat(Instant.parse(up.get("since").toString())).isBetween(before, Instant.now());
         }
         try (BatonClient client =
                 BatonClient.connect(ClientOptions.of("127.0.0.1:1").withCloseTimeout(Duration.ofMillis(100)))) {
-            Map<String, Object> down = new BatonHealthIndicator(client).health().getDetails();
+            Map<String, Object> down =
+                    new BatonHealthIndicator(client, Stream::empty).health().getDetails();
             assertThat(down).containsEntry("reason", "NEW_SESSION_SOUGHT");
             await("the address and the cause")
                     .atMost(PATIENCE)
-                    .until(() -> new BatonHealthIndicator(client)
+                    .until(() -> new BatonHealthIndicator(client, Stream::empty)
                             .health()
                             .getDetails()
                             .get("lastEvent")
@@ -196,7 +198,7 @@ class BatonHealthTest {
     void aClosedClientIsDown() {
         BatonClient client =
                 BatonClient.connect(ClientOptions.of("127.0.0.1:1").withCloseTimeout(Duration.ofMillis(100)));
-        BatonHealthIndicator indicator = new BatonHealthIndicator(client);
+        BatonHealthIndicator indicator = new BatonHealthIndicator(client, Stream::empty);
         assertThat(indicator.health().getStatus()).isEqualTo(Status.DOWN);
         client.close();
         assertThat(indicator.health().getDetails()).containsEntry("state", "CLOSED");

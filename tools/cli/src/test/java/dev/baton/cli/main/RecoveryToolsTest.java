@@ -20,6 +20,7 @@ import dev.baton.server.PortReservation;
 import dev.baton.server.backup.Backup;
 import dev.baton.server.backup.History;
 import dev.baton.server.config.ConfigLoader;
+import dev.baton.server.file.FileOpener;
 import dev.baton.server.file.StoredHistory;
 import dev.baton.server.tree.SequenceCounter;
 import java.io.IOException;
@@ -487,8 +488,9 @@ class RecoveryToolsTest {
         Path backups = Files.createDirectory(dir.resolve("backups"));
         String save = "backup save --data-dir DIR/http --keep 1 DIR/backups";
         run(0, save);
-        List<StoredHistory.Snapshot> snapshots =
-                StoredHistory.in(dir.resolve("http"), dir.resolve("http")).snapshots();
+        List<StoredHistory.Snapshot> snapshots = StoredHistory.in(
+                        dir.resolve("http"), dir.resolve("http"), FileOpener.REAL)
+                .snapshots();
 
         flipBit(snapshots.get(1).file());
         run(0, save);

@@ -21,7 +21,6 @@ public final class LockRun {
     private final List<BenchClient.Lock> locks;
     private final Histogram latencies = new Histogram(DIGITS);
     private double seconds;
-    private double cpuNanos;
 
     // The measured lock guards these fields. They are volatile in case the lock does not work.
     private volatile long acquired;
@@ -53,7 +52,6 @@ public final class LockRun {
                 }));
             }
             TimeUnit.NANOSECONDS.sleep(Clocks.settleNanos(windowSeconds));
-            long cpu = Clocks.processCpuNanos();
             long start = System.nanoTime();
             measuring = true;
             do {
@@ -62,7 +60,6 @@ public final class LockRun {
             } while (isEmpty() && System.nanoTime() - start < LIMIT.toNanos());
             measuring = false;
             seconds = (System.nanoTime() - start) / 1e9;
-            cpuNanos = Clocks.processCpuNanos() - cpu;
             over = true;
             for (Future<?> thread : running) {
                 thread.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
@@ -119,11 +116,6 @@ public final class LockRun {
     /** Returns the acquisitions per second in the measurement window. */
     public double perSecond() {
         return acquired / seconds;
-    }
-
-    /** Returns this process's CPU time per acquisition in the measurement window. */
-    double cpuMicros() {
-        return cpuNanos / 1e3 / acquired;
     }
 
     /** Returns the latency at a percentile from 0 to 100. */

@@ -18,7 +18,8 @@ import java.util.concurrent.TimeUnit;
 
 /** Workloads that start, fill and stop their own servers. */
 public enum LifeWorkload {
-    EMPTY_START("empty-start", "time from launching a server with an empty data directory to its first reply") {
+    /** Time from launching a server with an empty data directory to its first reply. */
+    EMPTY_START("empty-start") {
         @Override
         Map<Metric, Double> run(ServerKind kind, ServerOptions options, Plan plan) throws Exception {
             try (ServerProcess server = ServerProcess.start(kind, options.asOperatorsStart())) {
@@ -26,7 +27,8 @@ public enum LifeWorkload {
             }
         }
     },
-    IDLE("idle", "startup of a server with its admin server, and its resource use without any client") {
+    /** Startup of a server with its admin server, and its resource use without any client. */
+    IDLE("idle") {
         @Override
         Map<Metric, Double> run(ServerKind kind, ServerOptions options, Plan plan) throws Exception {
             try (ServerProcess server = ServerProcess.start(kind, options.withAdminServer())) {
@@ -34,7 +36,8 @@ public enum LifeWorkload {
             }
         }
     },
-    MILLION_ZNODES("million-znodes", "time to create znodes of 100 B, their live heap, and restart times with them") {
+    /** Time to create znodes of 100 B, their live heap, and restart times with them. */
+    MILLION_ZNODES("million-znodes") {
         @Override
         Map<Metric, Double> run(ServerKind kind, ServerOptions options, Plan plan) throws Exception {
             try (ServerProcess server = ServerProcess.start(kind, options.withJvmOptions(List.of("-Xmx4g")))) {
@@ -49,20 +52,14 @@ public enum LifeWorkload {
     private static final int ANSWER_WITHIN_MILLIS = 60_000;
 
     private final String label;
-    private final String description;
 
-    LifeWorkload(String label, String description) {
+    LifeWorkload(String label) {
         this.label = label;
-        this.description = description;
     }
 
     /** Returns the name used on the command line and in tables. */
     public String label() {
         return label;
-    }
-
-    public String description() {
-        return description;
     }
 
     /** Runs one round on one server. */

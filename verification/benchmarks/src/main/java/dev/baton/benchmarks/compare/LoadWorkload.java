@@ -14,87 +14,100 @@ import dev.baton.benchmarks.server.Deployment;
  * pipeline depth.
  */
 public enum LoadWorkload {
-    GET_DATA_128("getData-128", "getData of 128 B, saturated") {
+    /** Reads of 128 B, saturated. */
+    GET_DATA_128("getData-128") {
         @Override
         LoadResult run(Deployment server, Plan plan) throws Exception {
             return LoadRun.measure(server::port, plan.saturated(), lane -> Scripts.reads(lane, 128), server);
         }
     },
-    GET_DATA_1K("getData-1k", "getData of 1 KiB, saturated") {
+    /** Reads of 1 KiB, saturated. */
+    GET_DATA_1K("getData-1k") {
         @Override
         LoadResult run(Deployment server, Plan plan) throws Exception {
             return LoadRun.measure(server::port, plan.saturated(), lane -> Scripts.reads(lane, 1024), server);
         }
     },
-    GET_DATA_1K_DEPTH1("getData-1k-depth1", "getData of 1 KiB, one connection, one at a time") {
+    /** Reads of 1 KiB, one connection, one at a time. */
+    GET_DATA_1K_DEPTH1("getData-1k-depth1") {
         @Override
         LoadResult run(Deployment server, Plan plan) throws Exception {
             return LoadRun.measure(server::port, plan.single(), lane -> Scripts.reads(lane, 1024), server);
         }
     },
-    SET_DATA_1K("setData-1k", "setData of 1 KiB, synced, saturated") {
+    /** Writes of 1 KiB, synced, saturated. */
+    SET_DATA_1K("setData-1k") {
         @Override
         LoadResult run(Deployment server, Plan plan) throws Exception {
             return LoadRun.measure(server::port, plan.saturated(), lane -> Scripts.writes(lane, 1024), server);
         }
     },
-    SET_DATA_1K_DEPTH1("setData-1k-depth1", "setData of 1 KiB, synced, one connection, one at a time") {
+    /** Writes of 1 KiB, synced, one connection, one at a time. */
+    SET_DATA_1K_DEPTH1("setData-1k-depth1") {
         @Override
         LoadResult run(Deployment server, Plan plan) throws Exception {
             return LoadRun.measure(server::port, plan.single(), lane -> Scripts.writes(lane, 1024), server);
         }
     },
-    EPHEMERAL("ephemeral", "create and delete of ephemeral sequential nodes of 100 B, saturated") {
+    /** Create and delete of ephemeral sequential nodes of 100 B, saturated. */
+    EPHEMERAL("ephemeral") {
         @Override
         LoadResult run(Deployment server, Plan plan) throws Exception {
             return LoadRun.measure(server::port, plan.saturated(), Scripts::ephemerals, server);
         }
     },
-    MIX_90_10("mix-90-10", "90 % getData, 10 % setData of 1 KiB, saturated") {
+    /** 90 % getData, 10 % setData of 1 KiB, saturated. */
+    MIX_90_10("mix-90-10") {
         @Override
         LoadResult run(Deployment server, Plan plan) throws Exception {
             return LoadRun.measure(server::port, plan.saturated(), lane -> Scripts.mixed(lane, 1024, 90), server);
         }
     },
-    SESSIONS("sessions", "sessions opened and closed") {
+    /** Sessions opened and closed. */
+    SESSIONS("sessions") {
         @Override
         LoadResult run(Deployment server, Plan plan) throws Exception {
             return SessionChurn.measure(server.port(0), plan.saturated(), server);
         }
     },
-    WATCH_FANOUT(
-            "watch-fanout", "notifications to persistent watchers on one node; latency until the last is notified") {
+    /** Notifications to persistent watchers on one node; latency until the last is notified. */
+    WATCH_FANOUT("watch-fanout") {
         @Override
         LoadResult run(Deployment server, Plan plan) throws Exception {
             var spec = new LoadSpec(plan.watchers() + 1, 1, 1, plan.settle(), plan.measure());
             return LoadRun.measure(server::port, spec, new FanOut(plan.watchers())::script, server);
         }
     },
-    PING("ping", "pings, saturated") {
+    /** Pings, saturated. */
+    PING("ping") {
         @Override
         LoadResult run(Deployment server, Plan plan) throws Exception {
             return LoadRun.measure(server::port, plan.saturated(), lane -> Scripts.pings(), server);
         }
     },
-    LIST_10K("list-10k", "listing 10,000 unchanged children") {
+    /** Listing 10,000 unchanged children. */
+    LIST_10K("list-10k") {
         @Override
         LoadResult run(Deployment server, Plan plan) throws Exception {
             return LoadRun.measure(server::port, plan.fewReaders(), lane -> new ListScript(10_000, false), server);
         }
     },
-    LIST_100K("list-100k", "listing 100,000 unchanged children") {
+    /** Listing 100,000 unchanged children. */
+    LIST_100K("list-100k") {
         @Override
         LoadResult run(Deployment server, Plan plan) throws Exception {
             return LoadRun.measure(server::port, plan.fewReaders(), lane -> new ListScript(100_000, false), server);
         }
     },
-    LIST_10K_CHANGING("list-10k-changing", "alternating between a write and listing 10,000 children") {
+    /** Alternating between a write and listing 10,000 children. */
+    LIST_10K_CHANGING("list-10k-changing") {
         @Override
         LoadResult run(Deployment server, Plan plan) throws Exception {
             return LoadRun.measure(server::port, plan.single(), lane -> new ListScript(10_000, true), server);
         }
     },
-    LIST_100K_CHANGING("list-100k-changing", "alternating between a write and listing 100,000 children") {
+    /** Alternating between a write and listing 100,000 children. */
+    LIST_100K_CHANGING("list-100k-changing") {
         @Override
         LoadResult run(Deployment server, Plan plan) throws Exception {
             return LoadRun.measure(server::port, plan.single(), lane -> new ListScript(100_000, true), server);
@@ -102,11 +115,9 @@ public enum LoadWorkload {
     };
 
     private final String label;
-    private final String description;
 
-    LoadWorkload(String label, String description) {
+    LoadWorkload(String label) {
         this.label = label;
-        this.description = description;
     }
 
     /** Returns the name used on the command line and in tables. */
@@ -120,10 +131,6 @@ public enum LoadWorkload {
      */
     boolean lists() {
         return label.startsWith("list-");
-    }
-
-    public String description() {
-        return description;
     }
 
     /** Runs the workload once. The server must have the znodes of {@link dev.baton.benchmarks.load.BenchNodes}. */

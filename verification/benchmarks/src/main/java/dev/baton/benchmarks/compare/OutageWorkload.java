@@ -11,7 +11,8 @@ import java.util.List;
 
 /** Faults of an ensemble's leader while clients write. The benchmark measures how long no write succeeds. */
 public enum OutageWorkload {
-    LEADER_KILL("leader-kill", "SIGKILL of the leader", Setup.DIRECT) {
+    /** SIGKILL of the leader. */
+    LEADER_KILL("leader-kill", Setup.DIRECT) {
         @Override
         Duration run(EnsembleProcesses ensemble, OutageProbe writers) throws Exception {
             int leader = ensemble.leader();
@@ -21,13 +22,15 @@ public enum OutageWorkload {
             return gap;
         }
     },
-    LEADER_KILL_LOADED("leader-kill-loaded", "the same with default settings, after saturating load", Setup.LOADED) {
+    /** The same with default settings, after saturating load. */
+    LEADER_KILL_LOADED("leader-kill-loaded", Setup.LOADED) {
         @Override
         Duration run(EnsembleProcesses ensemble, OutageProbe writers) throws Exception {
             return LEADER_KILL.run(ensemble, writers);
         }
     },
-    LEADER_DEAF("leader-deaf", "the leader can send, but receives nothing", Setup.PROXIED) {
+    /** The leader can send, but receives nothing. */
+    LEADER_DEAF("leader-deaf", Setup.PROXIED) {
         @Override
         Duration run(EnsembleProcesses ensemble, OutageProbe writers) throws Exception {
             int leader = ensemble.leader();
@@ -37,7 +40,8 @@ public enum OutageWorkload {
             return gap;
         }
     },
-    LEADER_MUTE("leader-mute", "the leader can receive, but everything it sends is lost", Setup.PROXIED) {
+    /** The leader can receive, but everything it sends is lost. */
+    LEADER_MUTE("leader-mute", Setup.PROXIED) {
         @Override
         Duration run(EnsembleProcesses ensemble, OutageProbe writers) throws Exception {
             int leader = ensemble.leader();
@@ -68,22 +72,16 @@ public enum OutageWorkload {
     private static final int WRITES_BEFORE = 300;
 
     private final String label;
-    private final String description;
     private final Setup setup;
 
-    OutageWorkload(String label, String description, Setup setup) {
+    OutageWorkload(String label, Setup setup) {
         this.label = label;
-        this.description = description;
         this.setup = setup;
     }
 
     /** Returns the name used on the command line and in tables. */
     public String label() {
         return label;
-    }
-
-    public String description() {
-        return description;
     }
 
     Setup setup() {

@@ -19,6 +19,7 @@ import dev.baton.recipes.lock.DistributedSemaphore;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.server.backup.Backup;
+import dev.baton.server.backup.ProgressListener;
 import dev.baton.testing.harness.EnsembleUnderTest;
 import dev.baton.testing.harness.Ports;
 import dev.baton.testing.harness.ServerLogs;
@@ -750,7 +751,7 @@ class ConsoleIT {
         Path data = ensemble.member(LEADER).dataDir();
         Instant now = Instant.now();
         for (int hours = 3; hours > 0; hours--) {
-            Backup.save(data, data, backups, now.minus(Duration.ofHours(hours)));
+            Backup.save(data, data, backups, now.minus(Duration.ofHours(hours)), ProgressListener.NONE);
         }
         browser.awaitText("3 backups, the latest from 1 h ago.");
         Terminal terminal = new Terminal(Map.of());

@@ -204,7 +204,7 @@ class StorageCrashTest {
             receiver.write(body.array(), 0, body.size());
             receiver.finish();
             runTasks();
-            submit(new StorageOp.InstallSnapshot(++token, zxid));
+            submit(new StorageOp.InstallSnapshot(++token, zxid, false));
         }
 
         private void submit(StorageOp op) {

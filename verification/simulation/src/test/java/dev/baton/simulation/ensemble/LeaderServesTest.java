@@ -12,7 +12,16 @@ import org.junit.jupiter.api.Test;
 /** Tests {@code leaderServes=no}. */
 class LeaderServesTest {
     private static ServerConfig withoutClientsAtLeader(ServerConfig config) {
-        return config.withFeatures(config.features().withoutClientsAtLeader());
+        ServerConfig.Features old = config.features();
+        return config.withFeatures(new ServerConfig.Features(
+                old.extendedTypes(),
+                old.enforceQuota(),
+                old.reconfig(),
+                old.readOnlyMode(),
+                old.votersMin(),
+                /* leaderServes= */ false,
+                old.multiAddress(),
+                old.protectRoot()));
     }
 
     @Test
