@@ -1,12 +1,17 @@
 package dev.baton.recipes.queue;
 
 import dev.baton.client.BatonClient;
+import dev.baton.client.DataCodec;
 import dev.baton.client.Transaction;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.FailureLog;
+import dev.baton.client.internal.SafeLogger;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.data.CreateMode;
 import dev.baton.data.Stat;
+import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.internal.node.Batches;
 import dev.baton.recipes.internal.node.ErrorText;
 import dev.baton.recipes.internal.node.Failures;
@@ -39,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 final class DeadLetterStore<T> {
     static final long BYTES_MAX = 64L << 20;
 
+    private static final SafeLogger LOG = SafeLogger.of(WorkQueue.class);
     private static final int HEADER_BYTES = 2 * Integer.BYTES;
 
     // The transaction that dead-letters an item has five operations, each with a header and a name, and one ACL.
@@ -55,7 +61,7 @@ final class DeadLetterStore<T> {
     private record Name(String item, long token, int bytes) {
         static @Nullable Name parse(String name) {
             ItemNote fields = ItemNote.parse(name);
-            return fields == null || !name.startsWith(WorkQueue.PREFIX)
+            return fields == null || !name.startsWith(QueueLayout.PREFIX)
                     ? null
                     : new Name(fields.item(), fields.incarnation(), (int) fields.dueMillis());
         }
@@ -90,14 +96,24 @@ final class DeadLetterStore<T> {
         }
     }
 
-    private final WorkQueue<T> queue;
+    private final RecipeContext context;
     private final BatonClient client;
+    private final QueueLayout layout;
     private final String path;
+    private final DataCodec<T> codec;
+    private final QueueWriter writer;
+    private final int maxLetters;
+    private final FailureLog warnings;
 
-    DeadLetterStore(WorkQueue<T> queue) {
-        this.queue = queue;
-        this.client = queue.client;
-        this.path = queue.layout.deadPath;
+    DeadLetterStore(RecipeContext context, QueueLayout layout, DataCodec<T> codec, QueueWriter writer, int maxLetters) {
+        this.context = context;
+        this.client = context.client();
+        this.layout = layout;
+        this.path = layout.deadPath;
+        this.codec = codec;
+        this.writer = writer;
+        this.maxLetters = maxLetters;
+        this.warnings = new FailureLog(LOG, layout.path);
     }
 
     /**
@@ -108,12 +124,42 @@ final class DeadLetterStore<T> {
         return OPERATIONS * (layout.parentBytes() + OPERATION_BYTES) + ACL_BYTES + ERROR_BYTES_MIN;
     }
 
+    /** Makes a claimed item a dead letter, and ends its claim. If the item cannot be moved, it is parked. */
+    CompletableFuture<Void> add(ItemClaim claim, Attempts last) {
+        String item = ZnodePath.name(claim.itemPath);
+        byte[] data = Objects.requireNonNull(claim.node().data());
+        return Requests.retry(client, ItemClaim.SETTLE_TIMEOUT, () -> creation(item, claim.token(), last, data))
+                .thenCompose(creation -> creation.isEmpty()
+                        ? CompletableFuture.completedFuture("the dead letter limit has been reached")
+                        : claim.replaceWith(creation.get()).thenApply(done -> ""))
+                .exceptionallyCompose(wrapped -> {
+                    Throwable error = CallbackFuture.unwrapped(wrapped);
+                    return error instanceof LockLostException || Failures.isFinal(error)
+                            ? CompletableFuture.failedFuture(error)
+                            : CompletableFuture.completedFuture(error.toString());
+                })
+                .thenCompose(obstacle -> {
+                    if (obstacle.isEmpty()) {
+                        return CompletableFuture.completedFuture(null);
+                    }
+                    warnings.warn("the dead letter " + item + " stays in the queue and counts toward its limit: "
+                            + obstacle + "; once the handlers work again, run 'baton queues --requeue "
+                            + context.serverPath(layout.path) + "'");
+                    return claim.park(last);
+                })
+                .thenRun(() -> LOG.warn(
+                        "an item has used up its attempts and is now a dead letter item={} attempts={} error={}",
+                        claim.itemPath,
+                        last.count(),
+                        last.lastError()));
+    }
+
     /**
      * Returns the operation that creates a dead letter, or empty if there is no room. Concurrent consumers can exceed
      * the limits by the number of items that they hold.
      */
-    CompletableFuture<Optional<Transaction>> creation(String item, long token, Attempts attempts, byte[] data) {
-        int room = queue.context.maxFrameBytes() - reserveBytes(queue.layout) + ERROR_BYTES_MIN - data.length;
+    private CompletableFuture<Optional<Transaction>> creation(String item, long token, Attempts attempts, byte[] data) {
+        int room = context.maxFrameBytes() - reserveBytes(layout) + ERROR_BYTES_MIN - data.length;
         String error = ErrorText.truncate(attempts.lastError(), Math.max(0, Math.min(room, Attempts.ERROR_BYTES_MAX)));
         byte[] letter = new Content(attempts.count(), error, data).encode();
         Transaction creation = client.transaction().create(pathOf(new Name(item, token, letter.length)), letter);
@@ -123,7 +169,7 @@ final class DeadLetterStore<T> {
                         .thenApply(done -> Optional.of(creation));
             }
             List<Name> names = parse(listing.get().names());
-            boolean full = names.size() >= queue.options.maxDeadLetters()
+            boolean full = names.size() >= maxLetters
                     || names.stream().mapToLong(Name::bytes).sum() + letter.length > BYTES_MAX;
             return CompletableFuture.completedFuture(full ? Optional.empty() : Optional.of(creation));
         });
@@ -148,18 +194,14 @@ final class DeadLetterStore<T> {
                 content.attempts(),
                 content.error(),
                 Instant.ofEpochMilli(stat.ctime()),
-                () -> valueOf(content.item(), Failures.context("decode", ZnodePath.child(queue.path, item), client)));
+                () -> valueOf(content.item(), Failures.context("decode", ZnodePath.child(layout.path, item), client)));
     }
 
-    private T valueOf(byte[] item, ErrorContext context) {
+    private T valueOf(byte[] item, ErrorContext decoding) {
         try {
-            List<byte[]> values = ItemCodec.decode(item).values();
-            if (values.isEmpty()) {
-                throw new IOException("the item has no value");
-            }
-            return ItemCodec.valueOf(values.get(0), queue.codec, context);
+            return ItemCodec.valueOf(ItemCodec.decode(item).values().get(0), codec, decoding);
         } catch (IOException e) {
-            throw Failures.withStackTrace(new MalformedValueException(context, "the dead letter is corrupt", e));
+            throw Failures.withStackTrace(new MalformedValueException(decoding, "the dead letter is corrupt", e));
         }
     }
 
@@ -190,7 +232,6 @@ final class DeadLetterStore<T> {
     }
 
     private CompletableFuture<List<Letter<T>>> find(BatonClient view, @Nullable String id) {
-        QueueLayout layout = queue.layout;
         CompletableFuture<Void> synced = Requests.syncUnlessReadOnly(view, path);
         CompletableFuture<Stream<Letter<T>>> moved = QueueLayout.names(view, path)
                 .thenCombine(
@@ -241,7 +282,7 @@ final class DeadLetterStore<T> {
             // Keep the name up to the sequence number, because it encodes the priority or due time.
             String prefix = name.item().replaceFirst("[0-9]{10}$", "");
             return view.getDataAsync(pathOf(name))
-                    .thenCompose(node -> queue.writer.restore(
+                    .thenCompose(node -> writer.restore(
                             view,
                             view.transaction().delete(pathOf(name)),
                             new QueueWriter.Entry(
@@ -265,9 +306,9 @@ final class DeadLetterStore<T> {
         Parked(BatonClient view, ItemNote note) {
             this.view = view;
             this.id = note.item();
-            this.itemPath = ZnodePath.child(queue.path, id);
-            this.notePath = queue.layout.pathOf(note);
-            this.attemptsPath = queue.layout.pathOf(ItemNote.attempts(id, note.incarnation()));
+            this.itemPath = ZnodePath.child(layout.path, id);
+            this.notePath = layout.pathOf(note);
+            this.attemptsPath = layout.pathOf(ItemNote.attempts(id, note.incarnation()));
         }
 
         @Override

@@ -53,7 +53,7 @@ final class ItemCodec {
     /**
      * Returns the items stored in a znode, and its trace context.
      *
-     * @throws IOException if the data is malformed
+     * @throws IOException if the data is malformed or has no item
      */
     static Content decode(byte[] data) throws IOException {
         ByteBuffer in = ByteBuffer.wrap(data);
@@ -64,8 +64,7 @@ final class ItemCodec {
         while (in.hasRemaining()) {
             byte type = in.get();
             if (type == END) {
-                int length = in.remaining() > TRACE_BYTES_MAX ? 0 : in.remaining();
-                return new Content(items, new String(data, in.position(), length, StandardCharsets.UTF_8));
+                break;
             }
             int length = type == ITEM && in.remaining() >= Integer.BYTES ? in.getInt() : -1;
             if (length < 0 || length > in.remaining()) {
@@ -75,6 +74,10 @@ final class ItemCodec {
             in.get(item);
             items.add(item);
         }
-        return new Content(items, "");
+        if (items.isEmpty()) {
+            throw new IOException("the item has no value");
+        }
+        int traceLength = in.remaining() > TRACE_BYTES_MAX ? 0 : in.remaining();
+        return new Content(items, new String(data, in.position(), traceLength, StandardCharsets.UTF_8));
     }
 }

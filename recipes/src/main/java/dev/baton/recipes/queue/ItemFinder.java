@@ -116,7 +116,7 @@ final class ItemFinder {
 
     private static List<String> newestFirst(List<String> names) {
         return names.stream()
-                .filter(name -> name.matches(WorkQueue.PREFIX + ".*[0-9]{10}"))
+                .filter(name -> name.matches(QueueLayout.PREFIX + ".*[0-9]{10}"))
                 .sorted(Comparator.comparingLong(ItemFinder::sequenceOf).reversed())
                 .toList();
     }

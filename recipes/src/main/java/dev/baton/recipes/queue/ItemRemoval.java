@@ -42,7 +42,7 @@ final class ItemRemoval {
 
     private CompletableFuture<Boolean> remove() {
         return client.transaction()
-                .create(claim, NO_DATA, WorkQueue.CLAIM)
+                .create(claim, NO_DATA, ItemClaim.EPHEMERAL)
                 .delete(item)
                 .delete(claim)
                 .commitAsync()

@@ -6,11 +6,11 @@ import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.internal.contention.SessionLease;
 import java.time.Duration;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The claims of one queue object, each from its request until the ensemble has confirmed the item's outcome. Keeps the
@@ -21,42 +21,14 @@ import org.jspecify.annotations.Nullable;
 final class OpenClaims {
     private final RecipeContext context;
     private final BatonClient client;
-    private final Set<Entry> entries = new LinkedHashSet<>();
+
+    /** The future that ends each claim, with the item if it was {@linkplain #takenByApplication taken}. */
+    private final Map<CompletableFuture<Void>, Optional<WorkItem<?>>> entries = new LinkedHashMap<>();
+
     private boolean inUse;
     private boolean closed;
     private boolean ticking;
     private List<ListenerRegistration> listeners = List.of();
-
-    /** One claim. */
-    final class Entry {
-        private final CompletableFuture<Void> removed = new CompletableFuture<>();
-
-        /**
-         * The item, once the application has it from {@code take} or {@code poll}. It is not set for a handler's item,
-         * which its consumer always settles when the handler returns. A handler that never returns may be the reason
-         * why the process is exiting, so its attempt must count.
-         */
-        private @Nullable WorkItem<?> taken;
-
-        /** Opens the claim, just before it is requested. The client must not be closing yet. */
-        void add() {
-            entries.add(this);
-            tickUntilUnused();
-        }
-
-        void takenByApplication(WorkItem<?> item) {
-            taken = item;
-        }
-
-        void onRemoval(Runnable action) {
-            removed.thenRun(action);
-        }
-
-        void remove() {
-            entries.remove(this);
-            removed.complete(null);
-        }
-    }
 
     OpenClaims(RecipeContext context) {
         this.context = context;
@@ -87,8 +59,20 @@ final class OpenClaims {
         inUse = false;
     }
 
-    Entry newEntry() {
-        return new Entry();
+    /** Opens a claim, just before it is requested, until the future completes. The client must not be closing yet. */
+    void add(CompletableFuture<Void> ended) {
+        entries.put(ended, Optional.empty());
+        ended.thenRun(() -> entries.remove(ended));
+        tickUntilUnused();
+    }
+
+    /**
+     * Records that the application has an item from {@code take} or {@code poll}. This is not done for a handler's item,
+     * which its consumer always settles when the handler returns. A handler that never returns may be the reason why
+     * the process is exiting, so its attempt must count.
+     */
+    void takenByApplication(CompletableFuture<Void> ended, WorkItem<?> item) {
+        entries.replace(ended, Optional.of(item));
     }
 
     private void tickUntilUnused() {
@@ -116,23 +100,17 @@ final class OpenClaims {
 
     /** Forgets the items that the application took in earlier sessions and may never settle. */
     private void removeLostItems() {
-        for (Entry entry : List.copyOf(entries)) {
-            if (entry.taken != null && entry.taken.session() != client.sessionId()) {
-                entry.remove();
+        new LinkedHashMap<>(entries).forEach((ended, taken) -> {
+            if (taken.isPresent() && taken.get().session() != client.sessionId()) {
+                ended.complete(null);
             }
-        }
+        });
     }
 
     /** Releases the items that the application has taken, so that their attempts do not count as crashes. */
     private CompletableFuture<Void> releaseAll() {
-        List<Entry> open = List.copyOf(entries);
-        for (Entry entry : open) {
-            if (entry.taken != null) {
-                entry.taken.release();
-            }
-        }
-        CompletableFuture<Void> done = CompletableFuture.allOf(
-                open.stream().map(entry -> entry.removed).toArray(CompletableFuture<?>[]::new));
+        List.copyOf(entries.values()).forEach(taken -> taken.ifPresent(WorkItem::release));
+        CompletableFuture<Void> done = CompletableFuture.allOf(entries.keySet().toArray(CompletableFuture<?>[]::new));
         context.onTimeout(done, releaseTimeout(client), () -> done.complete(null));
         return done;
     }

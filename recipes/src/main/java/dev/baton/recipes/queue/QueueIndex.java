@@ -111,13 +111,15 @@ final class QueueIndex {
         set(reserved, name, isReserved);
     }
 
-    /** Hides an item until {@link #restoreDeferred} is called. */
+    /** Hides an item until {@link #restoreDeferredIfNoneFree} restores it. */
     void defer(String name) {
         set(deferred, name, items.contains(name));
     }
 
-    void restoreDeferred() {
-        List.copyOf(deferred).forEach(name -> set(deferred, name, false));
+    void restoreDeferredIfNoneFree() {
+        if (free.isEmpty()) {
+            List.copyOf(deferred).forEach(name -> set(deferred, name, false));
+        }
     }
 
     /** Hides an item until it is claimed or {@link #restoreSetAside} is called. */
@@ -142,8 +144,8 @@ final class QueueIndex {
         return !yielding.isEmpty();
     }
 
-    boolean isFree(String name) {
-        return free.contains(name);
+    boolean hasFree() {
+        return !free.isEmpty();
     }
 
     boolean isClaimed(String name) {

@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class QueueLayout {
+    static final String PREFIX = "queue-";
     static final String CLAIMS = "-claims";
     static final String STATE = "-state";
     static final String DEAD = "-dead";
@@ -78,6 +79,10 @@ final class QueueLayout {
     /** Returns the ten digits that the server has appended to the name of a sequential znode. */
     static String sequenceOf(String name) {
         return name.substring(Math.max(0, name.length() - 10));
+    }
+
+    String ticketPath(String name) {
+        return waitersPath + "/" + name;
     }
 
     String pathOf(ItemNote note) {

@@ -67,7 +67,7 @@ public record QueueStatus(
     private record Items(int count, int claimed, int parked, List<String> due) {
         static Items of(Optional<NodeChildren> queue, List<String> claims, List<ItemNote> notes, long nowMillis) {
             Set<String> items = new HashSet<>(queue.map(NodeChildren::names).orElse(List.of()));
-            items.removeIf(name -> !name.startsWith(WorkQueue.PREFIX));
+            items.removeIf(name -> !name.startsWith(QueueLayout.PREFIX));
             List<ItemNote> delays = notes.stream()
                     .filter(QueueLayout.isOfAnItemIn(queue))
                     .filter(note -> note.dueMillis() > nowMillis)

@@ -5,20 +5,22 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
 import dev.baton.client.NodeData;
 import dev.baton.client.error.Applied;
-import dev.baton.client.error.BatonException;
 import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.NotEmptyException;
 import dev.baton.client.internal.Arguments;
+import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.data.CreateMode;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.Requests;
-import dev.baton.recipes.internal.node.Waits;
 import dev.baton.recipes.internal.statemachine.QueuePosition;
 import dev.baton.recipes.node.MalformedValueException;
+import dev.baton.recipes.queue.ClaimOutcome.Failed;
+import dev.baton.recipes.queue.ClaimOutcome.Lost;
+import dev.baton.recipes.queue.ClaimOutcome.Taken;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,6 +33,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -68,7 +71,7 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the type of the items
  */
 public final class SimpleQueue<T> implements AutoCloseable {
-    static final String PREFIX = "qn-";
+    private static final String PREFIX = "qn-";
     static final int ITEMS_MAX_DEFAULT = 10_000;
     private static final int READ_AHEAD = 16;
     private static final String RESTORED = "-restored-";
@@ -79,10 +82,12 @@ public final class SimpleQueue<T> implements AutoCloseable {
     private final BatonClient client;
     private final String path;
     private final DataCodec<T> codec;
-    private final QueueReader reader;
     private final QueueWriter writer;
+    private final WaitingCalls<byte[], Take> calls;
+    private final QueueWatch watch;
+    private QueueIndex index = QueueIndex.ofItems(List.of());
 
-    /** Prefetched reads of the next items in the current listing; used only by {@link Take#offer}. */
+    /** Prefetched reads of the next items in the current listing; used only by {@link Take#claim}. */
     private final Map<String, CompletableFuture<NodeData>> readAhead = new HashMap<>();
 
     private long readAheadGeneration;
@@ -92,7 +97,8 @@ public final class SimpleQueue<T> implements AutoCloseable {
         this.client = context.client();
         this.path = path;
         this.codec = codec;
-        this.reader = new SimpleQueueReader(this.client, path);
+        this.calls = new WaitingCalls<>(context, path, this::choose);
+        this.watch = new QueueWatch(context, path, List.of(path), new Items(), this::choose, calls::failAll);
         this.writer = new QueueWriter(this.client, path, maxItems, 0, PREFIX.length(), 0);
     }
 
@@ -195,7 +201,7 @@ public final class SimpleQueue<T> implements AutoCloseable {
             throw new InterruptedException();
         }
         Take take = newTake(timeout);
-        context.execute(() -> start(take, timeout));
+        context.execute(() -> calls.add(take, timeout));
         try {
             // Wait on a copy of the future, so that an interrupt does not cancel a call that is already removing an
             // item.
@@ -225,11 +231,8 @@ public final class SimpleQueue<T> implements AutoCloseable {
 
     private <R> CompletableFuture<R> removeAsync(Duration timeout, Function<Optional<T>, R> toResult) {
         Take take = newTake(timeout);
-        CompletableFuture<Optional<byte[]>> removed = context.callNow(
-                () -> timeout.isZero()
-                        ? context.whenRoom(() -> start(take, timeout))
-                        : Waits.whenRoom(context, timeout, left -> start(take, left), Optional::empty),
-                item -> take.restore());
+        CompletableFuture<Optional<byte[]>> removed =
+                context.callNow(() -> calls.addWhenRoom(take, timeout), item -> take.restore());
         // The user's codec runs on the callback thread.
         return Futures.mapped(
                 removed, item -> toResult.apply(item.map(this::decode)), late -> context.execute(take::restore));
@@ -238,20 +241,6 @@ public final class SimpleQueue<T> implements AutoCloseable {
     private Take newTake(Duration timeout) {
         Arguments.notNegative("timeout", timeout);
         return new Take(!timeout.isZero());
-    }
-
-    private CompletableFuture<Optional<byte[]>> start(Take take, Duration timeout) {
-        if (timeout.isZero()) {
-            reader.nextAfterSync(take, () -> take.stop(null));
-            context.onTimeout(
-                    take.result,
-                    client.operationTimeout(),
-                    () -> take.stop(Failures.deadlineExceeded(Failures.context("poll", path, client), client)));
-        } else {
-            reader.next(take);
-            reader.limitWait(take, take.result, timeout, () -> take.stop(null));
-        }
-        return take.result;
     }
 
     private T decode(byte[] item) {
@@ -282,7 +271,50 @@ public final class SimpleQueue<T> implements AutoCloseable {
      */
     @Override
     public void close() {
-        reader.close();
+        context.execute(() -> {
+            calls.close();
+            watch.close();
+        });
+    }
+
+    /** Keeps the index. */
+    private final class Items implements QueueWatch.Target {
+        @Override
+        public CompletableFuture<QueueIndex> readIndex() {
+            return QueueLayout.names(client, path)
+                    .thenApply(names -> names.stream()
+                            .filter(name -> name.startsWith(PREFIX))
+                            .toList())
+                    .thenCompose(items -> watch.buildIndex(items.size(), () -> QueueIndex.ofItems(items)));
+        }
+
+        @Override
+        public void replaceIndex(QueueIndex listed) {
+            listed.inherit(index);
+            index = listed;
+        }
+
+        @Override
+        public void apply(String node, boolean exists) {
+            String name = ZnodePath.name(node);
+            if (ZnodePath.parent(node).equals(path) && name.startsWith(PREFIX)) {
+                index.setItem(name, exists);
+            }
+        }
+    }
+
+    /** Pairs the waiting calls with free items. Runs whenever either may have changed. */
+    private void choose() {
+        while (calls.size() > 0 && watch.refresh(!index.hasFree())) {
+            index.restoreDeferredIfNoneFree();
+            String name = index.freeAt(0);
+            if (name == null) {
+                calls.expire();
+                return;
+            }
+            index.setReserved(name, true);
+            calls.dequeue().claim(name);
+        }
     }
 
     /**
@@ -290,7 +322,7 @@ public final class SimpleQueue<T> implements AutoCloseable {
      * waiting for.
      */
     private void readNext() {
-        List<String> upcoming = reader.index().firstFree(READ_AHEAD);
+        List<String> upcoming = index.firstFree(READ_AHEAD);
         if (readAhead.size() > 2 * READ_AHEAD) {
             // Drop the prefetched reads of items that other clients have taken.
             readAhead.keySet().retainAll(new HashSet<>(upcoming));
@@ -324,8 +356,7 @@ public final class SimpleQueue<T> implements AutoCloseable {
     }
 
     /** The state of one call to {@link SimpleQueue#take} or {@link SimpleQueue#poll}. */
-    private final class Take implements QueueReader.Taker {
-        final CompletableFuture<Optional<byte[]>> result = new CompletableFuture<>();
+    private final class Take extends WaitingCalls.Call<byte[]> {
         private final boolean waits;
 
         private boolean deleting;
@@ -341,7 +372,6 @@ public final class SimpleQueue<T> implements AutoCloseable {
         Take(boolean waits) {
             this.waits = waits;
             result.whenComplete((item, error) -> {
-                reader.ended(this);
                 if (deleting && result.isCancelled()) {
                     delayCloseUntilUndone();
                 }
@@ -359,26 +389,13 @@ public final class SimpleQueue<T> implements AutoCloseable {
             }
         }
 
-        /**
-         * Stops the call. If it is removing an item, it first waits for the outcome, because the item would otherwise
-         * be lost.
-         *
-         * @param error the error to fail with if the call gets no item; null to report an empty queue
-         */
+        /** If the call is removing an item, it first waits for the outcome, because the item would otherwise be lost. */
+        @Override
         void stop(@Nullable Throwable error) {
             late = true;
             lateError = error;
-            if (deleting) {
-                return;
-            }
-            endWithoutItem(error);
-        }
-
-        private void endWithoutItem(@Nullable Throwable error) {
-            if (error == null) {
-                result.complete(Optional.empty());
-            } else {
-                result.completeExceptionally(error);
+            if (!deleting) {
+                super.stop(error);
             }
         }
 
@@ -399,29 +416,9 @@ public final class SimpleQueue<T> implements AutoCloseable {
             return deleting;
         }
 
-        /** Handles a removal that did not happen, completing the call if it has timed out in the meantime. */
-        private void notRemoved() {
-            deleting = false;
-            undone.complete(null);
-            if (late) {
-                endWithoutItem(lateError);
-            }
-        }
-
-        @Override
-        public boolean hasEnded() {
-            return result.isDone();
-        }
-
-        @Override
-        public void fail(Throwable error) {
-            result.completeExceptionally(error);
-        }
-
         /** Reads an item and then removes it. If it were removed first, a lost reply would lose the item. */
-        @Override
-        public void offer(String name) {
-            long generation = reader.generation();
+        void claim(String name) {
+            long generation = watch.generation();
             if (readAheadGeneration != generation) {
                 readAheadGeneration = generation;
                 readAhead.clear();
@@ -432,112 +429,96 @@ public final class SimpleQueue<T> implements AutoCloseable {
             if (read == null || read.isCompletedExceptionally() || QueuePosition.isExhausted(name)) {
                 read = read(name);
             }
-            read.whenComplete((data, error) -> {
-                if (error == null && generation != reader.generation()) {
-                    reader.putBackAndOfferAnother(name, this);
-                } else if (error == null) {
-                    delete(name, data, generation);
-                } else if (error instanceof NoNodeException) {
-                    reader.offerAnother(name, this);
-                } else {
-                    reader.readFailed(name, error);
-                    notTaken(name, error);
-                }
-            });
+            read.thenCompose(item -> delete(name, item, generation))
+                    .exceptionally(error -> notRemoved(CallbackFuture.unwrapped(error), /* ofItem= */ true))
+                    // Continue in a later task, because choose() is still running if no request was sent.
+                    .thenAccept(outcome -> context.execute(() -> claimEnded(name, outcome)));
             readNext();
         }
 
-        private void delete(String name, NodeData item, long generation) {
-            if (!mayDelete()) {
-                reader.putBack(name);
-                return;
-            }
+        private CompletableFuture<ClaimOutcome> delete(String name, NodeData item, long generation) {
             // A delete identifies a znode only by path, and names repeat after the queue has been recreated. So it is
             // not sent, or sent again, once that may have happened.
-            context.clientForCall(() -> generation != reader.generation())
+            BooleanSupplier outdated = () -> generation != watch.generation();
+            if (outdated.getAsBoolean() || !mayDelete()) {
+                return CompletableFuture.completedFuture(Lost.WITHDRAWN);
+            }
+            return context.clientForCall(outdated)
                     .deleteAsync(ZnodePath.child(path, name))
-                    .whenComplete((deleted, error) -> {
-                        if (error != null) {
-                            deleteFailed(name, item, error);
-                        } else if (generation == reader.generation()) {
-                            taken(name, bytes(item));
-                        } else {
-                            takenUnlessRecreated(name, item);
-                        }
+                    .thenCompose(deleted -> outdated.getAsBoolean()
+                            ? takenUnlessRecreated(name, item)
+                            : CompletableFuture.completedFuture(Taken.of(item)))
+                    .exceptionally(wrapped -> {
+                        Throwable error = CallbackFuture.unwrapped(wrapped);
+                        // A znode with children cannot be deleted. Other errors, such as a missing permission, apply to
+                        // all items and must not reorder them.
+                        return Failures.isOutcomeUnknown(error)
+                                ? outcomeUnknown(name, item)
+                                : notRemoved(error, /* ofItem= */ error instanceof NotEmptyException);
                     });
         }
 
         /** Checks that a delete has removed the item that was read, and not one of a recreated queue. */
-        private void takenUnlessRecreated(String name, NodeData item) {
-            client.existsAsync(path).whenComplete((queue, error) -> {
-                if (error == null
+        private CompletableFuture<ClaimOutcome> takenUnlessRecreated(String name, NodeData item) {
+            return client.existsAsync(path).handle((queue, error) -> {
+                boolean same = error == null
                         && queue.isPresent()
-                        && queue.get().czxid() <= item.stat().czxid()) {
-                    taken(name, bytes(item));
-                } else {
-                    outcomeUnknown(name, bytes(item));
-                }
+                        && queue.get().czxid() <= item.stat().czxid();
+                return same ? Taken.of(item) : outcomeUnknown(name, item);
             });
         }
 
-        private void taken(String name, byte[] item) {
-            reader.removed(name);
+        private ClaimOutcome outcomeUnknown(String name, NodeData item) {
+            var error = new ItemOutcomeUnknownException(
+                    Failures.context("take", ZnodePath.child(path, name), client),
+                    Taken.of(item).data());
+            return new Failed(error, /* retry= */ false, /* defer= */ false);
+        }
+
+        private ClaimOutcome notRemoved(Throwable error, boolean ofItem) {
+            if (error instanceof NoNodeException) {
+                return Lost.RACE;
+            }
+            return error instanceof CancellationException ? Lost.WITHDRAWN : Failed.of(error, ofItem);
+        }
+
+        private void claimEnded(String name, ClaimOutcome outcome) {
+            watch.claimEnded(outcome, index.isClaimable(name));
+            index.setReserved(name, false);
+            context.execute(SimpleQueue.this::choose);
+            if (outcome instanceof Taken taken) {
+                handOver(name, taken.data());
+                return;
+            }
+            deleting = false;
+            undone.complete(null);
+            // Only a call that waits survives failed requests and expired sessions.
+            if (outcome instanceof Failed failed && !(waits && failed.retry())) {
+                fail(name, failed);
+            } else if (late) {
+                stop(lateError);
+            } else {
+                calls.enqueue(this);
+            }
+        }
+
+        private void handOver(String name, byte[] item) {
             restoration = () -> recreate(name, item).whenComplete((done, error) -> undone.complete(null));
             if (!result.complete(Optional.of(item))) {
                 restore();
             }
         }
 
-        /** Fails a call that may or may not have removed the item. */
-        private void outcomeUnknown(String name, byte[] item) {
-            undone.complete(null);
-            reader.putBack(name);
-            var error = new ItemOutcomeUnknownException(
-                    Failures.context("take", ZnodePath.child(path, name), client), item);
-            if (!result.completeExceptionally(error)) {
+        private void fail(String name, Failed failed) {
+            if (failed.defer()) {
+                index.defer(name);
+            }
+            Throwable error = failed.error();
+            if (!result.completeExceptionally(error) && error instanceof ItemOutcomeUnknownException) {
                 // The call was cancelled, so just log a warning. Putting the item back could deliver it twice, because
                 // another client may be the one that took it.
                 LOG.warn("a cancelled call may have removed an item from the queue path={} name={}", path, name, error);
             }
-        }
-
-        private void deleteFailed(String name, NodeData item, Throwable error) {
-            if (error instanceof NoNodeException) {
-                notRemoved();
-                reader.offerAnother(name, this);
-            } else if (error instanceof CancellationException) {
-                notRemoved();
-                reader.putBackAndOfferAnother(name, this);
-            } else if (Failures.isOutcomeUnknown(error)) {
-                outcomeUnknown(name, bytes(item));
-            } else {
-                // A znode with children cannot be deleted, so move this item behind the others. Other errors, such as a
-                // missing permission, apply to all items and must not reorder them.
-                if (error instanceof NotEmptyException) {
-                    reader.defer(name);
-                }
-                notTaken(name, error);
-            }
-        }
-
-        /**
-         * Handles a failure that left the item in the queue. A waiting call retries, because it survives failed
-         * requests and expired sessions.
-         */
-        private void notTaken(String name, Throwable error) {
-            if (waits && error instanceof BatonException known && known.retryable()) {
-                notRemoved();
-                reader.putBackAndOfferAnother(name, this);
-            } else {
-                undone.complete(null);
-                reader.putBack(name);
-                result.completeExceptionally(error);
-            }
-        }
-
-        private byte[] bytes(NodeData data) {
-            byte[] bytes = data.data();
-            return bytes == null ? new byte[0] : bytes;
         }
     }
 

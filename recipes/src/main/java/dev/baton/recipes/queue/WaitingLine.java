@@ -1,28 +1,20 @@
 package dev.baton.recipes.queue;
 
-import dev.baton.client.BatonClient;
-import dev.baton.client.CreateOptions;
-import dev.baton.client.Transaction;
-import dev.baton.client.error.Applied;
-import dev.baton.client.error.BatonException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.internal.CallbackFuture;
-import dev.baton.client.internal.FailureLog;
-import dev.baton.client.internal.SafeLogger;
-import dev.baton.client.internal.recipe.RecipeContext;
-import dev.baton.client.internal.recipe.RecipeContext.Timer;
-import dev.baton.data.CreateMode;
 import dev.baton.recipes.internal.node.Failures;
-import dev.baton.recipes.internal.node.Requests;
 import dev.baton.recipes.internal.statemachine.NodeFailure;
-import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
-import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,16 +24,31 @@ import org.jspecify.annotations.Nullable;
  * them lag behind.
  *
  * <p>Tickets are only an optimization. The claim alone decides who holds an item, so it is safe to ignore the ticket of
- * an unresponsive client. Confined to the event loop.
+ * an unresponsive client. This class has no I/O or clock of its own, and is not thread-safe.
  */
 final class WaitingLine {
-    /** The result of {@link #position} while no item may be offered. */
-    static final int NOT_YET = -1;
+    /** The ticket znodes on the server, by name. */
+    interface Store {
+        /** Creates a ticket, and returns its name, which is the prefix and a sequence number. */
+        CompletableFuture<String> create(String prefix);
 
-    private static final CreateOptions TICKET = CreateOptions.of(CreateMode.EPHEMERAL_SEQUENTIAL);
+        CompletableFuture<?> delete(String name);
+
+        /** Lists the tickets, including those whose creation got no reply. */
+        CompletableFuture<List<String>> list();
+    }
+
+    /** A transaction that is sent anyway, and can create a ticket at no extra cost. */
+    interface Carrier {
+        /** Commits, with a ticket unless its prefix is null. Returns the ticket's name if a reply has it. */
+        CompletableFuture<Optional<String>> commit(@Nullable String ticketPrefix);
+    }
+
+    /** An item that this client may claim, and the ticket, if any, that the claim must delete. */
+    record Turn(String item, @Nullable String ticket) {}
+
     private static final int OWN_TICKETS_MAX = 64;
     private static final int LOST_RACES_MAX = 3;
-    private static final Duration CLEANUP_TIMEOUT = Duration.ofMinutes(5);
 
     /** How long a free item is reserved for the client that is first in line for it. */
     private static final long TURN_NANOS = Duration.ofMillis(500).toNanos();
@@ -62,9 +69,8 @@ final class WaitingLine {
         final String name;
         final boolean own;
 
-        /** The item that this client is claiming with this ticket, or null if the ticket is unused. */
-        @Nullable
-        String item;
+        /** Whether this client is claiming an item with this ticket. */
+        boolean inUse;
 
         boolean ignored;
         int overtaken;
@@ -76,7 +82,7 @@ final class WaitingLine {
         }
 
         boolean isIdle() {
-            return own && item == null && !ignored;
+            return own && !inUse && !ignored;
         }
 
         boolean isRival() {
@@ -88,12 +94,11 @@ final class WaitingLine {
         }
     }
 
-    private final RecipeContext context;
-    private final BatonClient client;
-    private final QueueLayout layout;
-    private final Runnable serve;
-    private final FailureLog failureLog;
-    private final String owner = Long.toHexString(UUID.randomUUID().getLeastSignificantBits()) + "-";
+    private final String owner;
+    private final Store store;
+    private final Supplier<QueueIndex> index;
+    private final LongSupplier nanoClock;
+    private final LongConsumer wakeAt;
     private final NavigableMap<String, Ticket> tickets =
             new TreeMap<>(Comparator.comparing(QueueLayout::sequenceOf).thenComparing(Comparator.naturalOrder()));
 
@@ -101,59 +106,59 @@ final class WaitingLine {
     private int creating;
     private boolean closed;
 
-    // These are all deadlines, as System.nanoTime() values.
-    private long contendedUntil = System.nanoTime();
-    private long disabledUntil = contendedUntil;
-    private long claimEventsUntil = contendedUntil;
+    // These are all deadlines, by nanoClock.
+    private long contendedUntil;
+    private long disabledUntil;
+    private long claimEventsUntil;
     private long lingerUntil;
     private long turnUntil;
 
     private boolean lingering;
     private @Nullable Ticket awaited;
     private @Nullable String awaitedItem;
-    private Timer timer = Timer.NONE;
-    private long timerNanos;
 
     /**
      * Creates the waiting line of one queue object.
      *
-     * @param serve a callback that makes the reader offer items and call {@link #adjust}
+     * @param id distinguishes this object's tickets from all others; it has no hyphen
+     * @param index returns the queue's items, which the line only reads
+     * @param wakeAt asks for calls to {@link #nextTurn} and {@link #adjust} at the given time, in a later task
      */
-    WaitingLine(RecipeContext context, QueueLayout layout, Runnable serve) {
-        this.context = context;
-        this.client = context.client();
-        this.layout = layout;
-        this.serve = serve;
-        this.failureLog = new FailureLog(SafeLogger.of(WorkQueue.class), layout.waitersPath);
+    WaitingLine(String id, Store store, Supplier<QueueIndex> index, LongSupplier nanoClock, LongConsumer wakeAt) {
+        this.owner = id + "-";
+        this.store = store;
+        this.index = index;
+        this.nanoClock = nanoClock;
+        this.wakeAt = wakeAt;
+        this.contendedUntil = nanoClock.getAsLong();
+        this.disabledUntil = contendedUntil;
+        this.claimEventsUntil = contendedUntil;
     }
 
-    private static boolean isInFuture(long deadlineNanos) {
-        return deadlineNanos - System.nanoTime() > 0;
+    private long now() {
+        return nanoClock.getAsLong();
     }
 
-    // ---- what the reader observes ----
+    private boolean isInFuture(long deadlineNanos) {
+        return deadlineNanos - now() > 0;
+    }
+
+    // ---- listings and watch events ----
 
     void listed(List<String> names) {
         tickets.keySet().retainAll(new HashSet<>(names));
-        names.forEach(this::add);
-        claimEventsUntil = System.nanoTime();
+        names.forEach(name -> ticketChanged(name, true));
+        claimEventsUntil = now();
     }
 
-    void add(String name) {
-        tickets.computeIfAbsent(name, absent -> new Ticket(name, name.startsWith(owner)));
-    }
-
-    /**
-     * Records that a consumer's ticket znode was deleted, so that it has left the line.
-     *
-     * @param claims the number of claimed items
-     */
-    void remove(String name, int claims) {
-        if (tickets.remove(name) != null && isInFuture(claimEventsUntil)) {
+    void ticketChanged(String name, boolean exists) {
+        if (exists) {
+            tickets.computeIfAbsent(name, absent -> new Ticket(name, name.startsWith(owner)));
+        } else if (tickets.remove(name) != null && isInFuture(claimEventsUntil)) {
             // In a busy queue, the item reserved for a stalled client would fall far behind before the reservation
             // times out. So also ignore another client's ticket once the number of claims that have overtaken it
             // exceeds the estimated number of consumers by more than two.
-            int consumers = tickets.size() + claims + 1;
+            int consumers = tickets.size() + index.get().claimCount() + 1;
             for (Ticket earlier : tickets.headMap(name).values()) {
                 earlier.ignored |= !earlier.own && ++earlier.overtaken > consumers + 2;
             }
@@ -161,19 +166,19 @@ final class WaitingLine {
     }
 
     /**
-     * Reports the first watch event of a transaction that claims an item. Until that transaction's last event arrives,
-     * the claiming consumer may have left the line while its item still looks free, which would pair all later
-     * consumers with the wrong items.
+     * Reports the creation of a holder's znode or a claim, which are the first and the last event of the transaction
+     * that claims an item. Between them, the consumer may have left the line while its item still looks free, which
+     * would pair all later consumers with the wrong items.
      */
-    void claimBegins() {
-        claimEventsUntil = System.nanoTime() + TURN_NANOS;
-    }
-
-    /** Reports the last watch event of a claim transaction. */
-    void claimEnds(boolean own) {
-        claimEventsUntil = System.nanoTime();
-        if (!own) {
-            contendedUntil = claimEventsUntil + CONTENTION_NANOS;
+    void claimCreated(String name) {
+        String held = ItemClaim.itemOfHolder(name);
+        if (held == null) {
+            claimEventsUntil = now();
+            if (!index.get().isReserved(name)) {
+                contendedUntil = now() + CONTENTION_NANOS;
+            }
+        } else if (!index.get().isClaimed(held)) {
+            claimEventsUntil = now() + TURN_NANOS;
         }
     }
 
@@ -182,77 +187,61 @@ final class WaitingLine {
         return isInFuture(contendedUntil) || tickets.values().stream().anyMatch(Ticket::isRival);
     }
 
-    // ---- offers ----
+    // ---- turns ----
 
-    /** Returns the index, among the free items, of the one that this client may claim next, or {@link #NOT_YET}. */
-    int position() {
+    /** Begins this client's next turn, or returns null if it must wait. The caller reserves the item in the index. */
+    @Nullable
+    Turn nextTurn() {
         if (isInFuture(claimEventsUntil)) {
-            return NOT_YET;
+            return null;
         }
         int ahead = 0;
         for (Ticket ticket : tickets.values()) {
             if (ticket.isIdle()) {
-                return ahead;
+                String item = index.get().freeAt(ahead);
+                ticket.inUse = item != null;
+                return item == null ? null : new Turn(item, ticket.name);
             }
-            // Do not count our own tickets that are already being used to claim an item, because those items no longer
-            // count as free.
+            // Do not count our own tickets that are in use, because their items no longer count as free.
             ahead += ticket.isRival() ? 1 : 0;
         }
-        // We have no unused ticket znode, and so no place in the waiting line. Take the first item anyway if no other
-        // consumer is competing for it, or if tickets cannot be created at the moment.
+        // We have no place in line. Take the first item anyway if no other consumer is competing for it, or if tickets
+        // cannot be created at the moment.
         boolean needsTicket = ahead > 0 || creating > 0 || isInFuture(contendedUntil);
-        return needsTicket && !isInFuture(disabledUntil) ? NOT_YET : 0;
+        String item =
+                needsTicket && !isInFuture(disabledUntil) ? null : index.get().freeAt(0);
+        return item == null ? null : new Turn(item, null);
     }
 
-    /** Assigns this client's first unused ticket, if there is one, to the item at {@link #position}. */
-    void reserve(String item) {
-        tickets.values().stream().filter(Ticket::isIdle).findFirst().ifPresent(ticket -> ticket.item = item);
-    }
-
-    /**
-     * Extends the transaction that claims an item so that it also deletes the ticket znode (the consumer's place in
-     * line) used for that item. Returns the transaction unchanged if no ticket was used.
-     */
-    Transaction redeem(String item, Transaction claim) {
-        Ticket ticket = ticketOf(item);
-        return ticket == null ? claim : claim.delete(ZnodePath.child(layout.waitersPath, ticket.name));
-    }
-
-    void unreserve(String item, boolean lostRace) {
+    /** Ends a turn. Its ticket keeps its place, unless a successful claim has deleted it. */
+    void endTurn(@Nullable String ticketName, boolean lostRace) {
         if (lostRace) {
-            contendedUntil = System.nanoTime() + CONTENTION_NANOS;
+            contendedUntil = now() + CONTENTION_NANOS;
         }
-        Ticket ticket = ticketOf(item);
+        Ticket ticket = ticketName == null ? null : tickets.get(ticketName);
         if (ticket != null) {
-            ticket.item = null;
-            // Other clients keep claiming the items that this ticket znode should get, probably because it once missed
-            // its turn and they now ignore it. Replace it with a new ticket.
+            ticket.inUse = false;
+            // Other clients keep claiming the items that this ticket should get, probably because it once missed its
+            // turn and they now ignore it. Replace it with a new ticket.
             if (lostRace && ++ticket.lostRaces >= LOST_RACES_MAX) {
                 delete(ticket);
             }
         }
     }
 
-    private @Nullable Ticket ticketOf(String item) {
-        return tickets.values().stream()
-                .filter(ticket -> item.equals(ticket.item))
-                .findFirst()
-                .orElse(null);
-    }
-
     // ---- this client's tickets ----
 
     /**
-     * Creates and deletes ticket znodes so that each waiting call has a place in line, and skips clients that miss
-     * their turn.
+     * Creates and deletes tickets so that each waiting call has a place in line, and skips clients that miss their turn.
      *
-     * @param current whether the reader's view is up to date
-     * @param firstFree the first item that is free and due
+     * @param current whether the index is up to date and items may be claimed
      */
-    void adjust(int calls, boolean current, @Nullable String firstFree) {
-        if (client.state().isFinal()) {
-            timer.cancel();
-            return;
+    void adjust(int calls, boolean current) {
+        String firstFree = index.get().freeAt(0);
+        // The others would pair a yielded item with one of our tickets, and wait for us. But stay in line while there
+        // is an item for us, or two clients that both yield would keep passing each other.
+        if (current && index.get().isYielding() && firstFree == null) {
+            letOthersPass();
         }
         List<Ticket> idle = tickets.values().stream().filter(Ticket::isIdle).toList();
         deleteSurplus(idle.subList(Math.min(calls, idle.size()), idle.size()));
@@ -261,21 +250,21 @@ final class WaitingLine {
             return;
         }
         if (isInFuture(disabledUntil)) {
-            wakeAt(disabledUntil);
+            wakeAt.accept(disabledUntil);
         } else {
             for (int i = idle.size() + creating; i < Math.min(calls, OWN_TICKETS_MAX); i++) {
                 create();
             }
         }
         if (isInFuture(claimEventsUntil)) {
-            wakeAt(claimEventsUntil);
+            wakeAt.accept(claimEventsUntil);
         } else {
             watchTurn(firstFree);
         }
     }
 
     /** Deletes the unused tickets that are ahead of another client's. {@link #adjust} replaces them at the end. */
-    void letOthersPass() {
+    private void letOthersPass() {
         List<Ticket> ahead = tickets.descendingMap().values().stream()
                 .dropWhile(ticket -> !ticket.isRival())
                 .filter(Ticket::isIdle)
@@ -285,11 +274,11 @@ final class WaitingLine {
 
     private void deleteSurplus(List<Ticket> surplus) {
         if (!lingering) {
-            lingerUntil = System.nanoTime() + LINGER_NANOS;
+            lingerUntil = now() + LINGER_NANOS;
         }
         lingering = !surplus.isEmpty() && !closed && isInFuture(lingerUntil);
         if (lingering) {
-            wakeAt(lingerUntil);
+            wakeAt.accept(lingerUntil);
         } else {
             surplus.forEach(this::delete);
         }
@@ -302,7 +291,7 @@ final class WaitingLine {
         if (first != awaited || (firstFree != null && !firstFree.equals(awaitedItem))) {
             awaited = first;
             awaitedItem = firstFree;
-            turnUntil = System.nanoTime() + TURN_NANOS;
+            turnUntil = now() + TURN_NANOS;
         }
         if (first == null) {
             return;
@@ -312,107 +301,71 @@ final class WaitingLine {
             // tickets. Either it has stalled, or it has died and its session has not expired yet.
             tickets.values().forEach(ticket -> ticket.ignored |= ticket.owner().equals(first.owner()));
         }
-        wakeAt(turnUntil);
-    }
-
-    private void wakeAt(long deadlineNanos) {
-        if (timer == Timer.NONE || deadlineNanos - timerNanos < 0) {
-            timer.cancel();
-            timerNanos = deadlineNanos;
-            timer = context.scheduleNanos(Math.max(1, deadlineNanos - System.nanoTime()), () -> {
-                timer = Timer.NONE;
-                serve.run();
-            });
-        }
+        wakeAt.accept(turnUntil);
     }
 
     private void create() {
         creating++;
-        layout.ensureParents()
-                .thenCompose(done -> client.createAsync(nextPath(), new byte[0], TICKET))
-                .whenComplete((created, wrapped) -> {
-                    creating--;
-                    if (wrapped == null) {
-                        created(created.path());
-                    } else {
-                        creationFailed(CallbackFuture.unwrapped(wrapped));
-                    }
-                });
-    }
-
-    private void creationFailed(Throwable error) {
-        if (error instanceof NoNodeException) {
-            layout.parentIsMissing();
-        } else {
-            failureLog.failed(
-                    "cannot join the line of waiting consumers, so this consumer may race with them for items", error);
-            boolean refused = Failures.failureOf(error) == NodeFailure.REFUSED;
-            disabledUntil =
-                    System.nanoTime() + Duration.ofSeconds(refused ? 60 : 1).toNanos();
-            recoverAfter(error);
-        }
-        context.execute(serve);
-    }
-
-    /**
-     * Returns the path for a new ticket znode. It includes a local counter, which keeps names unique even after the
-     * server's sequence number reaches its limit.
-     */
-    private String nextPath() {
-        return layout.waitersPath + "/" + owner + ticketsRequested++ + "-";
-    }
-
-    /** Returns whether a call that begins now would have to create a ticket znode to wait in line. */
-    boolean needsTicket(boolean itemsAreFree) {
-        return !closed && !isInFuture(disabledUntil) && (!itemsAreFree || isInFuture(contendedUntil));
-    }
-
-    /**
-     * Appends to a transaction the creation of a ticket znode, which puts this client in line. The caller reports the
-     * outcome to {@link #created} or {@link #recoverAfter}.
-     */
-    Transaction join(Transaction transaction) {
-        return transaction.create(nextPath(), new byte[0], TICKET);
-    }
-
-    void created(String path) {
-        add(ZnodePath.name(path));
-        context.execute(serve);
-    }
-
-    /**
-     * Looks for a ticket znode whose creation had an unknown outcome, so that it gets used or deleted rather than
-     * blocking the line.
-     */
-    void recoverAfter(Throwable error) {
-        if (!(error instanceof BatonException known) || known.applied() != Applied.UNKNOWN) {
-            return;
-        }
-        String parent = layout.waitersPath;
-        var unused = Requests.retry(
-                        client,
-                        CLEANUP_TIMEOUT,
-                        () -> Requests.afterQuorumSync(client, parent, () -> QueueLayout.names(client, parent)))
-                .thenAccept(names -> names.stream()
-                        .filter(name -> name.startsWith(owner))
-                        .forEach(name -> created(ZnodePath.child(parent, name))));
-    }
-
-    private void delete(Ticket ticket) {
-        ticket.ignored = true;
-        String path = ZnodePath.child(layout.waitersPath, ticket.name);
-        Requests.retry(client, CLEANUP_TIMEOUT, () -> client.deleteAsync(path)).whenComplete((done, error) -> {
-            tickets.remove(ticket.name);
-            if (error != null && !(error instanceof NoNodeException)) {
-                failureLog.failed(
-                        "cannot delete a consumer's ticket; it remains until the session expires or is closed", error);
+        store.create(nextPrefix()).whenComplete((name, error) -> {
+            creating--;
+            if (error == null) {
+                created(name);
+            } else {
+                creationFailed(CallbackFuture.unwrapped(error));
             }
         });
     }
 
-    /** Closes the line, after which {@link #adjust} immediately deletes the ticket znodes that no call is using. */
+    private void creationFailed(Throwable error) {
+        // The store recreates a missing parent, so that error needs no pause.
+        if (!(error instanceof NoNodeException)) {
+            boolean refused = Failures.failureOf(error) == NodeFailure.REFUSED;
+            disabledUntil = now() + Duration.ofSeconds(refused ? 60 : 1).toNanos();
+        }
+        if (Failures.isOutcomeUnknown(error)) {
+            findOwnTickets();
+        }
+        wakeAt.accept(now());
+    }
+
+    /** Commits a transaction, and has it create a ticket if a call that begins now would need one. */
+    CompletableFuture<?> joinWith(Carrier transaction) {
+        if (closed || isInFuture(disabledUntil) || (index.get().hasFree() && !isInFuture(contendedUntil))) {
+            return transaction.commit(null);
+        }
+        return transaction.commit(nextPrefix()).whenComplete((name, error) -> {
+            if (error == null && name.isPresent()) {
+                created(name.get());
+            } else {
+                findOwnTickets();
+            }
+        });
+    }
+
+    /** The prefix has a local counter, which keeps names unique after the server's sequence number reaches its limit. */
+    private String nextPrefix() {
+        return owner + ticketsRequested++ + "-";
+    }
+
+    private void created(String name) {
+        ticketChanged(name, true);
+        wakeAt.accept(now());
+    }
+
+    /** Looks for a ticket whose creation was not confirmed, so that it is used or deleted and does not block the line. */
+    private void findOwnTickets() {
+        var unused = store.list()
+                .thenAccept(names ->
+                        names.stream().filter(name -> name.startsWith(owner)).forEach(this::created));
+    }
+
+    private void delete(Ticket ticket) {
+        ticket.ignored = true;
+        store.delete(ticket.name).whenComplete((done, error) -> tickets.remove(ticket.name));
+    }
+
+    /** Closes the line, after which {@link #adjust} immediately deletes the tickets that no call is using. */
     void close() {
         closed = true;
-        timer.cancel();
     }
 }

@@ -2,16 +2,10 @@ package dev.baton.recipes.queue;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
-import dev.baton.client.CreateOptions;
-import dev.baton.client.NodeData;
+import dev.baton.client.DataCodec;
 import dev.baton.client.Transaction;
-import dev.baton.client.error.Applied;
-import dev.baton.client.error.NoNodeException;
 import dev.baton.client.internal.Arguments;
-import dev.baton.client.internal.CallbackFuture;
-import dev.baton.client.internal.Futures;
-import dev.baton.client.internal.SafeLogger;
-import dev.baton.data.CreateMode;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.FencedLease;
 import dev.baton.recipes.LockLostException;
@@ -19,7 +13,6 @@ import dev.baton.recipes.internal.contention.SessionLease;
 import dev.baton.recipes.internal.contention.ZnodeHold;
 import dev.baton.recipes.internal.node.ErrorText;
 import dev.baton.recipes.internal.node.Failures;
-import dev.baton.recipes.internal.node.Requests;
 import dev.baton.recipes.node.MalformedValueException;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
@@ -39,52 +32,39 @@ import java.util.function.Supplier;
  * @param <T> the type of the value
  */
 public final class WorkItem<T> implements FencedLease, AutoCloseable {
-    private static final SafeLogger LOG = SafeLogger.of(WorkQueue.class);
-    private static final Duration ACK_TIMEOUT = Duration.ofSeconds(60);
-
-    private final WorkQueue<T> queue;
+    private final RecipeContext context;
     private final BatonClient client;
     private final String path;
+    private final ItemDispatcher<T>.Delivery delivery;
     private final ItemClaim claim;
     private final SessionLease lease;
-    private final Attempts attempts;
-    private final OpenClaims.Entry entry;
-    private final NodeData node;
     private final ItemCodec.Content content;
-
-    /**
-     * The reader's {@linkplain QueueReader#generation generation} when the item was read. If it has changed since, the
-     * name may refer to a different item.
-     */
-    private final long generation;
-
+    private final DataCodec<T> codec;
+    private final QueueOrder<?> order;
+    private final QueueWriter writer;
     private final AtomicBoolean ended = new AtomicBoolean();
 
     /** Whether a shutdown has stopped the handler. The item will be redelivered, so its work must not commit. */
     private volatile boolean stopped;
 
-    /** Whether a transaction that removes the claim may have been applied. Confined to the event loop. */
-    private boolean outcomeUnknown;
-
     WorkItem(
-            WorkQueue<T> queue,
-            String path,
+            RecipeContext context,
+            ItemDispatcher<T>.Delivery delivery,
             ItemClaim claim,
-            Attempts attempts,
-            OpenClaims.Entry entry,
-            NodeData node,
             ItemCodec.Content content,
-            long generation) {
-        this.queue = queue;
-        this.client = queue.client;
-        this.path = path;
+            DataCodec<T> codec,
+            QueueOrder<?> order,
+            QueueWriter writer) {
+        this.context = context;
+        this.client = context.client();
+        this.path = claim.itemPath;
+        this.delivery = delivery;
         this.claim = claim;
-        this.lease = new SessionLease(queue.context, claim.session());
-        this.attempts = attempts;
-        this.entry = entry;
-        this.node = node;
+        this.lease = new SessionLease(context, claim.session());
         this.content = content;
-        this.generation = generation;
+        this.codec = codec;
+        this.order = order;
+        this.writer = writer;
     }
 
     /** Returns the session that owns the claim. */
@@ -110,7 +90,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
     }
 
     private T decode(byte[] bytes) {
-        return ItemCodec.valueOf(bytes, queue.codec, Failures.context("decode", path, client));
+        return ItemCodec.valueOf(bytes, codec, Failures.context("decode", path, client));
     }
 
     /** Returns the name of the item's znode, which is unique in the queue. */
@@ -123,7 +103,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
      * nor are those of Curator consumers. See {@link WorkQueueOptions#withMaxAttempts}.
      */
     public int attempt() {
-        return attempts.count();
+        return claim.attempts().count();
     }
 
     /** Returns the producer's trace context, if it stored one with {@link WorkQueueOptions#withTraceContext}. */
@@ -139,7 +119,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
 
     @Override
     public List<ExclusiveHold> exclusiveHolds() {
-        return List.of(new ZnodeHold(client, path, claim.holderPath(), claim.token(), claim.session()));
+        return List.of(new ZnodeHold(client, path, claim.holderPath, claim.token(), claim.session()));
     }
 
     /**
@@ -195,7 +175,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
     @Override
     public Transaction fence(Transaction transaction) {
         requireNotStopped();
-        return transaction.prepend(client.transaction().check(claim.holderPath()));
+        return transaction.prepend(client.transaction().check(claim.holderPath));
     }
 
     private LockLostException lost(String reason) {
@@ -223,7 +203,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
      *     exception's {@code applied()} is {@code UNKNOWN} and the acknowledgement has succeeded after all
      */
     public void ack() {
-        queue.context.awaitDespiteInterrupt("ack", path, this::ackAsync);
+        context.awaitDespiteInterrupt("ack", path, this::ackAsync);
     }
 
     /** Asynchronous version of {@link #ack}. */
@@ -232,15 +212,9 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
         return ackAsync(false);
     }
 
-    /**
-     * Acknowledges the item.
-     *
-     * @param takesNext whether the caller will immediately take another item, in which case the same transaction puts
-     *     it in the waiting line
-     */
+    /** See {@link ItemDispatcher.Delivery#ack}. */
     CompletableFuture<Void> ackAsync(boolean takesNext) {
-        return finish(
-                () -> removing(client.transaction()).joiningLineIf(takesNext).start());
+        return settle(() -> delivery.ack(takesNext));
     }
 
     /**
@@ -252,68 +226,14 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
      * @throws LockLostException if this client no longer holds the item; the attempt still counts
      */
     public void fail(Throwable error) {
-        queue.context.awaitDespiteInterrupt("fail", path, () -> failAsync(error));
+        context.awaitDespiteInterrupt("fail", path, () -> failAsync(error));
     }
 
     /** Asynchronous version of {@link #fail}. */
     @CheckReturnValue
     public CompletableFuture<Void> failAsync(Throwable error) {
-        Attempts failed =
-                attempts.failed(ErrorText.describe(Objects.requireNonNull(error, "error"), Attempts.ERROR_BYTES_MAX));
-        return finish(() -> failed.isExhausted(queue.options.maxAttempts())
-                ? moveToDeadLetters(failed)
-                : retryAfter(queue.options.backoff(failed.count()), failed));
-    }
-
-    /** Dead-letters an item that had no attempts left when it was claimed. Must be called on the event loop. */
-    CompletableFuture<Void> deadLetter() {
-        ended.set(true);
-        return settle(() -> moveToDeadLetters(attempts));
-    }
-
-    private CompletableFuture<Void> moveToDeadLetters(Attempts last) {
-        byte[] data = Objects.requireNonNull(node.data());
-        return Requests.retry(client, ACK_TIMEOUT, () -> queue.deadLetters.creation(id(), claim.token(), last, data))
-                .thenCompose(creation -> creation.isEmpty()
-                        ? CompletableFuture.completedFuture("the dead letter limit has been reached")
-                        : removing(creation.get()).start().thenApply(done -> ""))
-                .exceptionallyCompose(wrapped -> {
-                    Throwable error = CallbackFuture.unwrapped(wrapped);
-                    return error instanceof LockLostException || Failures.isFinal(error)
-                            ? CompletableFuture.failedFuture(error)
-                            : CompletableFuture.completedFuture(error.toString());
-                })
-                .thenCompose(
-                        obstacle -> obstacle.isEmpty() ? CompletableFuture.completedFuture(null) : park(last, obstacle))
-                .thenRun(() -> LOG.warn(
-                        "an item has used up its attempts and is now a dead letter item={} attempts={} error={}",
-                        path,
-                        last.count(),
-                        last.lastError()));
-    }
-
-    /** Makes the item a dead letter without moving it. */
-    private CompletableFuture<Void> park(Attempts last, String obstacle) {
-        queue.warnings.warn("the dead letter " + id() + " stays in the queue and counts toward its limit: " + obstacle
-                + "; once the handlers work again, run 'baton queues --requeue " + queue.context.serverPath(queue.path)
-                + "'");
-        String note = queue.layout.pathOf(ItemNote.parked(id(), claim.incarnation()));
-        Transaction parking =
-                client.transaction().create(note, last.encode()).setData(claim.attemptsPath(), last.encode());
-        // A full server may have room only for a tiny note.
-        Transaction essential = client.transaction().create(note, last.brief().encode());
-        return new Settlement(parking, essential, /* keepsItem= */ true).start();
-    }
-
-    private CompletableFuture<Void> retryAfter(Duration delay, Attempts last) {
-        Transaction delaying = client.transaction();
-        long dueMillis = queue.dueMillisAfter(delay);
-        if (!delay.isZero()) {
-            ItemNote note = new ItemNote(id(), claim.incarnation(), dueMillis);
-            delaying = delaying.create(queue.layout.pathOf(note), new byte[0]);
-        }
-        queue.reader.yieldRetry(id(), dueMillis);
-        return keeping(delaying, last).start();
+        String description = ErrorText.describe(Objects.requireNonNull(error, "error"), Attempts.ERROR_BYTES_MAX);
+        return settle(() -> delivery.fail(description));
     }
 
     /**
@@ -326,178 +246,29 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
      * @throws dev.baton.client.error.RequestTooLargeException if the value is too large; this client keeps the item
      */
     public void postpone(T newValue, Instant notBefore) {
-        queue.context.awaitDespiteInterrupt("postpone", path, () -> postponeAsync(newValue, notBefore));
+        context.awaitDespiteInterrupt("postpone", path, () -> postponeAsync(newValue, notBefore));
     }
 
     /** Asynchronous version of {@link #postpone}. */
     @CheckReturnValue
     public CompletableFuture<Void> postponeAsync(T newValue, Instant notBefore) {
         Arguments.inEpochMillis("notBefore", notBefore);
-        if (!queue.order.hasDueTimes()) {
+        if (!order.hasDueTimes()) {
             throw new IllegalStateException(
-                    "cannot postpone an item in a queue with the order " + queue.order + "; use QueueOrder.dueTime");
+                    "cannot postpone an item in a queue with the order " + order + "; use QueueOrder.dueTime");
         }
         QueueWriter.Entry next = new QueueWriter.Entry(
-                WorkQueue.PREFIX + QueueOrder.nameOfDueTime(notBefore.toEpochMilli()),
-                ItemCodec.encode(queue.codec.encode(newValue), content.traceContext()));
-        if (!queue.writer.isReadable(next)) {
-            return queue.writer.tooLarge(next);
-        }
-        Transaction creation = client.transaction()
-                .create(
-                        ZnodePath.parent(path) + "/" + next.prefix(),
-                        next.data(),
-                        CreateOptions.of(CreateMode.PERSISTENT_SEQUENTIAL));
-        return finish(() -> removing(creation).start());
+                QueueLayout.PREFIX + QueueOrder.nameOfDueTime(notBefore.toEpochMilli()),
+                ItemCodec.encode(codec.encode(newValue), content.traceContext()));
+        return writer.isReadable(next) ? settle(() -> delivery.postpone(next)) : writer.tooLarge(next);
     }
 
-    /** Returns the settlement that deletes the item and then applies {@code more}. */
-    private Settlement removing(Transaction more) {
-        Transaction removal = more.prepend(client.transaction().delete(path));
-        // Delete the znode that records the attempts before the item, so that other consumers do not mistake it for an
-        // orphan.
-        Transaction whole = removal.prepend(client.transaction().delete(claim.attemptsPath()));
-        return new Settlement(whole, removal, /* keepsItem= */ false);
-    }
-
-    /** Returns the settlement that applies {@code changes} and records the attempts. */
-    private Settlement keeping(Transaction changes, Attempts last) {
-        return new Settlement(changes.setData(claim.attemptsPath(), last.encode()), changes, /* keepsItem= */ true);
-    }
-
-    private CompletableFuture<Void> finish(Supplier<CompletableFuture<Void>> outcome) {
+    private CompletableFuture<Void> settle(Supplier<CompletableFuture<Void>> settlement) {
         if (!end()) {
             return CompletableFuture.failedFuture(lost("the item was already acknowledged or released"));
         }
         // Return a copy, so that cancelling only stops the wait and not the transaction.
-        return queue.context.callNow(() -> settle(outcome).copy());
-    }
-
-    private CompletableFuture<Void> settle(Supplier<CompletableFuture<Void>> outcome) {
-        CompletableFuture<Void> result = new CompletableFuture<>();
-        Futures.futureOf(outcome).whenComplete((done, error) -> {
-            if (error == null) {
-                entry.remove();
-                result.complete(null);
-            } else {
-                // The operation failed, and the caller can no longer release the item. Remove the claim, which would
-                // otherwise last as long as the session. Count the attempt, or an item that cannot be acknowledged
-                // would be redelivered forever.
-                claim.abandonAsync(client).thenRun(() -> {
-                    entry.remove();
-                    queue.reader.putBack(id());
-                });
-                Throwable cause = CallbackFuture.unwrapped(error);
-                result.completeExceptionally(outcomeUnknown ? Failures.afterUnknownWrite(cause) : cause);
-            }
-        });
-        return result;
-    }
-
-    /**
-     * Commits the transaction that acknowledges, fails or postpones the item and removes its claim. It needs no receipt
-     * and is simply retried, because it deletes the holder's znode, which only one attempt can do.
-     */
-    private final class Settlement {
-        private final Transaction whole;
-        private final Transaction essential;
-        private final boolean keepsItem;
-        private boolean joinsLine;
-
-        /** Prepares the transaction. See {@link ItemClaim#commit} for the parameters. */
-        Settlement(Transaction changes, Transaction essentialChanges, boolean keepsItem) {
-            this.keepsItem = keepsItem;
-            this.whole = claim.endWith(client, changes);
-            this.essential = claim.endWith(client, essentialChanges);
-        }
-
-        Settlement joiningLineIf(boolean takesNext) {
-            joinsLine = takesNext
-                    && queue.reader.line().needsTicket(queue.reader.index().freeAt(0) != null);
-            return this;
-        }
-
-        CompletableFuture<Void> start() {
-            return Requests.retry(client, ACK_TIMEOUT, this::verifyAndCommit).thenRun(() -> {
-                if (keepsItem) {
-                    queue.reader.putBack(id());
-                } else {
-                    queue.reader.removed(id());
-                }
-            });
-        }
-
-        private CompletableFuture<Void> verifyAndCommit() {
-            // The claim znode is ephemeral, so it was lost with the previous session.
-            if (client.sessionId() != claim.session()) {
-                return claimLost();
-            }
-            if (queue.reader.generation() == generation && !queue.reader.isClosed()) {
-                return commit();
-            }
-            // The queue may have been deleted and recreated. The claim survives that, and a new item can have the old
-            // name, so check the item's identity before deleting it.
-            return client.existsAsync(path)
-                    .thenCompose(stat -> stat.isPresent()
-                                    && stat.get().czxid() != node.stat().czxid()
-                            ? claimLost()
-                            : commit());
-        }
-
-        private CompletableFuture<Void> commit() {
-            WaitingLine line = queue.reader.line();
-            boolean withTicket = joinsLine;
-            // Join the waiting line for the next item only in the first attempt to commit. If that attempt's outcome is
-            // unknown, recoverAfter() finds out whether we have joined.
-            joinsLine = false;
-            return ItemClaim.commit(withTicket ? line.join(whole) : whole, essential)
-                    .thenAccept(done -> {
-                        if (withTicket && done.size() > whole.size()) {
-                            line.created(done.created(whole.size()).path());
-                        }
-                    })
-                    .exceptionallyCompose(wrapped -> {
-                        Throwable error = CallbackFuture.unwrapped(wrapped);
-                        if (withTicket) {
-                            line.recoverAfter(error);
-                        }
-                        return failed(error);
-                    });
-        }
-
-        private CompletableFuture<Void> failed(Throwable error) {
-            outcomeUnknown |= Failures.isOutcomeUnknown(error);
-            if (!(error instanceof NoNodeException missing)) {
-                return CompletableFuture.failedFuture(error);
-            }
-            if (missing.opIndex() == 0 && outcomeUnknown && client.sessionId() == claim.session()) {
-                // The session is alive, so an earlier attempt has deleted the holder's znode, unless an operator has.
-                return client.existsAsync(path).thenCompose(item -> {
-                    if (keepsItem || item.isEmpty()) {
-                        return CompletableFuture.completedFuture(null);
-                    }
-                    outcomeUnknown = false;
-                    return claimLost();
-                });
-            }
-            // The claim is lost if the holder znode, the item or the claim znode is missing. If any other znode is
-            // missing, it is just a parent of item metadata or dead letters, and the claim is intact.
-            return missing.opIndex() <= (keepsItem ? 0 : 1) || missing.opIndex() == essential.size() - 1
-                    ? claimLost()
-                    : CompletableFuture.failedFuture(error);
-        }
-
-        private CompletableFuture<Void> claimLost() {
-            return CompletableFuture.failedFuture(
-                    outcomeUnknown
-                            ? new LockLostException(
-                                    Failures.context("process item", path, client),
-                                    "the reply was lost and the claim is gone, so the item will be redelivered unless"
-                                            + " the request was applied",
-                                    Applied.UNKNOWN,
-                                    null)
-                            : lost("the claim was deleted, so the item will be redelivered"));
-        }
+        return context.callNow(() -> settlement.get().copy());
     }
 
     /**
@@ -514,14 +285,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
      */
     @CheckReturnValue
     public CompletableFuture<Void> releaseAsync() {
-        if (!end()) {
-            return CompletableFuture.completedFuture(null);
-        }
-        return queue.context.callNow(() -> {
-            return queue.reader
-                    .release(id(), claim.releaseAsync(client).thenRun(entry::remove))
-                    .copy();
-        });
+        return end() ? context.callNow(() -> delivery.release().copy()) : CompletableFuture.completedFuture(null);
     }
 
     /** Releases the item, unless it was acknowledged, failed or postponed. */

@@ -2,17 +2,12 @@ package dev.baton.recipes.queue;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
-import dev.baton.client.CreateOptions;
 import dev.baton.client.DataCodec;
 import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.internal.Arguments;
-import dev.baton.client.internal.FailureLog;
 import dev.baton.client.internal.Futures;
-import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
-import dev.baton.data.CreateMode;
 import dev.baton.recipes.internal.node.Failures;
-import dev.baton.recipes.internal.node.Waits;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,7 +15,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /**
  * A work queue with at-least-once delivery, retries and dead letters: each item is kept until a consumer has processed
@@ -63,28 +57,22 @@ import java.util.concurrent.TimeUnit;
  * @param <T> the type of the items
  */
 public final class WorkQueue<T> implements AutoCloseable {
-    static final String PREFIX = "queue-";
-    static final CreateOptions CLAIM = CreateOptions.of(CreateMode.EPHEMERAL);
+    // ItemDispatcher shows the way of an item to a consumer, and QueueWriter its way into the queue.
+
     private static final int CONCURRENCY_MAX = 10_000;
 
-    // also used by this queue's claims and items
-    final RecipeContext context;
-    final BatonClient client;
-    final String path;
-    final QueueLayout layout;
-    final WorkQueueOptions<? super T> options;
-    final DataCodec<T> codec;
-    final QueueOrder<? super T> order;
-    final WorkQueueReader reader;
-    final OpenClaims openClaims;
-    final DueTimeCheck dueTimeCheck;
-    final QueueWriter writer;
-    final DeadLetterStore<T> deadLetters;
-    final FailureLog warnings;
+    private final RecipeContext context;
+    private final BatonClient client;
+    private final String path;
+    private final QueueLayout layout;
+    private final WorkQueueOptions<? super T> options;
+    private final DataCodec<T> codec;
+    private final QueueOrder<? super T> order;
+    private final QueueClock clock;
+    private final QueueWriter writer;
     private final ItemFinder finder;
-
-    /** Set immediately by {@link #close()}, whereas the reader closes later, on the event loop. */
-    private volatile boolean closed;
+    private final DeadLetterStore<T> deadLetters;
+    private final ItemDispatcher<T> dispatcher;
 
     private WorkQueue(BatonClient client, String path, DataCodec<T> codec, WorkQueueOptions<? super T> options) {
         this.context = RecipeContext.of(client);
@@ -94,22 +82,17 @@ public final class WorkQueue<T> implements AutoCloseable {
         this.options = options;
         this.codec = codec;
         this.order = options.order();
-        // Give the reader its own check for clock skew. The check runs at most once a minute, and the reader can detect
-        // only a slow clock, so it must not displace the more thorough checks of puts and claims.
-        DueTimeCheck whileWaiting = new DueTimeCheck(this.client, path, options.clockMillis());
-        this.reader = new WorkQueueReader(this.client, layout, order.comparator(), whileWaiting);
-        this.dueTimeCheck = new DueTimeCheck(this.client, path, options.clockMillis());
-        this.openClaims = new OpenClaims(context);
+        this.clock = new QueueClock(this.client, path, options.clockMillis());
         this.writer = new QueueWriter(
                 this.client,
                 path,
                 options.maxItems(),
                 options.maxDeadLetters(),
-                PREFIX.length() + order.nameLength(),
+                QueueLayout.PREFIX.length() + order.nameLength(),
                 DeadLetterStore.reserveBytes(layout));
         this.finder = new ItemFinder(this.client, path);
-        this.warnings = new FailureLog(SafeLogger.of(WorkQueue.class), path);
-        this.deadLetters = new DeadLetterStore<>(this);
+        this.deadLetters = new DeadLetterStore<>(context, layout, codec, writer, options.maxDeadLetters());
+        this.dispatcher = new ItemDispatcher<>(context, layout, codec, options, clock, writer, deadLetters);
     }
 
     /** Returns the queue at a path, with {@link WorkQueueOptions#DEFAULT}. Sends no request. */
@@ -160,10 +143,10 @@ public final class WorkQueue<T> implements AutoCloseable {
     public WorkQueueConsumer consume(int concurrency, ItemHandler<T> handler) {
         Objects.requireNonNull(handler, "handler");
         Arguments.between("concurrency", concurrency, 1, CONCURRENCY_MAX);
-        if (closed) {
-            throw new IllegalStateException("this queue instance for " + path + " is closed; create a new one");
+        if (dispatcher.isClosed()) {
+            throw WaitingCalls.closedError(path);
         }
-        return WorkQueueConsumer.start(this, client, path, concurrency, handler);
+        return new WorkQueueConsumer(context, path, options, dispatcher, concurrency, handler).start();
     }
 
     /**
@@ -203,15 +186,7 @@ public final class WorkQueue<T> implements AutoCloseable {
     public CompletableFuture<String> putAsync(T item, Duration delay) {
         return Arguments.notNegative("delay", delay).isZero()
                 ? putAsync(item)
-                : putOne(entry(order.nameOf(item, dueMillisAfter(delay)), item));
-    }
-
-    /**
-     * Returns the due time for a delay. Both the delay and the current time are rounded up to whole milliseconds, so
-     * that the item is never early.
-     */
-    long dueMillisAfter(Duration delay) {
-        return dueTimeCheck.nowMillis() + TimeUnit.NANOSECONDS.toMillis(RecipeContext.nanos(delay) + 999_999) + 1;
+                : putOne(entry(order.nameOf(item, clock.dueMillisAfter(delay)), item));
     }
 
     /**
@@ -236,12 +211,12 @@ public final class WorkQueue<T> implements AutoCloseable {
     }
 
     private CompletableFuture<List<String>> put(BatonClient view, List<QueueWriter.Entry> entries) {
-        long beforeMillis = dueTimeCheck.nowMillis();
+        long beforeMillis = clock.nowMillis();
         CompletableFuture<List<String>> ids = Futures.composed(writer.put(view, entries), this::idsOf);
         var unused = ids.thenAccept(added -> added.stream()
                 .findFirst()
                 .filter(id -> QueueOrder.dueMillis(id) != 0)
-                .ifPresent(id -> dueTimeCheck.compareWith(ZnodePath.child(path, id), beforeMillis)));
+                .ifPresent(id -> clock.compareWith(ZnodePath.child(path, id), beforeMillis)));
         return ids;
     }
 
@@ -270,7 +245,8 @@ public final class WorkQueue<T> implements AutoCloseable {
     }
 
     private QueueWriter.Entry entry(String rank, T item) {
-        return new QueueWriter.Entry(PREFIX + rank, ItemCodec.encode(codec.encode(item), options.traceContext()));
+        return new QueueWriter.Entry(
+                QueueLayout.PREFIX + rank, ItemCodec.encode(codec.encode(item), options.traceContext()));
     }
 
     /**
@@ -291,7 +267,7 @@ public final class WorkQueue<T> implements AutoCloseable {
     }
 
     private static void checkId(String id) {
-        if (!Arguments.name("item id", id).startsWith(PREFIX)) {
+        if (!Arguments.name("item id", id).startsWith(QueueLayout.PREFIX)) {
             throw new IllegalArgumentException("'" + id + "' is not an item id; use the id that put returned");
         }
     }
@@ -310,13 +286,10 @@ public final class WorkQueue<T> implements AutoCloseable {
     /** Asynchronous version of {@link #take}. If the future is cancelled, the client releases the item. */
     @CheckReturnValue
     public CompletableFuture<WorkItem<T>> takeAsync(Duration timeout) {
-        return takeAsync(Arguments.positive(timeout), /* forHandler= */ false);
-    }
-
-    CompletableFuture<WorkItem<T>> takeAsync(Duration timeout, boolean forHandler) {
+        Arguments.positive(timeout);
         return context.callNow(
                 () -> Futures.mapped(
-                        claimWithin(timeout, forHandler),
+                        dispatcher.take(timeout, /* forHandler= */ false),
                         found -> found.orElseThrow(
                                 () -> Failures.waitedTooLong("take", path, client, "no item", timeout)),
                         WorkItem::release),
@@ -351,37 +324,7 @@ public final class WorkQueue<T> implements AutoCloseable {
     public CompletableFuture<Optional<WorkItem<T>>> pollAsync(Duration timeout) {
         Arguments.notNegative("timeout", timeout);
         return context.callNow(
-                () -> timeout.isZero()
-                        ? context.whenRoom(this::claimNow)
-                        : claimWithin(timeout, /* forHandler= */ false),
-                item -> item.ifPresent(WorkItem::release));
-    }
-
-    private CompletableFuture<Optional<WorkItem<T>>> claimNow() {
-        openClaims.start();
-        ClaimAttempt<T> attempt = new ClaimAttempt<>(this, /* forHandler= */ false);
-        reader.nextAfterSync(attempt, () -> attempt.result().complete(Optional.empty()));
-        context.onTimeout(
-                attempt.result(),
-                client.operationTimeout(),
-                () -> attempt.fail(Failures.deadlineExceeded(Failures.context("poll", path, client), client)));
-        return attempt.result();
-    }
-
-    private CompletableFuture<Optional<WorkItem<T>>> claimWithin(Duration timeout, boolean forHandler) {
-        // A consumer makes only one call for each of its handlers, so it keeps working during a burst of other calls.
-        return forHandler
-                ? startClaim(timeout, true)
-                : Waits.whenRoom(context, timeout, left -> startClaim(left, false), Optional::empty);
-    }
-
-    private CompletableFuture<Optional<WorkItem<T>>> startClaim(Duration timeout, boolean forHandler) {
-        openClaims.start();
-        ClaimAttempt<T> attempt = new ClaimAttempt<>(this, forHandler);
-        reader.next(attempt);
-        reader.limitWait(
-                attempt, attempt.result(), timeout, () -> attempt.result().complete(Optional.empty()));
-        return attempt.result();
+                () -> dispatcher.take(timeout, /* forHandler= */ false), item -> item.ifPresent(WorkItem::release));
     }
 
     /**
@@ -406,7 +349,7 @@ public final class WorkQueue<T> implements AutoCloseable {
     /** Asynchronous version of {@link #status}. */
     @CheckReturnValue
     public CompletableFuture<QueueStatus> statusAsync() {
-        return context.call(view -> QueueStatus.read(view, layout, dueTimeCheck.nowMillis()));
+        return context.call(view -> QueueStatus.read(view, layout, clock.nowMillis()));
     }
 
     /**
@@ -492,13 +435,7 @@ public final class WorkQueue<T> implements AutoCloseable {
      */
     @Override
     public void close() {
-        closed = true;
-        context.execute(openClaims::close);
-        reader.close();
-    }
-
-    boolean isClosed() {
-        return reader.isClosed();
+        dispatcher.close();
     }
 
     @Override

@@ -14,6 +14,7 @@ import dev.baton.recipes.internal.node.RetryBackoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,9 +34,10 @@ public final class WorkQueueConsumer implements AutoCloseable {
     private static final long LEASE_CHECK_MILLIS = 20;
     private static final Duration FOREVER = Duration.ofDays(10_000);
 
-    private final WorkQueue<?> queue;
+    private final RecipeContext context;
     private final BatonClient client;
     private final String path;
+    private final WorkQueueOptions<?> options;
     private final FailureLog takeFailures;
     private final List<Thread> threads = new ArrayList<>();
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -47,26 +49,30 @@ public final class WorkQueueConsumer implements AutoCloseable {
     /** Whether a shutdown has interrupted the handlers, or is about to. */
     private volatile boolean aborted;
 
-    private <T> WorkQueueConsumer(
-            WorkQueue<T> queue, BatonClient client, String path, int concurrency, ItemHandler<T> handler) {
-        this.queue = queue;
-        this.client = client;
+    <T> WorkQueueConsumer(
+            RecipeContext context,
+            String path,
+            WorkQueueOptions<?> options,
+            ItemDispatcher<T> source,
+            int concurrency,
+            ItemHandler<T> handler) {
+        this.context = context;
+        this.client = context.client();
         this.path = path;
+        this.options = options;
         this.takeFailures = new FailureLog(LOG, path);
 
         this.running = new CountDownLatch(concurrency);
         for (int i = 1; i <= concurrency; i++) {
-            threads.add(queue.context.newThread("baton-consumer-" + path + "-" + i, () -> run(queue, handler)));
+            threads.add(context.newThread("baton-consumer-" + path + "-" + i, () -> run(source, handler)));
         }
     }
 
-    static <T> WorkQueueConsumer start(
-            WorkQueue<T> queue, BatonClient client, String path, int concurrency, ItemHandler<T> handler) {
-        WorkQueueConsumer consumer = new WorkQueueConsumer(queue, client, path, concurrency, handler);
-        ListenerRegistration closeStep = queue.context.beforeClose(consumer::stopWithClient);
-        consumer.stopped.thenRun(closeStep::close);
-        consumer.threads.forEach(Thread::start);
-        return consumer;
+    WorkQueueConsumer start() {
+        ListenerRegistration closeStep = context.beforeClose(this::stopWithClient);
+        stopped.thenRun(closeStep::close);
+        threads.forEach(Thread::start);
+        return this;
     }
 
     /**
@@ -84,7 +90,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
         activeItems.forEach(WorkItem::stop);
         // Interrupt the handlers from a worker thread. Thread.interrupt() can block while it closes a channel, and the
         // caller may be the event loop.
-        queue.context.newWorker().execute(() -> threads.forEach(Thread::interrupt));
+        context.newWorker().execute(() -> threads.forEach(Thread::interrupt));
     }
 
     private void stopTaking() {
@@ -96,7 +102,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
         return closed.getCount() == 0;
     }
 
-    private <T> void run(WorkQueue<T> source, ItemHandler<T> handler) {
+    private <T> void run(ItemDispatcher<T> source, ItemHandler<T> handler) {
         try {
             while (!isClosed()) {
                 try {
@@ -115,17 +121,18 @@ public final class WorkQueueConsumer implements AutoCloseable {
         }
     }
 
-    private <T> void processNext(WorkQueue<T> source, ItemHandler<T> handler) throws InterruptedException {
+    private <T> void processNext(ItemDispatcher<T> source, ItemHandler<T> handler) throws InterruptedException {
         WorkItem<T> item;
-        CompletableFuture<WorkItem<T>> take = source.takeAsync(FOREVER, /* forHandler= */ true);
+        CompletableFuture<Optional<WorkItem<T>>> take = context.callNow(
+                () -> source.take(FOREVER, /* forHandler= */ true), late -> late.ifPresent(WorkItem::release));
         takes.add(take);
         try {
             if (isClosed()) {
                 take.cancel(false); // close() may have run before it could see and cancel this call
             }
-            item = Futures.await(take);
+            item = Futures.await(take).orElseThrow();
         } catch (RuntimeException e) {
-            takeFailed(e);
+            takeFailed(source, e);
             return;
         } finally {
             takes.remove(take);
@@ -146,7 +153,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
         }
         // Neither the exception nor the interrupt flag tells whether a shutdown has cut the work short, because the
         // handler may have swallowed both. A closing client also makes isHeld() false before the interrupt arrives.
-        boolean cutShort = aborted || queue.context.isClosing();
+        boolean cutShort = aborted || context.isClosing();
         boolean unused = Thread.interrupted(); // the flag must not disturb a log appender, or the next item
         activeItems.remove(item);
         if (cutShort && !item.hasEnded()) {
@@ -194,11 +201,11 @@ public final class WorkQueueConsumer implements AutoCloseable {
      * Handles a failed take, for example when the server denies access to the queue. Transient failures do not get
      * here, because a take without a timeout retries them as long as the queue and the client are open.
      */
-    private void takeFailed(RuntimeException error) throws InterruptedException {
+    private void takeFailed(ItemDispatcher<?> source, RuntimeException error) throws InterruptedException {
         if (isClosed()) {
             return;
         }
-        if (queue.isClosed() || client.state().isFinal()) {
+        if (source.isClosed() || client.state().isFinal()) {
             LOG.info("stopping the consumer because the queue or the client was closed path={}", path);
             closed.countDown();
             return;
@@ -211,7 +218,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
     /** Acknowledges or fails an item whose handler has run its course, and waits for the reply. */
     private void settle(WorkItem<?> item, @Nullable Throwable failure) {
         if (failure != null) {
-            String attempt = RetryBackoff.describeAttempt(item.attempt(), queue.options.maxAttempts());
+            String attempt = RetryBackoff.describeAttempt(item.attempt(), options.maxAttempts());
             LOG.warn("a queue handler failed on {}; {} item={}", attempt, consequenceOfFailure(item), item, failure);
         }
         if (item.hasEnded()) {
@@ -234,8 +241,8 @@ public final class WorkQueueConsumer implements AutoCloseable {
         if (item.hasEnded()) {
             return "it had already settled the item";
         }
-        return item.attempt() < queue.options.maxAttempts()
-                ? "the item will be retried in " + Durations.format(queue.options.backoff(item.attempt()))
+        return item.attempt() < options.maxAttempts()
+                ? "the item will be retried in " + Durations.format(options.backoff(item.attempt()))
                 : "the item will not be retried";
     }
 
@@ -246,7 +253,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
     private void release(WorkItem<?> item) {
         CompletableFuture<Void> released = new CompletableFuture<>();
         Futures.forward(CallbackFuture.awaited(item.releaseAsync()), released);
-        queue.context.onTimeout(released, OpenClaims.releaseTimeout(client), () -> released.complete(null));
+        context.onTimeout(released, OpenClaims.releaseTimeout(client), () -> released.complete(null));
         released.join();
     }
 
@@ -284,8 +291,8 @@ public final class WorkQueueConsumer implements AutoCloseable {
     public void close(Duration timeout) {
         Arguments.notNegative("timeout", timeout);
         stopTaking();
-        if (threads.contains(Thread.currentThread()) || queue.context.blocking().isClientThread()) {
-            queue.context.schedule(timeout, () -> interruptHandlers(timeout));
+        if (threads.contains(Thread.currentThread()) || context.blocking().isClientThread()) {
+            context.schedule(timeout, () -> interruptHandlers(timeout));
             return;
         }
         boolean interrupted = Thread.interrupted();
@@ -295,7 +302,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
             }
         } catch (InterruptedException e) {
             // The caller is no longer waiting, but the handlers still get the full timeout.
-            queue.context.schedule(timeout, () -> interruptHandlers(timeout));
+            context.schedule(timeout, () -> interruptHandlers(timeout));
             interrupted = true;
         }
         if (interrupted) {
@@ -311,8 +318,8 @@ public final class WorkQueueConsumer implements AutoCloseable {
     public CompletableFuture<Void> closeAsync(Duration timeout) {
         Arguments.notNegative("timeout", timeout);
         stopTaking();
-        queue.context.onTimeout(stopped, timeout, () -> interruptHandlers(timeout));
-        return queue.context.observe(stopped);
+        context.onTimeout(stopped, timeout, () -> interruptHandlers(timeout));
+        return context.observe(stopped);
     }
 
     private void interruptHandlers(Duration timeout) {

@@ -10,6 +10,7 @@ import dev.baton.client.DataCodec;
 import dev.baton.client.DeleteOptions;
 import dev.baton.client.RequestListener;
 import dev.baton.client.error.RequestTooLargeException;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.RecipeSuite;
 import dev.baton.testing.FaultProxy;
 import dev.baton.testing.FaultProxy.Direction;
@@ -448,9 +449,10 @@ class QueueAttemptsIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds(simulated = false)
     void theLargestItemCanBecomeADeadLetterAndBeRequeued(BackEnd kind) throws Exception {
-        WorkQueue<String> queue = queue(client(kind), attempts(1));
-        int largest = queue.context.maxFrameBytes()
-                - DeadLetterStore.reserveBytes(queue.layout)
+        BatonClient client = client(kind);
+        WorkQueue<String> queue = queue(client, attempts(1));
+        int largest = RecipeContext.of(client).maxFrameBytes()
+                - DeadLetterStore.reserveBytes(new QueueLayout(client, path, path + QueueLayout.CLAIMS))
                 - ItemCodec.encode(new byte[0], "").length;
         assertThatThrownBy(() -> queue.put("x".repeat(largest + 1))).isInstanceOf(RequestTooLargeException.class);
         queue.put("x".repeat(largest));

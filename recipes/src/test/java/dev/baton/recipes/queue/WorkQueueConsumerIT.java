@@ -111,10 +111,10 @@ class WorkQueueConsumerIT extends RecipeSuite {
         closing(failing.consume(8, item -> {
             throw new IllegalStateException("thrown by the test");
         }));
-        awaitChildren(kind, failing.layout.waitersPath, 8);
+        awaitChildren(kind, path + "-state/waiters", 8);
         closing(closing(WorkQueue.on(client(kind), path, DataCodec.bytes(), options))
                 .consume(1, item -> {}));
-        awaitChildren(kind, failing.layout.waitersPath, 9);
+        awaitChildren(kind, path + "-state/waiters", 9);
 
         failing.put(bytes("mail"));
 

@@ -2,16 +2,19 @@ package dev.baton.recipes.queue;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.data.Stat;
 import dev.baton.recipes.internal.node.ClockCheck;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Warns if the clock of a producer or consumer is wrong in a queue with due times. Each relies on its own clock, so one
- * that is hours off would otherwise silently hold items back or deliver them early. Confined to the event loop.
+ * The clock by which a producer or consumer computes and compares due times. It warns if it differs from the server's,
+ * because one that is hours off would otherwise silently hold items back or deliver them early. The comparisons are
+ * confined to the event loop.
  */
-final class DueTimeCheck {
+final class QueueClock {
     private static final long INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final BatonClient client;
@@ -19,7 +22,7 @@ final class DueTimeCheck {
     private final ClockCheck clock;
     private long nextCheckNanos = System.nanoTime();
 
-    DueTimeCheck(BatonClient client, String path, LongSupplier localMillis) {
+    QueueClock(BatonClient client, String path, LongSupplier localMillis) {
         this.localMillis = localMillis;
         this.client = client;
         this.clock = new ClockCheck(SafeLogger.of(WorkQueue.class), path, "items may become due too early or too late");
@@ -28,6 +31,14 @@ final class DueTimeCheck {
     /** Returns the time by this instance's clock. */
     long nowMillis() {
         return localMillis.getAsLong();
+    }
+
+    /**
+     * Returns the due time for a delay. Both the delay and the current time are rounded up to whole milliseconds, so
+     * that the item is never early.
+     */
+    long dueMillisAfter(Duration delay) {
+        return nowMillis() + TimeUnit.NANOSECONDS.toMillis(RecipeContext.nanos(delay) + 999_999) + 1;
     }
 
     /**

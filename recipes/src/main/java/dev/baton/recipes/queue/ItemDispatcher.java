@@ -1,0 +1,280 @@
+package dev.baton.recipes.queue;
+
+import dev.baton.client.CreateOptions;
+import dev.baton.client.DataCodec;
+import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.Futures;
+import dev.baton.client.internal.SafeLogger;
+import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.data.CreateMode;
+import dev.baton.recipes.LockLostException;
+import dev.baton.recipes.queue.ClaimOutcome.Failed;
+import dev.baton.recipes.queue.ClaimOutcome.Lost;
+import dev.baton.recipes.queue.ClaimOutcome.Taken;
+import dev.baton.recipes.queue.ItemChooser.Choice;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * The way of a {@link WorkQueue}'s item to a consumer, in four steps:
+ *
+ * <ol>
+ *   <li><b>Choose</b> a free item for the oldest waiting call.
+ *   <li><b>Claim</b> it on the server. Unless the claim ends as taken, the call waits again or fails.
+ *   <li><b>Hand it over</b> as a {@link WorkItem}.
+ *   <li><b>Settle</b> it: acknowledge, fail, postpone or release it.
+ * </ol>
+ *
+ * <p>{@link WaitingCalls} owns the calls, {@link ItemChooser} this client's picture of the queue, and each
+ * {@link ItemClaim} the znodes of one claim. Confined to the event loop, unless a method says otherwise.
+ */
+final class ItemDispatcher<T> {
+    private static final SafeLogger LOG = SafeLogger.of(WorkQueue.class);
+
+    private final RecipeContext context;
+    private final QueueLayout layout;
+    private final DataCodec<T> codec;
+    private final WorkQueueOptions<?> options;
+    private final QueueClock clock;
+    private final QueueWriter writer;
+    private final DeadLetterStore<T> deadLetters;
+    private final WaitingCalls<WorkItem<T>, Take> calls;
+    private final ItemChooser chooser;
+    private final OpenClaims openClaims;
+
+    private volatile boolean closed;
+
+    private final class Take extends WaitingCalls.Call<WorkItem<T>> {
+        final boolean forHandler;
+
+        Take(boolean forHandler) {
+            this.forHandler = forHandler;
+        }
+    }
+
+    ItemDispatcher(
+            RecipeContext context,
+            QueueLayout layout,
+            DataCodec<T> codec,
+            WorkQueueOptions<?> options,
+            QueueClock clock,
+            QueueWriter writer,
+            DeadLetterStore<T> deadLetters) {
+        this.context = context;
+        this.layout = layout;
+        this.codec = codec;
+        this.options = options;
+        this.clock = clock;
+        this.writer = writer;
+        this.deadLetters = deadLetters;
+        this.calls = new WaitingCalls<>(context, layout.path, this::choose);
+        this.chooser = new ItemChooser(context, layout, options, this::choose, calls::failAll);
+        this.openClaims = new OpenClaims(context);
+    }
+
+    /**
+     * Starts a call that waits up to the timeout for an item.
+     *
+     * @param forHandler whether a {@link WorkQueueConsumer} makes the call
+     */
+    CompletableFuture<Optional<WorkItem<T>>> take(Duration timeout, boolean forHandler) {
+        openClaims.start();
+        Take call = new Take(forHandler);
+        // A consumer makes only one call for each of its handlers, so it keeps working during a burst of other calls.
+        return forHandler ? calls.add(call, timeout) : calls.addWhenRoom(call, timeout);
+    }
+
+    // ---- 1. choose ----
+
+    /** Pairs the waiting calls with free items. Runs whenever either may have changed. */
+    private void choose() {
+        while (calls.size() > 0) {
+            Choice choice = chooser.reserveNext();
+            if (choice == null) {
+                break;
+            }
+            new Delivery(calls.dequeue(), choice).claim();
+        }
+        // Let calls time out only if no item is free. A free item at this point is meant for another consumer, but that
+        // consumer may have crashed, in which case we will get the item.
+        if (chooser.isDrained()) {
+            calls.expire();
+        }
+        chooser.waitForItems(calls.size());
+    }
+
+    /** The remaining steps, for one chosen item. */
+    final class Delivery {
+        private final Take call;
+        private final Choice choice;
+        private final ItemClaim claim;
+
+        /** Completes when this client no longer has a claim on the item, and is not requesting one. */
+        private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+        private Delivery(Take call, Choice choice) {
+            this.call = call;
+            this.choice = choice;
+            this.claim = new ItemClaim(context.client(), layout, clock, choice, options.maxAttempts());
+        }
+
+        // ---- 2. claim ----
+
+        private void claim() {
+            claim.prepare()
+                    .thenCompose(prepared -> {
+                        if (call.result.isDone() || !chooser.confirm(choice, claim.retriesCrash(), ended)) {
+                            return CompletableFuture.<ClaimOutcome>completedFuture(Lost.WITHDRAWN);
+                        }
+                        openClaims.add(ended);
+                        return claim.acquire(chooser.delaysOf(choice));
+                    })
+                    .exceptionally(error -> Failed.of(error, /* ofItem= */ true))
+                    // Continue in a later task, because choose() is still running if no request was sent.
+                    .thenAccept(outcome -> context.execute(() -> claimEnded(outcome)));
+        }
+
+        private void claimEnded(ClaimOutcome outcome) {
+            chooser.claimEnded(choice, outcome);
+            if (outcome instanceof Taken taken) {
+                handOver(taken.data());
+            } else if (outcome instanceof Failed failed && !failed.retry()) {
+                end();
+                call.stop(failed.error());
+            } else {
+                end();
+                calls.enqueue(call);
+            }
+        }
+
+        // ---- 3. hand over ----
+
+        private void handOver(byte[] data) {
+            ItemCodec.Content content;
+            try {
+                content = ItemCodec.decode(data);
+            } catch (IOException e) {
+                skipMalformed(e);
+                return;
+            }
+            if (claim.isExhausted()) {
+                deadLetterExhausted();
+                return;
+            }
+            WorkItem<T> item = new WorkItem<>(context, this, claim, content, codec, options.order(), writer);
+            if (!call.forHandler) {
+                openClaims.takenByApplication(ended, item);
+            }
+            // Nobody else would release the item if the client is closing, because it has already released those that
+            // it held, or if the call timed out or was cancelled while the claim was in flight.
+            if (context.isClosing() || !call.result.complete(Optional.of(item))) {
+                item.release();
+                calls.enqueue(call);
+            }
+        }
+
+        private void skipMalformed(IOException defect) {
+            LOG.warn(
+                    "skipping a queue znode that is not a valid item path={} name={}",
+                    layout.path,
+                    choice.item(),
+                    defect);
+            claim.release().thenRun(() -> {
+                chooser.skip(choice);
+                end();
+                calls.enqueue(call);
+            });
+        }
+
+        /** Dead-letters an item that had no attempts left when it was claimed. The call waits for the next item. */
+        private void deadLetterExhausted() {
+            settle(() -> deadLetters.add(claim, claim.attempts())).whenComplete((done, error) -> {
+                if (error == null || error instanceof LockLostException || Failed.isTransient(error)) {
+                    calls.enqueue(call);
+                } else {
+                    chooser.defer(choice);
+                    call.stop(error);
+                }
+            });
+        }
+
+        // ---- 4. settle: the WorkItem calls at most one of the next four methods ----
+
+        /**
+         * Removes the item.
+         *
+         * @param takesNext whether the caller will immediately take another item, in which case the same transaction
+         *     can put it in the waiting line
+         */
+        CompletableFuture<Void> ack(boolean takesNext) {
+            return settle(() -> takesNext ? chooser.joinLineWith(claim::ack) : claim.ack(null));
+        }
+
+        /** Schedules a retry, or dead-letters the item if this was its last attempt. */
+        CompletableFuture<Void> fail(String error) {
+            Attempts failed = claim.attempts().failed(error);
+            if (failed.isExhausted(options.maxAttempts())) {
+                return settle(() -> deadLetters.add(claim, failed));
+            }
+            Duration backoff = options.backoff(failed.count());
+            long dueMillis = clock.dueMillisAfter(backoff);
+            chooser.yieldRetry(choice, dueMillis);
+            return settle(() -> claim.retryAt(backoff.isZero() ? 0 : dueMillis, failed));
+        }
+
+        /** Replaces the item with another one. */
+        CompletableFuture<Void> postpone(QueueWriter.Entry next) {
+            CreateOptions sequential = CreateOptions.of(CreateMode.PERSISTENT_SEQUENTIAL);
+            return settle(() -> claim.replaceWith(
+                    context.client().transaction().create(layout.path + "/" + next.prefix(), next.data(), sequential)));
+        }
+
+        /** Gives the item back without counting the attempt. The future never fails. */
+        CompletableFuture<Void> release() {
+            CompletableFuture<Void> released = claim.release().thenRun(this::end);
+            // The next call would otherwise get a later item while the deletion of the claim is still in flight.
+            chooser.pauseUntil(released);
+            return released;
+        }
+
+        private CompletableFuture<Void> settle(Supplier<CompletableFuture<?>> settlement) {
+            CompletableFuture<Void> result = new CompletableFuture<>();
+            Futures.futureOf(() -> settlement.get().thenRun(this::end)).whenComplete((done, error) -> {
+                if (error == null) {
+                    result.complete(null);
+                } else {
+                    // The caller can no longer release the item. Remove the claim, which would otherwise last as long
+                    // as the session. Count the attempt, or an item that cannot be acknowledged would be redelivered
+                    // forever.
+                    claim.abandon().thenRun(this::end);
+                    result.completeExceptionally(claim.settlementError(CallbackFuture.unwrapped(error)));
+                }
+            });
+            return result;
+        }
+
+        /** Every delivery ends here. If the item is still in the queue, it can be chosen again. */
+        private void end() {
+            ended.complete(null);
+            chooser.unreserve(choice);
+        }
+    }
+
+    /** Fails the waiting and all later calls. Claimed items can still be settled. May be called on any thread. */
+    void close() {
+        closed = true;
+        context.execute(() -> {
+            openClaims.close();
+            calls.close();
+            chooser.close();
+        });
+    }
+
+    /** May be called on any thread. */
+    boolean isClosed() {
+        return closed;
+    }
+}
