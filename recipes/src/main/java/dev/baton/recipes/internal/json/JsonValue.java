@@ -26,13 +26,15 @@ public final class JsonValue {
     /** The text of a scalar. Numbers stay text too, so that copying does not round them. */
     private final String text;
 
-    private final Map<String, JsonValue> fields = new LinkedHashMap<>();
-    private final List<JsonValue> elements = new ArrayList<>();
+    private final Map<String, JsonValue> fields;
+    private final List<JsonValue> elements;
 
     private JsonValue(String name, JsonToken type, String text) {
         this.name = name;
         this.type = type;
         this.text = text;
+        this.fields = type == JsonToken.START_OBJECT ? new LinkedHashMap<>() : Map.of();
+        this.elements = type == JsonToken.START_ARRAY ? new ArrayList<>() : List.of();
     }
 
     /** Parses exactly one object. */
