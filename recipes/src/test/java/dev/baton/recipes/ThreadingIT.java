@@ -24,7 +24,6 @@ import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.recipes.leader.LeaderListener;
 import dev.baton.recipes.leader.Leadership;
 import dev.baton.recipes.lock.CohortLock;
-import dev.baton.recipes.lock.FencedLock;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.MultiLock;
 import dev.baton.recipes.lock.MultiLockHandle;
@@ -38,7 +37,6 @@ import dev.baton.recipes.scheduler.ScheduledJob;
 import dev.baton.testing.harness.BackEnd;
 import dev.baton.testing.harness.OnBackEnds;
 import java.lang.management.ManagementFactory;
-import java.lang.reflect.Proxy;
 import java.nio.channels.AsynchronousCloseException;
 import java.nio.channels.spi.AbstractInterruptibleChannel;
 import java.time.Duration;
@@ -93,6 +91,14 @@ class ThreadingIT extends RecipeSuite {
             }
         });
         get(latch.start().elected());
+        CompletableFuture<Leadership> leading = new CompletableFuture<>();
+        CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
+        closing(LeaderLatch.on(client, path + "/task")).runWhileLeader(leadership -> {
+            leading.complete(leadership);
+            block();
+            interrupted.complete(Thread.interrupted());
+        });
+        get(leading);
 
         assertThatThrownBy(() -> Mutex.on(client, path + "/d").withLock(LIMIT, lock -> {
                     RecipeContext.of(client).execute(this::block);
@@ -102,6 +108,7 @@ class ThreadingIT extends RecipeSuite {
                 .hasCauseInstanceOf(InterruptedException.class);
 
         get(suspended);
+        assertThat(get(interrupted)).isTrue();
         await().atMost(LIMIT).until(() -> states.contains(LockState.SUSPENDED) && unobserved.state() != LockState.HELD);
         assertThat(unobserved.isHeld()).isFalse();
         assertThat(both.isHeld()).isFalse();
@@ -247,29 +254,6 @@ class ThreadingIT extends RecipeSuite {
         protected void implCloseChannel() {
             closedOn.complete(Thread.currentThread().getName());
         }
-    }
-
-    @ParameterizedTest
-    @OnBackEnds(simulated = false, slow = true)
-    void aCohortDoesNotCallAnApplicationsLockOnTheEventLoop(BackEnd on) throws Exception {
-        BatonClient client = client(on);
-        Mutex mutex = Mutex.on(client, path);
-        List<String> threads = new CopyOnWriteArrayList<>();
-        FencedLock delegating = (FencedLock) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {FencedLock.class}, (proxy, method, arguments) -> {
-                    if (method.getName().equals("acquireAsync")) {
-                        threads.add(Thread.currentThread().getName());
-                    }
-                    return method.invoke(mutex, arguments);
-                });
-        CohortLock cohort = CohortLock.of(delegating, 8);
-        LockHandle first = cohort.acquire(LIMIT);
-        var second = cohort.acquireAsync(LIMIT);
-
-        client.delete(first.participantPath());
-
-        closing(get(second));
-        assertThat(threads).hasSize(2).noneMatch(name -> name.startsWith("baton-client-loop"));
     }
 
     @ParameterizedTest

@@ -5,7 +5,6 @@ import dev.baton.client.internal.Durations;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.TaskThread;
 import dev.baton.client.internal.recipe.RecipeContext.Timer;
-import dev.baton.recipes.internal.contention.LeaseWatchdog;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaderTaskRunner implements LeaderListener {
     private static final SafeLogger LOG = SafeLogger.of(LeaderLatch.class);
-    private static final long MARGIN_NANOS_MAX = 500_000_000;
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
 
     private final ElectionDriver driver;
@@ -38,20 +36,19 @@ final class LeaderTaskRunner implements LeaderListener {
         TaskRun next = new TaskRun(leadership);
         run = next;
         next.begin();
-        next.watchdog.check();
     }
 
     @Override
     public void onSuspended(Leadership leadership) {
         if (run != null) {
-            run.watchdog.check();
+            run.reason = EndReason.LEASE_EXPIRING;
+            run.stop();
         }
     }
 
     @Override
     public void onEnded(Leadership leadership, EndReason reason) {
         if (run != null) {
-            run.watchdog.stop();
             run.stop();
         }
     }
@@ -65,7 +62,6 @@ final class LeaderTaskRunner implements LeaderListener {
         }
 
         private final Leadership leadership;
-        private final LeaseWatchdog watchdog;
         private final TaskThread thread = new TaskThread(driver.context().newWorker());
 
         /** The reason for ending the leadership, if it has not already ended when the task returns. */
@@ -80,11 +76,6 @@ final class LeaderTaskRunner implements LeaderListener {
 
         TaskRun(Leadership leadership) {
             this.leadership = leadership;
-            this.watchdog = new LeaseWatchdog(
-                    driver.context(),
-                    () -> leadership.remainingLease().toNanos(),
-                    MARGIN_NANOS_MAX,
-                    this::leaseExpiring);
         }
 
         void begin() {
@@ -138,11 +129,6 @@ final class LeaderTaskRunner implements LeaderListener {
             return true;
         }
 
-        private void leaseExpiring() {
-            reason = EndReason.LEASE_EXPIRING;
-            stop();
-        }
-
         /** Interrupts the task, or prevents it from starting. */
         void stop() {
             stopped = true;
@@ -180,7 +166,6 @@ final class LeaderTaskRunner implements LeaderListener {
         }
 
         private void end(Duration cooldown) {
-            watchdog.stop();
             driver.resign(leadership, cooldown, reason);
             leadership.endTask();
         }

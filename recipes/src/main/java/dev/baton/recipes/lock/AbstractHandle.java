@@ -26,12 +26,13 @@ abstract class AbstractHandle implements DistributedLease {
         this.callbacks = context.newHolderQueue();
     }
 
-    /** Listens to any handle like {@link #follow(Executor, Consumer)}, even to one that the application implements. */
-    static ListenerRegistration follow(LockHandle handle, Executor thread, Consumer<LockState> listener) {
-        return handle instanceof AbstractHandle own
-                ? own.follow(thread, listener)
-                : handle.addListener(state -> thread.execute(() -> listener.accept(state)));
+    /** Returns the implementation of a handle that one of Baton's locks has returned. */
+    static AbstractHandle of(LockHandle handle) {
+        return (AbstractHandle) handle;
     }
+
+    /** Returns the time until the handle is suspended, unless the lease is renewed first. */
+    abstract long nanosUntilSuspension();
 
     /**
      * Listens to the state, bypassing the user's listeners. The listener receives the current state first.

@@ -28,23 +28,12 @@ final class AcquisitionReporter {
         this.target = listener;
     }
 
-    /** Starts an acquisition, reports its outcome to the listener, and returns its future. */
-    static CompletableFuture<LockHandle> waiting(
-            RecipeContext context,
-            String path,
-            LockListener listener,
-            Supplier<CompletableFuture<LockHandle>> acquisition) {
-        AcquisitionReporter reporter = new AcquisitionReporter(context, path, listener);
-        CompletableFuture<LockHandle> result = acquisition.get();
-        result.whenComplete((handle, error) -> reporter.ended(handle, error, GaveUpReason.FAILED));
-        return result;
-    }
-
-    /** Starts an acquisition whose result can be empty, and reports it.
+    /**
+     * Starts an acquisition, reports its outcome to the listener, and returns its future.
      *
      * @param ifEmpty the reason to report for an empty result
      */
-    static CompletableFuture<Optional<LockHandle>> optional(
+    static CompletableFuture<Optional<LockHandle>> report(
             RecipeContext context,
             String path,
             LockListener listener,
@@ -68,7 +57,7 @@ final class AcquisitionReporter {
         long heldSince = System.nanoTime();
 
         tell(listener -> listener.onAcquired(path, waited));
-        AbstractHandle.follow(handle, context::execute, state -> {
+        AbstractHandle.of(handle).follow(context::execute, state -> {
             if (state == LockState.RELEASED) {
                 Duration held = since(heldSince);
                 tell(listener -> listener.onReleased(path, held));

@@ -4,7 +4,6 @@ import dev.baton.client.Transaction;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.CallbackFuture;
-import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.LockLostException;
@@ -28,11 +27,8 @@ final class CohortHandle extends DerivedHandle implements LockHandle {
         super(lockPath, context, List.of(shared));
         this.shared = shared;
         this.leave = leave;
-        this.sharedStates = follow(shared, Runnable::run, this::publish);
-        CompletableFuture<LostReason> loss = shared.lost();
-        CompletableFuture<LostReason> source = CallbackFuture.awaited(loss);
-        // A release cancels this future. One without a source may belong to the application, so copy it.
-        this.sharedLoss = source == loss ? Futures.copyOf(loss) : source;
+        this.sharedStates = AbstractHandle.of(shared).follow(Runnable::run, this::publish);
+        this.sharedLoss = CallbackFuture.awaited(shared.lost());
         sharedLoss.thenAccept(reason -> {
             if (!released.get()) {
                 lost.complete(reason);

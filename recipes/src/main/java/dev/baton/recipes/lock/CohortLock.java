@@ -4,10 +4,10 @@ import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
-import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.LockLostException;
+import dev.baton.recipes.internal.node.Waits;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -33,21 +33,20 @@ import org.jspecify.annotations.Nullable;
  * the znode, so make it longer than {@code handOverTime}. Commit a {@linkplain LockHandle#fence fenced} transaction
  * before you release the handle, because its check passes for as long as any thread holds the znode.
  */
-public final class CohortLock extends AbstractLock {
+public final class CohortLock implements FencedLock {
     /** The timeout for acquiring the shared lock on behalf of the whole process. Each contender has its own timeout. */
     private static final Duration PROCESS_TIMEOUT = Duration.ofDays(1);
 
-    private final AbstractLock lock;
+    final QueueLock lock;
     private final long handOverNanos;
     private final CohortMachine<Contender> machine;
     private final RecipeContext context;
 
     /**
      * Serializes access to the state machine and the fields below. It is not the event loop, because a detour through
-     * the loop would make local hand-overs a third slower. If the application implements the shared lock, this executor
-     * uses a worker thread, so that user code never runs on a client's event loop.
+     * the loop would make local hand-overs a third slower.
      */
-    private final Executor steps;
+    private final Executor steps = new CallerRunsQueue();
 
     private @Nullable CompletableFuture<?> acquisition;
     private @Nullable LockHandle sharedHandle;
@@ -68,10 +67,9 @@ public final class CohortLock extends AbstractLock {
      */
     private record Contender(CompletableFuture<LockHandle> result, FencedLock lock, Thread thread, boolean brief) {}
 
-    private CohortLock(AbstractLock lock, int maxHandOvers, Duration handOverTime) {
+    private CohortLock(QueueLock lock, int maxHandOvers, Duration handOverTime) {
         this.lock = lock;
-        this.context = lock.context();
-        this.steps = lock.isBuiltIn() ? new CallerRunsQueue() : context::execute;
+        this.context = lock.context;
         this.handOverNanos = RecipeContext.nanos(handOverTime);
         this.machine = new CohortMachine<>(maxHandOvers, new Commands());
     }
@@ -80,6 +78,7 @@ public final class CohortLock extends AbstractLock {
      * Returns a lock that shares the given lock among the threads of this process.
      *
      * @param maxHandOvers how many times the process hands the lock over before releasing it; at least 1
+     * @throws IllegalArgumentException if the lock is not one of Baton's own, such as a decorator or a mock
      */
     public static CohortLock of(FencedLock lock, int maxHandOvers) {
         return of(lock, maxHandOvers, PROCESS_TIMEOUT);
@@ -91,10 +90,12 @@ public final class CohortLock extends AbstractLock {
      * @param maxHandOvers how many times the process hands the lock over before releasing it; at least 1
      * @param handOverTime how long after acquiring the lock the process keeps handing it over; positive. The last
      *     holder keeps the lock until it releases it
+     * @throws IllegalArgumentException if the lock is not one of Baton's own, such as a decorator or a mock
      */
     public static CohortLock of(FencedLock lock, int maxHandOvers, Duration handOverTime) {
         Arguments.atLeast("maxHandOvers", maxHandOvers, 1);
-        return new CohortLock(AbstractLock.of(lock), maxHandOvers, Arguments.positive("handOverTime", handOverTime));
+        return new CohortLock(
+                QueueLock.underlying(lock), maxHandOvers, Arguments.positive("handOverTime", handOverTime));
     }
 
     @Override
@@ -104,8 +105,22 @@ public final class CohortLock extends AbstractLock {
 
     @Override
     @CheckReturnValue
+    public LockHandle acquire(Duration timeout) throws InterruptedException {
+        context.checkMayLock(path());
+        return context.await(() -> acquireAsync(timeout));
+    }
+
+    @Override
+    @CheckReturnValue
     public CompletableFuture<LockHandle> acquireAsync(Duration timeout) {
         return CallbackFuture.of(join(timeout), context::callback, LockHandle::release);
+    }
+
+    @Override
+    @CheckReturnValue
+    public Optional<LockHandle> tryAcquire() {
+        context.checkMayLock(path());
+        return context.awaitRead("lock", path(), this::tryAcquireAsync);
     }
 
     /** Acquires the lock if no thread of this process and no other participant holds it or waits for it. */
@@ -113,6 +128,13 @@ public final class CohortLock extends AbstractLock {
     @CheckReturnValue
     public CompletableFuture<Optional<LockHandle>> tryAcquireAsync() {
         return lock.tryAcquireAsync();
+    }
+
+    @Override
+    @CheckReturnValue
+    public Optional<LockHandle> tryAcquire(Duration timeout) throws InterruptedException {
+        context.checkMayLock(path());
+        return context.await(timeout, () -> tryAcquireAsync(timeout));
     }
 
     @Override
@@ -127,43 +149,8 @@ public final class CohortLock extends AbstractLock {
     }
 
     @Override
-    RecipeContext context() {
-        return context;
-    }
-
-    @Override
-    boolean isBuiltIn() {
-        return lock.isBuiltIn();
-    }
-
-    @Override
-    String serverPath() {
-        return lock.serverPath();
-    }
-
-    @Override
-    Object identity() {
-        return this;
-    }
-
-    @Override
-    Object queueKey() {
-        return lock.queueKey();
-    }
-
-    @Override
-    Duration replyTimeout() {
-        return lock.replyTimeout();
-    }
-
-    @Override
-    FencedLock forCaller(boolean keptByCaller) {
-        return this; // a copy would have its own queue of waiters
-    }
-
-    @Override
-    CompletableFuture<TimeoutReport> describeHolder(Thread caller) {
-        return lock.describeHolder(caller);
+    public JavaLock asJavaLock() {
+        return new JavaLock(this, /* identity= */ this, lock.queueKey());
     }
 
     private CompletableFuture<LockHandle> join(Duration timeout) {
@@ -172,7 +159,7 @@ public final class CohortLock extends AbstractLock {
                 new CompletableFuture<>(),
                 lock.forCaller(false),
                 Thread.currentThread(),
-                timeout.compareTo(replyTimeout()) < 0);
+                timeout.compareTo(Waits.replyTimeout(context.client())) < 0);
         steps.execute(() -> join(contender, timeout));
         return contender.result();
     }
@@ -182,17 +169,15 @@ public final class CohortLock extends AbstractLock {
         Runnable giveUp = () -> steps.execute(() -> describeTimeout(contender.thread())
                 .thenAccept(report -> result.completeExceptionally(new LockTimeoutException(
                         new ErrorContext("lock", path(), 0), timeout, report.text(), report.isBusy()))));
-        context.onTimeout(
-                result,
-                timeout,
-                () -> steps.execute(() -> {
-                    if (contender.brief()) {
-                        context.onTimeout(result, replyTimeout().minus(timeout), giveUp);
-                        probed.thenRun(giveUp);
-                    } else {
-                        giveUp.run();
-                    }
-                }));
+        Runnable timedOut = () -> {
+            if (contender.brief()) {
+                context.onTimeout(result, Waits.replyTimeout(context.client()).minus(timeout), giveUp);
+                probed.thenRun(giveUp);
+            } else {
+                giveUp.run();
+            }
+        };
+        context.onTimeout(result, timeout, () -> steps.execute(timedOut));
         result.whenComplete((handle, error) -> {
             if (error != null) {
                 steps.execute(() -> leave(contender));
@@ -204,7 +189,7 @@ public final class CohortLock extends AbstractLock {
     private CompletableFuture<TimeoutReport> describeTimeout(Thread caller) {
         Contender current = holder;
         if (sharedHandle == null || current == null) {
-            return lock.describeHolder(caller);
+            return TimeoutReport.ofLongestWaiting(context.client(), path(), caller);
         }
         return CompletableFuture.completedFuture(TimeoutReport.ofCohort(
                 context.client(),
@@ -234,12 +219,9 @@ public final class CohortLock extends AbstractLock {
      * on every call, because a cached future could complete later than the future that the lock holder is watching.
      */
     private static boolean isRevoked(LockHandle handle) {
-        CompletableFuture<Void> requested = handle.revocationRequested();
-        CompletableFuture<Void> source = CallbackFuture.awaited(requested);
         // Try to complete the source, which fails if revocation has already completed it. Completing it also detaches
-        // it from the handle, which would otherwise retain one future per hand-over. A future without a source may
-        // belong to the application.
-        return source == requested ? requested.isDone() : !source.complete(null);
+        // it from the handle, which would otherwise retain one future per hand-over.
+        return !CallbackFuture.awaited(handle.revocationRequested()).complete(null);
     }
 
     private void acquired(@Nullable LockHandle handle, @Nullable Throwable error) {
@@ -307,7 +289,7 @@ public final class CohortLock extends AbstractLock {
         private void probe(Contender first) {
             CompletableFuture<Boolean> answered = new CompletableFuture<>();
             CompletableFuture<Optional<LockHandle>> attempt =
-                    CallbackFuture.sourceOf(Futures.futureOf(first.lock()::tryAcquireAsync));
+                    CallbackFuture.sourceOf(first.lock().tryAcquireAsync());
             probed = answered;
             acquisition = attempt;
             attempt.whenComplete((taken, error) -> steps.execute(() -> {
@@ -326,7 +308,7 @@ public final class CohortLock extends AbstractLock {
 
         private void enqueue(Contender first) {
             CompletableFuture<LockHandle> next =
-                    CallbackFuture.sourceOf(Futures.futureOf(() -> first.lock().acquireAsync(PROCESS_TIMEOUT)));
+                    CallbackFuture.sourceOf(first.lock().acquireAsync(PROCESS_TIMEOUT));
             acquisition = next;
             next.whenComplete((handle, error) -> steps.execute(() -> acquired(handle, error)));
         }

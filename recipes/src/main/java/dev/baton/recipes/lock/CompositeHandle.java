@@ -34,7 +34,7 @@ abstract class CompositeHandle extends DerivedHandle {
         for (int i = 0; i < parts.size(); i++) {
             int index = i;
             LockHandle part = parts.get(i);
-            follow(part, Runnable::run, state -> partChanged(index, state));
+            AbstractHandle.of(part).follow(Runnable::run, state -> partChanged(index, state));
             CallbackFuture.sourceOf(part.lost()).thenAccept(this::partLost);
             CallbackFuture.sourceOf(part.revocationRequested()).thenRun(() -> revocation.complete(null));
         }
@@ -67,8 +67,7 @@ abstract class CompositeHandle extends DerivedHandle {
 
     private void partLost(LostReason reason) {
         if (end(LockState.LOST) == LockState.LOST && lost.complete(reason)) {
-            // The caller may be the event loop of any part's client, which must not call an application's handle.
-            context.runOnLoop(this::release);
+            release();
         }
     }
 

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** A handle whose state is derived from other handles, which may be implemented by the application. */
+/** A handle whose state is derived from other handles. */
 abstract class DerivedHandle extends AbstractHandle {
     final CompletableFuture<LostReason> lost = new CompletableFuture<>();
     private final Listeners<LockState> states = new Listeners<>(LockState.HELD);
@@ -36,11 +36,15 @@ abstract class DerivedHandle extends AbstractHandle {
 
     @Override
     final void delayCloseUntil(CompletableFuture<?> returned) {
-        for (LockHandle part : parts) {
-            if (part instanceof AbstractHandle own) {
-                own.delayCloseUntil(returned);
-            }
-        }
+        parts.forEach(part -> AbstractHandle.of(part).delayCloseUntil(returned));
+    }
+
+    @Override
+    final long nanosUntilSuspension() {
+        return parts.stream()
+                .mapToLong(part -> AbstractHandle.of(part).nanosUntilSuspension())
+                .min()
+                .orElseThrow();
     }
 
     @Override

@@ -121,7 +121,7 @@ public final class DistributedReadWriteLock {
                         client.operationTimeout())
                 .withReplaced(new ContentionSpec.ReplacedNode(name, writer.fencingToken()))
                 .withData(own.owner()::encode);
-        CompletableFuture<LockHandle> reader = context.callNow(() -> readers.contend(spec, own), LockHandle::release);
+        CompletableFuture<LockHandle> reader = readers.acquireAsync(spec, own);
         // Release the writer only if the result reaches the caller; a cancelled call must leave it held.
         CallbackFuture.sourceOf(reader).thenRun(writer::release);
         return reader;

@@ -7,6 +7,8 @@ import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.internal.contention.ContentionDriver;
 import dev.baton.recipes.internal.contention.ContentionSpec;
+import dev.baton.recipes.internal.contention.LocalParticipants;
+import dev.baton.recipes.internal.contention.ParentPath;
 import dev.baton.recipes.internal.contention.SessionMonitor;
 import dev.baton.recipes.internal.node.Waits;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
@@ -371,7 +373,7 @@ public final class DistributedSemaphore implements AutoCloseable {
 
     /** Returns whether this client has not used the semaphore recently, in which case it is probably uncontended. */
     boolean isNewName() {
-        return ContentionDriver.isNewName(context, queue.path());
+        return ParentPath.isNew(context, queue.path());
     }
 
     SessionMonitor monitor() {
@@ -395,7 +397,7 @@ public final class DistributedSemaphore implements AutoCloseable {
     /** Returns this client's participant that is waiting for a permit at the head of the queue, or null. */
     @Nullable
     ContentionDriver headOfQueue() {
-        return ContentionDriver.longestWaiting(context, leases);
+        return LocalParticipants.longestWaiting(context, leases);
     }
 
     /** Describes the holders that blocked an acquisition until it timed out; see {@link TimeoutReport#ofSemaphore}. */

@@ -1,46 +1,19 @@
 package dev.baton.recipes.lock;
 
-import dev.baton.client.BatonClient;
-import dev.baton.client.error.Applied;
-import dev.baton.client.error.ClientClosedException;
-import dev.baton.client.error.ErrorContext;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.Futures;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LockState;
-import dev.baton.recipes.LostReason;
-import dev.baton.recipes.internal.contention.ContentionSpec;
 import dev.baton.recipes.internal.contention.HeldNode;
 import dev.baton.recipes.internal.node.Failures;
-import dev.baton.recipes.internal.statemachine.ContentionCommands.NotAdmittedReason;
 import dev.baton.wire.path.ZnodePath;
 import java.util.Optional;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** Creates the exceptions for failed acquisitions and for locks that are no longer held. */
 final class LockFailures {
     private LockFailures() {}
-
-    /** Returns the exception for a participant that gave up or failed before it was admitted. */
-    static Throwable notAdmitted(
-            BatonClient client, ContentionSpec spec, NotAdmittedReason reason, @Nullable Throwable cause) {
-        ErrorContext context = Failures.context("lock", spec.parent(), client);
-        return switch (reason) {
-            case CANCELLED -> new CancellationException("the acquisition of " + spec.parent() + " was cancelled");
-            case REPLACED_NODE_GONE -> new LockLostException(context, "the write lock was lost");
-            case BUSY, TIMEOUT -> new IllegalStateException("unexpected outcome of an acquisition: " + reason);
-            case CLOSED, REFUSED -> cause != null ? cause : new ClientClosedException(context, Applied.NO);
-        };
-    }
-
-    /** Returns the exception for a participant that lost its znode before the caller received the handle. */
-    static Throwable lostDuringAcquisition(BatonClient client, ContentionSpec spec, LostReason reason) {
-        return new LockLostException(
-                Failures.context("lock", spec.parent(), client), "the lock was lost during acquisition: " + reason);
-    }
 
     /** Returns the exception, with the caller's stack trace, for a znode that the client cannot prove it holds. */
     static RuntimeException notHeld(HeldNode held) {

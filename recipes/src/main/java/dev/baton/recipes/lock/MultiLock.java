@@ -33,38 +33,49 @@ import org.jspecify.annotations.Nullable;
  * single one: pass {@link MultiLockHandle#fencingToken(String)} to the resource that the part protects.
  */
 public final class MultiLock {
+    /** One of the locks, and its queue of znodes. The two differ only for a {@link CohortLock}. */
+    private record Part(FencedLock lock, QueueLock queue) {
+        String serverPath() {
+            return queue.context.serverPath(queue.path());
+        }
+
+        Object identity() {
+            return lock instanceof CohortLock ? lock : queue.identity();
+        }
+
+        FencedLock forCaller() {
+            // A copy of a cohort lock would have its own queue of waiters.
+            return lock instanceof CohortLock ? lock : queue.forCaller(/* keptByCaller= */ true);
+        }
+    }
+
     /** The parts, in acquisition order. */
-    private final List<AbstractLock> locks;
+    private final List<Part> locks;
 
     private final List<String> paths;
 
     /** The parts can belong to different clients, so all their results are handled in this one context. */
     private final RecipeContext context;
 
-    private MultiLock(List<AbstractLock> locks) {
+    private MultiLock(List<Part> locks) {
         this.locks = locks;
-        this.paths = locks.stream().map(FencedLock::path).toList();
-        // If the application implements any part, use that part's context, which is not a client's event loop.
-        this.context = locks.stream()
-                .filter(lock -> !lock.isBuiltIn())
-                .findFirst()
-                .orElse(locks.get(0))
-                .context();
+        this.paths = locks.stream().map(part -> part.lock().path()).toList();
+        this.context = locks.get(0).queue().context;
     }
 
     /**
      * Returns a lock that combines several locks. Sends no request.
      *
      * @param locks at least one lock. Their paths must differ as the server sees them, including the chroot and the
-     *     namespace. A lock that the application implements is ordered by its {@code path()} alone, so in a namespace
-     *     do not mix it with Baton's own locks
+     *     namespace
+     * @throws IllegalArgumentException if a lock is not one of Baton's own, such as a decorator or a mock
      */
     public static MultiLock of(Collection<? extends FencedLock> locks) {
-        List<AbstractLock> ordered = locks.stream()
-                .map(AbstractLock::of)
-                .sorted(Comparator.comparing(AbstractLock::serverPath))
+        List<Part> ordered = locks.stream()
+                .map(lock -> new Part(lock, QueueLock.underlying(lock)))
+                .sorted(Comparator.comparing(Part::serverPath))
                 .toList();
-        long paths = ordered.stream().map(AbstractLock::serverPath).distinct().count();
+        long paths = ordered.stream().map(Part::serverPath).distinct().count();
         if (ordered.isEmpty() || paths != ordered.size()) {
             throw new IllegalArgumentException(
                     "a multi-lock needs at least one lock, and must not contain a path twice: " + locks);
@@ -141,8 +152,9 @@ public final class MultiLock {
      * offers no fencing tokens.
      */
     public Lock asJavaLock() {
-        Object identity = locks.stream().map(AbstractLock::identity).toList();
-        List<Object> queueKeys = locks.stream().map(AbstractLock::queueKey).toList();
+        Object identity = locks.stream().map(Part::identity).toList();
+        List<Object> queueKeys =
+                locks.stream().map(part -> part.queue().queueKey()).toList();
         return new ThreadOwnedLock<MultiLockHandle>(allPaths(), identity, queueKeys) {
             @Override
             Optional<MultiLockHandle> tryAcquire(Duration timeout) throws InterruptedException {
@@ -161,9 +173,9 @@ public final class MultiLock {
     }
 
     private void checkBlockingCall(Duration timeout) {
-        for (AbstractLock lock : locks) {
-            lock.context().checkMayLock(lock.path());
-            lock.context().blocking().checkMayWait(timeout);
+        for (Part part : locks) {
+            part.queue().context.checkMayLock(part.lock().path());
+            part.queue().context.blocking().checkMayWait(timeout);
         }
     }
 
@@ -191,7 +203,7 @@ public final class MultiLock {
     private final class SequentialAcquisition<T> {
         /** The locks, with the owner and trace id of the thread that creates this object. */
         private final List<FencedLock> parts =
-                locks.stream().map(lock -> lock.forCaller(true)).toList();
+                locks.stream().map(Part::forCaller).toList();
 
         private final Step step;
         private final Function<MultiLockHandle, T> granted;

@@ -37,14 +37,24 @@ import java.util.concurrent.CompletableFuture;
  *       {@link dev.baton.recipes.LayoutMismatchException}.
  * </ul>
  *
- * <p>A newly acquired lock has a remaining session lease of at least one sixth of the session timeout.
+ * <h2>Algorithm</h2>
+ *
+ * <ol>
+ *   <li>Create an ephemeral sequential znode {@code _c_<uuid>-lock-<number>} under the lock's path, and list its
+ *       siblings.
+ *   <li>While any of them has a lower number, watch the nearest such znode, and wait until it is deleted.
+ *   <li>Return the handle once the session lease lasts for at least one sixth of the session timeout. The fencing token
+ *       is the zxid that created the znode.
+ *   <li>To release the lock, delete the znode.
+ * </ol>
+ *
+ * <p>These steps and their failure handling are in {@code dev.baton.recipes.internal.statemachine.ContentionMachine}.
+ * {@code QueueLock} starts one for each acquisition, and {@code ContentionDriver} sends its requests.
  *
  * <p>The znode layout is that of Curator's {@code InterProcessMutex}, so Baton and Curator clients exclude each other.
- * Each participant has an ephemeral znode {@code _c_<uuid>-lock-<number>} under the lock's path, and the one with the
- * lowest number holds the lock. The client creates the lock's path as a container, or as a persistent znode if the
- * server does not support containers. It deletes a path that it created a few seconds after the last use, so per-key
- * locks leave nothing behind. {@link LockOptions.Layout#KAZOO} shares the lock with kazoo clients instead, and keeps
- * the path.
+ * The client creates the lock's path as a container, or as a persistent znode if the server does not support
+ * containers. It deletes a path that it created a few seconds after the last use, so per-key locks leave nothing
+ * behind. {@link LockOptions.Layout#KAZOO} shares the lock with kazoo clients instead, and keeps the path.
  */
 public final class Mutex extends QueueLock {
     private Mutex(SessionMonitor monitor, String path, LockOptions options) {
@@ -67,13 +77,13 @@ public final class Mutex extends QueueLock {
 
     /** Returns the holder followed by the waiting participants in order, as seen by the connected server. */
     public List<LockParticipant> participants() {
-        return context().awaitRead("participants", path(), this::participantsAsync);
+        return context.awaitRead("participants", path(), this::participantsAsync);
     }
 
     /** Asynchronous version of {@link #participants()}. */
     @CheckReturnValue
     public CompletableFuture<List<LockParticipant>> participantsAsync() {
-        return context().call(() -> LockParticipants.list(monitor.client(), path()));
+        return context.call(() -> LockParticipants.list(context.client(), path()));
     }
 
     /**
@@ -83,12 +93,12 @@ public final class Mutex extends QueueLock {
      * @return the holder that received the request, or empty if there is none
      */
     public Optional<LockParticipant> requestRevocation() {
-        return context().awaitWrite("requestRevocation", path(), this::requestRevocationAsync);
+        return context.awaitWrite("requestRevocation", path(), this::requestRevocationAsync);
     }
 
     /** Asynchronous version of {@link #requestRevocation()}. */
     @CheckReturnValue
     public CompletableFuture<Optional<LockParticipant>> requestRevocationAsync() {
-        return context().call(view -> LockParticipants.revokeFirst(view, path()));
+        return context.call(view -> LockParticipants.revokeFirst(view, path()));
     }
 }

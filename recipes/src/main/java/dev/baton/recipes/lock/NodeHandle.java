@@ -138,6 +138,11 @@ final class NodeHandle extends AbstractHandle implements LockHandle {
     }
 
     @Override
+    long nanosUntilSuspension() {
+        return held.nanosUntilSuspension();
+    }
+
+    @Override
     ListenerRegistration follow(Executor thread, Consumer<LockState> listener) {
         return held.addListener(thread, listener);
     }

@@ -9,7 +9,6 @@ import dev.baton.recipes.DistributedLease;
 import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LockState;
-import dev.baton.recipes.internal.contention.LeaseWatchdog;
 import dev.baton.recipes.internal.node.Failures;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,11 +25,6 @@ abstract class TaskContext implements DistributedLease {
         T run() throws E, InterruptedException;
     }
 
-    /**
-     * How long before the lease expires the task is cancelled. The margin is capped at an eighth of the initial lease.
-     */
-    private static final Duration CANCEL_AHEAD_MAX = Duration.ofMillis(500);
-
     private static final SafeLogger LOG = SafeLogger.of(LockContext.class);
 
     private final AbstractHandle handle;
@@ -42,7 +36,6 @@ abstract class TaskContext implements DistributedLease {
     private final Executor canceller;
 
     private final TaskThread thread;
-    private final LeaseWatchdog watchdog;
 
     // guarded by this
     private final List<AutoCloseable> onCancel = new ArrayList<>();
@@ -54,11 +47,6 @@ abstract class TaskContext implements DistributedLease {
         this.handle = handle;
         this.canceller = handle.context.newWorker();
         this.thread = new TaskThread(canceller);
-        this.watchdog = new LeaseWatchdog(
-                handle.context,
-                () -> handle.remainingLease().toNanos(),
-                CANCEL_AHEAD_MAX.toNanos(),
-                () -> cancel("the session lease is about to expire"));
     }
 
     /** Runs the task on the calling thread. Must be called only once. */
@@ -68,7 +56,6 @@ abstract class TaskContext implements DistributedLease {
         CompletableFuture<@Nullable Void> returned = new CompletableFuture<>();
         try {
             handle.delayCloseUntil(returned);
-            watchdog.check();
             if (!handle.isHeld()) {
                 cancel("the lock is not held");
             }
@@ -119,8 +106,7 @@ abstract class TaskContext implements DistributedLease {
     /** Returns the time left until the client cancels the task, unless the lease is renewed first. */
     @Override
     public Duration remainingLease() {
-        long nanos = isCancelled() ? 0 : handle.remainingLease().toNanos() - watchdog.marginNanos();
-        return Duration.ofNanos(Math.max(0, nanos));
+        return isCancelled() ? Duration.ZERO : Duration.ofNanos(handle.nanosUntilSuspension());
     }
 
     @Override
@@ -152,8 +138,8 @@ abstract class TaskContext implements DistributedLease {
     private void onState(LockState state) {
         if (state == LockState.LOST || state == LockState.RELEASED) {
             cancel(state.toString());
-        } else {
-            watchdog.check();
+        } else if (state == LockState.SUSPENDED) {
+            cancel("the session lease is about to expire");
         }
     }
 
@@ -181,7 +167,6 @@ abstract class TaskContext implements DistributedLease {
 
     /** Marks the task as finished: prevents further interrupts, and clears one that has already been delivered. */
     private void end() {
-        watchdog.stop();
         synchronized (this) {
             over = true;
         }

@@ -65,7 +65,7 @@ abstract class ThreadOwnedLock<H extends DistributedLease> implements Lock {
      * Creates a lock.
      *
      * @param identity a key that is equal for interchangeable locks, which must have the same type of handle
-     * @param queueKeys the {@link AbstractLock#queueKey} of each lock that an acquisition takes
+     * @param queueKeys the {@link QueueLock#queueKey} of each lock that an acquisition takes
      */
     ThreadOwnedLock(String path, Object identity, List<Object> queueKeys) {
         this.path = path;

@@ -9,6 +9,7 @@ import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.data.Stat;
 import dev.baton.recipes.internal.contention.ContentionDriver;
+import dev.baton.recipes.internal.contention.LocalParticipants;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
 import dev.baton.recipes.internal.statemachine.QueuePosition;
@@ -103,7 +104,7 @@ record TimeoutReport(String text, boolean isBusy) {
         // only just begun sends its requests first.
         CompletableFuture<Boolean> begun = new CompletableFuture<>();
         CompletableFuture<TimeoutReport> report = begun.thenCompose(unused -> {
-            ContentionDriver waiter = ContentionDriver.longestWaiting(context, path);
+            ContentionDriver waiter = LocalParticipants.longestWaiting(context, path);
             return waiter == null
                     ? CompletableFuture.completedFuture(notBusy("the lock became free just as the timeout expired"))
                     : ofLock(client, path, waiter, thread);
@@ -167,7 +168,7 @@ record TimeoutReport(String text, boolean isBusy) {
     }
 
     private static long countHeldBy(@Nullable Object thread, BatonClient client, String parent, List<String> holders) {
-        return ContentionDriver.heldByThread(RecipeContext.of(client), parent, thread).stream()
+        return LocalParticipants.heldByThread(RecipeContext.of(client), parent, thread).stream()
                 .filter(holders::contains)
                 .count();
     }

@@ -1,65 +1,31 @@
 package dev.baton.recipes.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-import static org.mockito.ArgumentMatchers.any;
-import static org.mockito.Mockito.mock;
-import static org.mockito.Mockito.when;
 
+import dev.baton.client.BatonClient;
+import dev.baton.client.error.ClientClosedException;
 import dev.baton.recipes.internal.node.SilentServer;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
 class CohortLockTest {
-    private final List<Duration> asked = new ArrayList<>();
-    private final CompletableFuture<LockHandle> acquisition = new CompletableFuture<>();
-    private Runnable whenAsked = () -> {};
-
-    /** A lock that only records its acquisitions. */
-    private final FencedLock noted = mock(FencedLock.class);
-
-    CohortLockTest() {
-        when(noted.acquireAsync(any())).then(call -> {
-            asked.add(call.getArgument(0));
-            whenAsked.run();
-            return acquisition;
-        });
-    }
-
-    /**
-     * A contender with a practically infinite timeout must still join the queue, which requires capping its timer's delay.
-     */
+    /** A practically infinite timeout requires capping the delay of the contender's timer. */
     @Test
-    void aContenderWithoutATimeoutEntersTheQueue() {
-        CompletableFuture<LockHandle> patient =
-                CohortLock.of(noted, 1).acquireAsync(Duration.ofSeconds(Long.MAX_VALUE));
-        await().atMost(Duration.ofSeconds(60))
-                .untilAsserted(() -> assertThat(asked).hasSize(1));
-        acquisition.completeExceptionally(new IllegalStateException("on purpose"));
-        assertThat(patient).failsWithin(Duration.ofSeconds(60));
-    }
-
-    /**
-     * An acquisition can throw, for example from the user's trace id supplier. The other contenders must not keep waiting
-     * for it.
-     */
-    @Test
-    void theNextContenderTriesAgainAfterALockThatThrows() {
-        CohortLock cohort = CohortLock.of(noted, 1);
-        whenAsked = () -> {
-            throw new IllegalStateException("on purpose");
-        };
-        for (int round = 1; round <= 2; round++) {
-            assertThat(cohort.acquireAsync(Duration.ofHours(1)))
-                    .failsWithin(Duration.ofSeconds(60))
-                    .withThrowableThat()
-                    .withMessageContaining("on purpose");
-            assertThat(asked).hasSize(round);
+    void contendersWithoutATimeoutLearnThatTheAcquisitionHasFailed() throws IOException {
+        try (SilentServer silent = new SilentServer()) {
+            BatonClient client = silent.client();
+            CohortLock cohort = CohortLock.of(Mutex.on(client, "/lock"), 1);
+            client.close();
+            for (int contender = 0; contender < 2; contender++) {
+                assertThat(cohort.acquireAsync(Duration.ofSeconds(Long.MAX_VALUE)))
+                        .failsWithin(Duration.ofSeconds(60))
+                        .withThrowableThat()
+                        .withCauseInstanceOf(ClientClosedException.class);
+            }
         }
     }
 

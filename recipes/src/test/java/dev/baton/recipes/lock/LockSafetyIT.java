@@ -197,4 +197,21 @@ class LockSafetyIT extends RecipeSuite {
             Thread.currentThread().interrupt();
         }
     }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void aMultiLockWaitsForOneLockAtATimeUntilItIsCancelled(BackEnd kind) throws Exception {
+        BatonClient client = client(kind);
+        Mutex first = Mutex.on(client, path + "/a");
+        Mutex second = Mutex.on(client, path + "/b");
+        closing(first.acquire(LIMIT));
+
+        CompletableFuture<MultiLockHandle> both =
+                MultiLock.of(List.of(second, first)).acquireAsync(LIMIT);
+        awaitChildren(kind, first.path(), 2);
+        assertThat(second.participants()).isEmpty();
+
+        both.cancel(false);
+        awaitChildren(kind, first.path(), 1);
+    }
 }

@@ -2,7 +2,6 @@ package dev.baton.recipes.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.doAnswer;
 import static org.mockito.Mockito.mock;
@@ -16,55 +15,39 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class MultiLockTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
-    private final List<String> asked = new CopyOnWriteArrayList<>();
+    @Test
+    void foreignLocksAreRejected() {
+        for (FencedLock foreign : List.of(mock(FencedLock.class), mock(Mutex.class), mock(CohortLock.class))) {
+            assertThatThrownBy(() -> MultiLock.of(List.of(foreign)))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("expected a Mutex");
+            assertThatThrownBy(() -> CohortLock.of(foreign, 1))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("expected a Mutex");
+        }
+    }
 
-    /** Returns a lock that only records its acquisitions. */
-    private FencedLock noted(String path, CompletableFuture<LockHandle> acquisition) {
-        FencedLock lock = mock(FencedLock.class);
-        when(lock.path()).thenReturn(path);
-        when(lock.acquireAsync(any())).then(call -> {
-            asked.add(path);
-            return acquisition;
+    @Test
+    void aLockThatThrowsFailsTheAcquisition() throws IOException {
+        LockOptions broken = LockOptions.DEFAULT.withTrace(() -> {
+            throw new NoClassDefFoundError("on purpose");
         });
-        when(lock.tryAcquireAsync()).thenThrow(new NoClassDefFoundError("on purpose"));
-        return lock;
-    }
+        try (SilentServer silent = new SilentServer()) {
+            MultiLock lock = MultiLock.of(List.of(CohortLock.of(Mutex.on(silent.client(), "/a", broken), 1)));
 
-    private FencedLock noted(String path) {
-        return noted(path, new CompletableFuture<>());
-    }
-
-    @Test
-    void locksAreAcquiredOneAfterTheOther() {
-        CompletableFuture<LockHandle> acquisition = new CompletableFuture<>();
-        FencedLock first = noted("/a", acquisition);
-        CompletableFuture<MultiLockHandle> both =
-                MultiLock.of(List.of(noted("/b"), first)).acquireAsync(LIMIT);
-        await().atMost(LIMIT).until(() -> !asked.isEmpty());
-        both.cancel(false);
-        await().atMost(LIMIT).until(acquisition::isCancelled);
-        assertThat(asked).containsExactly("/a");
-    }
-
-    @Test
-    void aLockThatThrowsFailsTheAcquisition() {
-        CompletableFuture<Optional<MultiLockHandle>> both =
-                MultiLock.of(List.of(noted("/b"), noted("/a"))).tryAcquireAsync();
-
-        assertThatThrownBy(both::get)
-                .isInstanceOf(ExecutionException.class)
-                .cause()
-                .hasMessage("on purpose");
+            assertThat(lock.tryAcquireAsync())
+                    .failsWithin(LIMIT)
+                    .withThrowableThat()
+                    .withMessageContaining("on purpose");
+        }
     }
 
     @Test
@@ -84,13 +67,13 @@ class MultiLockTest {
 
     /** Returns a handle that reports the given state when it is released. */
     private static LockHandle part(CompletableFuture<LostReason> lost, LockState afterRelease) {
-        LockHandle part = mock(LockHandle.class);
+        NodeHandle part = mock(NodeHandle.class);
         List<Consumer<LockState>> listeners = new ArrayList<>();
         when(part.lost()).thenReturn(lost);
         when(part.state()).thenReturn(afterRelease);
         when(part.revocationRequested()).thenReturn(new CompletableFuture<>());
-        when(part.addListener(any())).then(call -> {
-            listeners.add(call.getArgument(0));
+        when(part.follow(any(), any())).then(call -> {
+            listeners.add(call.getArgument(1));
             return null;
         });
         doAnswer(call -> {
@@ -114,16 +97,12 @@ class MultiLockTest {
             return "order 7";
         });
         try (SilentServer silent = new SilentServer()) {
-            CompletableFuture<LockHandle> acquisition = new CompletableFuture<>();
-            FencedLock first = noted("/a", acquisition);
+            FencedLock first = Mutex.on(silent.client(), "/a");
             FencedLock second = Mutex.on(silent.client(), "/b", options);
             FencedLock third =
                     DistributedReadWriteLock.on(silent.client(), "/c", options).readLock();
             CompletableFuture<MultiLockHandle> all =
                     MultiLock.of(List.of(first, second, third)).acquireAsync(LIMIT);
-            LockHandle handle = mock(LockHandle.class);
-            when(handle.lost()).thenReturn(new CompletableFuture<>());
-            CompletableFuture.runAsync(() -> acquisition.complete(handle)).join();
             assertThat(tracedOn).containsExactly(Thread.currentThread(), Thread.currentThread());
             all.cancel(false);
         }

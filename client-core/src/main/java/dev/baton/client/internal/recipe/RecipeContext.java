@@ -114,9 +114,9 @@ public final class RecipeContext {
     }
 
     /**
-     * Returns a context without a client, for example for a recipe that only combines application-provided locks. Worker
-     * threads with the caller's context class loader stand in for the event loop and the callback thread. Methods that
-     * need a client throw an {@link IllegalStateException}.
+     * Returns a context without a client, for code that needs only threads and timers. Worker threads with the caller's
+     * context class loader stand in for the event loop and the callback thread. Methods that need a client throw an
+     * {@link IllegalStateException}.
      */
     public static RecipeContext withoutClient() {
         LoopTasks tasks = new LoopTasks();
@@ -354,12 +354,10 @@ public final class RecipeContext {
 
     /** Starts work like {@link #whenRoom(Duration, Function, Supplier)}, or fails after the operation timeout. */
     public <T> CompletableFuture<T> whenRoom(Supplier<CompletableFuture<T>> work) {
-        return client == null
-                ? work.get()
-                : whenRoom(client.operationTimeout(), waited -> work.get(), () -> {
-                    throw new DeadlineExceededException(
-                            errorContext("recipe call", null), Applied.NO, false, describeBacklog());
-                });
+        return whenRoom(client().operationTimeout(), waited -> work.get(), () -> {
+            throw new DeadlineExceededException(
+                    errorContext("recipe call", null), Applied.NO, false, describeBacklog());
+        });
     }
 
     /**
@@ -448,9 +446,7 @@ public final class RecipeContext {
 
     /** Runs the client's {@linkplain #setLockCheck check} for the lock at a path. */
     public void checkMayLock(String path) {
-        if (client != null) {
-            Objects.requireNonNull(access().lockCheck().get()).accept(path);
-        }
+        Objects.requireNonNull(access().lockCheck().get()).accept(path);
     }
 
     /**
@@ -698,10 +694,8 @@ public final class RecipeContext {
      * the client starts closing.
      */
     public void delayCloseUntil(CompletableFuture<?> workStopped) {
-        if (client != null) {
-            ListenerRegistration step = beforeClose(() -> workStopped);
-            workStopped.whenComplete((done, error) -> step.close());
-        }
+        ListenerRegistration step = beforeClose(() -> workStopped);
+        workStopped.whenComplete((done, error) -> step.close());
     }
 
     /** Returns how long a closing client waits for the steps of {@link #beforeClose}. */

@@ -12,36 +12,35 @@ import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.data.CreateMode;
+import dev.baton.data.Stat;
 import dev.baton.data.WatchEventType;
 import dev.baton.data.WatcherType;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.LostReason;
-import dev.baton.recipes.internal.contention.LocalParticipants.Listing;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.RejectedDeletion;
 import dev.baton.recipes.internal.node.Requests;
 import dev.baton.recipes.internal.node.SequenceExhaustedException;
+import dev.baton.recipes.internal.node.Sessions;
 import dev.baton.recipes.internal.node.Waits;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
-import dev.baton.recipes.internal.statemachine.AdmissionRule.Decision;
 import dev.baton.recipes.internal.statemachine.ContentionCommands;
 import dev.baton.recipes.internal.statemachine.ContentionCommands.NotAdmittedReason;
 import dev.baton.recipes.internal.statemachine.ContentionMachine;
 import dev.baton.recipes.internal.statemachine.NodeFailure;
 import dev.baton.recipes.internal.statemachine.OwnNode;
 import dev.baton.recipes.internal.statemachine.QueuePosition;
+import dev.baton.recipes.internal.statemachine.SessionEvents;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,18 +69,22 @@ public final class ContentionDriver {
          */
         void gaveUp(NotAdmittedReason reason, @Nullable Throwable cause);
 
-        /** Called when the participant was admitted but lost its znode before the recipe could be notified. */
+        /** Called when the participant lost its znode while only the session lease delayed its admission. */
         void lost(LostReason reason);
     }
 
     private static final SafeLogger LOG = SafeLogger.of(ContentionDriver.class);
+
+    /** The delay before a participant watches its own znode, so that short acquisitions need no such watch. */
     private static final long OWN_WATCH_DELAY_NANOS = 250_000_000;
+
     private static final CreateOptions SEQUENTIAL = CreateOptions.of(CreateMode.EPHEMERAL_SEQUENTIAL);
     private static final CreateOptions FIXED_NAME = CreateOptions.of(CreateMode.EPHEMERAL);
 
     private final RecipeContext context;
     private final BatonClient client;
     private final LocalParticipants participants;
+    private final SharedListings listings;
     private final ParentPath parents;
     private final SessionMonitor monitor;
     private final ContentionSpec spec;
@@ -113,7 +116,7 @@ public final class ContentionDriver {
     private final Set<String> followed = new HashSet<>();
 
     private @Nullable HeldNode hold;
-    private boolean listenerNotified;
+    private boolean waiting = true;
     private long deadlineNanos;
 
     private boolean watchesOwnNode;
@@ -124,6 +127,7 @@ public final class ContentionDriver {
         this.monitor = monitor;
         this.context = monitor.context();
         this.participants = LocalParticipants.join(context, spec.parent(), this);
+        this.listings = participants.listings();
         this.parents = new ParentPath(context, spec.parent(), spec.persistentParent());
         this.spec = spec;
         this.parent = spec.parent();
@@ -143,42 +147,18 @@ public final class ContentionDriver {
     /** Starts a new participant. The listener is called asynchronously, in a later task. */
     public static ContentionDriver start(SessionMonitor monitor, ContentionSpec spec, Listener listener) {
         ContentionDriver driver = new ContentionDriver(monitor, spec, listener);
-        monitor.start(driver);
+        monitor.add(driver);
+        // The monitor may still deliver older session changes afterwards, but the state machine recognizes those by
+        // their session id.
+        driver.enqueue(driver.context.isClosing() ? SessionEvents::clientClosed : Sessions.firstEventOf(driver.client));
+        driver.enqueue(ContentionMachine::start);
+        monitor.tickBy(driver.startNanos + Math.min(RecipeContext.nanos(spec.timeout()), OWN_WATCH_DELAY_NANOS));
         return driver;
     }
 
-    /** Returns the deadline, as a {@link System#nanoTime()} value. */
-    long deadlineNanos() {
-        return deadlineNanos;
-    }
-
-    /**
-     * Returns the time at which the participant should start watching its own znode. The watch is delayed so that short
-     * acquisitions need none.
-     */
-    long ownWatchDueNanos() {
-        return startNanos + OWN_WATCH_DELAY_NANOS;
-    }
-
-    /** Returns the time at which {@link #checkClock} or {@link #timeOut} must next be called. */
-    long nextTickNanos(long now) {
-        long wait = Long.MAX_VALUE / 2;
-        HeldNode held = hold;
-        if (held != null) {
-            wait = Math.min(wait, Math.max(0, held.nanosUntilExpiring()));
-        }
-        if (!watchesOwnNode) {
-            wait = Math.min(wait, Math.max(0, ownWatchDueNanos() - now));
-        }
-        if (!listenerNotified && deadlineNanos - now > 0) {
-            wait = Math.min(wait, deadlineNanos - now);
-        }
-        return now + wait;
-    }
-
-    /** Returns whether the listener has received a result. */
-    boolean listenerNotified() {
-        return listenerNotified;
+    /** Returns whether the listener is still waiting for its result. */
+    boolean isWaiting() {
+        return waiting;
     }
 
     /**
@@ -200,16 +180,31 @@ public final class ContentionDriver {
             enqueue(ContentionMachine::clientClosed);
             return;
         }
-        enqueue(participant -> abandon(NotAdmittedReason.CANCELLED));
+        enqueue(participant -> participant.abandon(NotAdmittedReason.CANCELLED));
+    }
+
+    /** Delivers the timer events that are due, and returns the nanoseconds until the next one. */
+    long tick(long now) {
+        long untilTimeout = waiting ? deadlineNanos - now : Long.MAX_VALUE;
+        if (untilTimeout <= 0) {
+            untilTimeout = Long.MAX_VALUE;
+            timeOut();
+        }
+        long untilOwnWatch = startNanos + OWN_WATCH_DELAY_NANOS - now;
+        if (untilOwnWatch <= 0 && !watchesOwnNode) {
+            watchesOwnNode = true;
+            enqueue(ContentionMachine::ownWatchDue);
+        }
+        return watchesOwnNode ? untilTimeout : Math.min(untilTimeout, untilOwnWatch);
     }
 
     /**
      * Withdraws the participant on timeout, unless its listener already has a result. If the timeout is very short,
      * waits for the replies in flight first, so that a free lock is still acquired; see {@link Waits#replyTimeout}.
      */
-    void timeOut() {
+    private void timeOut() {
         enqueue(participant -> {
-            if (listenerNotified) {
+            if (!waiting) {
                 return;
             }
             long replyDeadline = startNanos + Waits.replyTimeout(client).toNanos();
@@ -220,39 +215,14 @@ public final class ContentionDriver {
                 monitor.tickBy(replyDeadline);
                 participant.stopWaiting();
             } else {
-                abandon(NotAdmittedReason.TIMEOUT);
+                participant.abandon(NotAdmittedReason.TIMEOUT);
             }
         });
-    }
-
-    private void abandon(NotAdmittedReason reason) {
-        machine.abandon(reason);
-        if (hold != null && !listenerNotified) {
-            // The participant was admitted, but the listener has not been told because too little of the session lease
-            // remained. The state machine treats giving up after an admission as a release and reports nothing, so tell
-            // the listener here that the participant gave up.
-            reportGaveUp(reason);
-        }
     }
 
     /** Tells the state machine that its admission rule has changed. */
     public void ruleChanged() {
         enqueue(ContentionMachine::ruleChanged);
-    }
-
-    /**
-     * Notifies the state machine if the session lease is about to expire, or if it is time to start watching the
-     * participant's own znode.
-     */
-    void checkClock() {
-        if (!watchesOwnNode && ownWatchDueNanos() - System.nanoTime() <= 0) {
-            watchesOwnNode = true;
-            enqueue(ContentionMachine::ownWatchDue);
-        }
-        HeldNode held = hold;
-        if (held != null && held.isLeaseExpiring()) {
-            enqueue(ContentionMachine::leaseExpiring);
-        }
     }
 
     /** Queues an event for the state machine, behind any pending events. */
@@ -268,44 +238,20 @@ public final class ContentionDriver {
         });
     }
 
-    private void reportGaveUp(NotAdmittedReason reason) {
-        if (reason == NotAdmittedReason.REFUSED && machine.isSequenceExhausted()) {
-            rejection = new SequenceExhaustedException(Failures.context("join", parent, client));
-        }
-        listenerNotified = true;
-        listener.gaveUp(reason, rejection);
-    }
+    // ---- for timeout messages
 
     /** Returns the name of the participant's znode, or null if it has none. */
     public @Nullable String ownName() {
         return ownName;
     }
 
-    /** Records the requesting thread, for {@link #heldByThread}. */
+    /** Records the requesting thread, for {@link LocalParticipants#heldByThread}. */
     public void requestedBy(@Nullable Object caller) {
         thread = caller;
     }
 
-    /** Returns the names of the znodes under a parent that a thread has acquired through this client. */
-    public static List<String> heldByThread(RecipeContext context, String parent, @Nullable Object thread) {
-        return LocalParticipants.under(context, parent).stream()
-                .filter(driver -> thread != null && driver.thread == thread && driver.listenerNotified)
-                .filter(driver -> driver.hold != null && driver.hold.state() != LockState.RELEASED)
-                .flatMap(driver -> Stream.ofNullable(driver.ownName))
-                .toList();
-    }
-
-    /** Returns whether this client has had no participant under the given parent znode recently. */
-    public static boolean isNewName(RecipeContext context, String parent) {
-        return ParentPath.isNew(context, parent);
-    }
-
-    /** Returns the participant of this client that has waited longest under a parent, or null if none is waiting. */
-    public static @Nullable ContentionDriver longestWaiting(RecipeContext context, String parent) {
-        return LocalParticipants.under(context, parent).stream()
-                .filter(driver -> !driver.listenerNotified)
-                .findFirst()
-                .orElse(null);
+    boolean isHeldBy(@Nullable Object caller) {
+        return caller != null && thread == caller && hold != null && hold.state() != LockState.RELEASED;
     }
 
     /**
@@ -337,20 +283,12 @@ public final class ContentionDriver {
 
     /** Executes the commands of the state machine, on the event loop. */
     private final class Commands implements ContentionCommands, LocalParticipants.Follower {
-        /** The name prefix of the latest create. */
-        private String ownPrefix = "";
-
-        /** The ticket of a listing that waits for the reply to the create, or 0. */
-        private int ticketAfterCreate;
-
         @Override
         public void create(int ticket, String prefix, @Nullable String replaced) {
             leaveOwnNode();
-            ownPrefix = prefix;
-            ticketAfterCreate = 0;
             if (replaced == null) {
                 parents.createAhead();
-            } else if (!participants.downgrades(replaced)) {
+            } else if (!listings.downgrades(replaced)) {
                 // The writer is lost, or belongs to another client, whose participants would overlook the reader.
                 enqueue(participant -> participant.failed(ticket, NodeFailure.CONFLICT));
                 return;
@@ -365,23 +303,14 @@ public final class ContentionDriver {
                             .commitAsync()
                             .thenApply(results -> results.created(1)));
             onReply(ticket, request, created -> {
-                String name = ZnodePath.name(created.path());
-                participants.warnOfOverflow(parent, name);
-                // Do not register the znode as belonging to this client if the participant has already finished,
-                // because nobody would remove the entry.
-                if (!finished.isDone()) {
-                    adopt(name);
-                }
-                int listTicket = ticketAfterCreate;
-                machine.created(
-                        ticket, name, created.stat().czxid(), created.stat().ephemeralOwner());
-                if (listTicket != 0 && name.equals(ownName) && !deleteSent) {
-                    list(listTicket, /* sync= */ false);
-                }
+                Stat stat = created.stat();
+                machine.created(ticket, ZnodePath.name(created.path()), stat.czxid(), stat.ephemeralOwner());
             });
         }
 
-        private void adopt(String name) {
+        @Override
+        public void joined(String name) {
+            participants.warnOfOverflow(parent, name);
             ownName = name;
             participants.appeared(name);
         }
@@ -403,64 +332,16 @@ public final class ContentionDriver {
         }
 
         @Override
+        public boolean isCrowded() {
+            return listings.isCrowded();
+        }
+
+        @Override
         public void list(int ticket, boolean sync) {
-            if (!sync && ownName == null && participants.isCrowded()) {
-                // The create is in flight. Its reply will probably show that we are behind other local participants,
-                // in which case we need no listing.
-                ticketAfterCreate = ticket;
-            } else if (sync || ownName == null || !ranksByNeighbors() || !rankWithoutListing(ticket, ownName)) {
-                var request = participants.list(client, parent, sync);
-                // Check the listing for participants from incompatible client libraries, except in two cases. After a
-                // sync, we are only looking for our own znode, and must find it so that we can delete it. And a lock
-                // downgrade admits no new holder.
-                if (!sync && spec.replaced() == null) {
-                    request = request.thenCompose(this::checkLayouts);
-                }
-                onReply(ticket, request, listing -> {
-                    // A crowd would keep too many long listings in memory.
-                    saw(participants.isCrowded() ? participants.head() : listing.names());
-                    machine.listed(
-                            ticket,
-                            ownName != null && ranksByNeighbors() ? listing.excerptFor(ownName) : listing.names());
-                });
-            }
-        }
-
-        /**
-         * Returns whether the two nearest obstacles decide the admission, as for mutexes, readers and writers. An
-         * election also has the rule for writers, but needs a new listing to detect incompatible participants.
-         */
-        private boolean ranksByNeighbors() {
-            return spec.rule() == AdmissionRule.MUTEX
-                    || spec.rule() == AdmissionRule.READER
-                    || spec.label().equals(AdmissionRule.WRITER_LABEL);
-        }
-
-        /** Answers a request for a listing from what the client already knows, or returns false if it cannot. */
-        private boolean rankWithoutListing(int ticket, String own) {
-            saw(participants.head());
-            // Other clients' participants do not matter yet if we wait for a local one, and rank again after that.
-            List<String> local = participants.localExcerptFor(own);
-            if (spec.rule().decide(QueuePosition.of(own, local)) instanceof Decision.Await await && !await.last()) {
-                enqueue(participant -> participant.listed(ticket, local));
-                return true;
-            }
-            Listing earlier = participants.earlierListingFor(own);
-            if (earlier == null) {
-                return false;
-            }
-            List<String> excerpt = earlier.excerptFor(own);
-            // An old listing does not show that our own znode still exists, so check that before an admission.
-            CompletableFuture<Boolean> present = checkLayouts(earlier)
-                    .thenCompose(checked -> excerpt.size() > 1
-                            ? CompletableFuture.completedFuture(true)
-                            : client.existsAsync(ZnodePath.child(parent, own)).thenApply(Optional::isPresent));
-            onReply(ticket, present, exists -> machine.listed(ticket, exists ? excerpt : List.of()));
-            return true;
-        }
-
-        private CompletableFuture<Listing> checkLayouts(Listing listing) {
-            return ParticipantLayout.check(client, spec, listing.foreign()).thenApply(checked -> listing);
+            onReply(ticket, listings.list(client, spec, ownName, sync), answer -> {
+                saw(answer.front());
+                machine.listed(ticket, answer.names());
+            });
         }
 
         private void saw(List<String> names) {
@@ -483,9 +364,6 @@ public final class ContentionDriver {
 
         @Override
         public void watchNode(int ticket, String name, boolean sync) {
-            if (ownName == null && name.startsWith(ownPrefix)) {
-                adopt(name); // the reply to the create was lost, and the state machine has found the znode
-            }
             // If another participant of this client owns the znode, it notifies us directly, and no watch is needed.
             if (!name.equals(ownName) && participants.follow(name, ticket, this)) {
                 followed.add(name);
@@ -517,7 +395,7 @@ public final class ContentionDriver {
                     participant.nodeSeen(
                             ticket, node.stat().czxid(), node.stat().ephemeralOwner(), revoked);
                 } else if (CallbackFuture.unwrapped(error) instanceof NoNodeException) {
-                    participants.gone(name);
+                    listings.gone(name);
                     participant.nodeGone(ticket);
                 } else {
                     failed(ticket, error);
@@ -590,35 +468,29 @@ public final class ContentionDriver {
         }
 
         @Override
+        public boolean hasSufficientLease(long session) {
+            return new SessionLease(context, session).isSufficient();
+        }
+
+        @Override
         public void admitted(String name, long czxid, long owner) {
             String path = ZnodePath.child(parent, name);
             ContentionSpec.ReplacedNode replaced = spec.replaced();
             // A downgraded lock keeps the write lock's fencing token, because the czxid of its new znode is larger than
             // the tokens of the participants already waiting behind it.
             long token = replaced == null ? czxid : replaced.fencingToken();
-            hold = new HeldNode(ContentionDriver.this, context, path, token, owner);
-            handOver();
+            HeldNode held = new HeldNode(ContentionDriver.this, context, LeaseWatchdog.of(context), path, token, owner);
+            hold = held;
+            waiting = false;
+            held.checkLease();
+            LOG.debug("admitted {}", held);
+            if (!listener.admitted(held)) {
+                held.release();
+            }
         }
 
         private HeldNode held() {
             return Objects.requireNonNull(hold, "the participant is not a holder yet");
-        }
-
-        /**
-         * Notifies the listener of the admission if enough of the session lease remains. Otherwise suspends the
-         * participant; this method is called again once the participant has re-read its znode and resumed.
-         */
-        private void handOver() {
-            HeldNode held = held();
-            if (!held.hasLeaseForAdmission()) {
-                enqueue(ContentionMachine::leaseExpiring);
-                return;
-            }
-            LOG.debug("admitted {}", held);
-            listenerNotified = true;
-            if (!listener.admitted(held)) {
-                held.release();
-            }
         }
 
         @Override
@@ -629,17 +501,8 @@ public final class ContentionDriver {
 
         @Override
         public void resumed() {
-            if (!held().hasLeaseForAdmission()) {
-                // The znode still exists, but too little of the session lease remains for the holder to resume its
-                // work.
-                enqueue(ContentionMachine::leaseExpiring);
-                return;
-            }
             held().resume();
             LOG.debug("resumed {}", hold);
-            if (!listenerNotified) {
-                handOver();
-            }
         }
 
         @Override
@@ -650,20 +513,22 @@ public final class ContentionDriver {
 
         @Override
         public void lost(LostReason reason) {
-            if (listenerNotified) {
+            if (hold != null) {
                 LOG.debug("lost reason={} {}", reason, hold);
                 held().lose(reason);
-            } else if (reason == LostReason.CLIENT_CLOSED) {
-                reportGaveUp(NotAdmittedReason.CLOSED);
             } else {
-                listenerNotified = true;
+                waiting = false;
                 listener.lost(reason);
             }
         }
 
         @Override
         public void gaveUp(NotAdmittedReason reason) {
-            reportGaveUp(reason);
+            if (reason == NotAdmittedReason.REFUSED && machine.isSequenceExhausted()) {
+                rejection = new SequenceExhaustedException(Failures.context("join", parent, client));
+            }
+            waiting = false;
+            listener.gaveUp(reason, rejection);
         }
 
         /**
@@ -672,7 +537,7 @@ public final class ContentionDriver {
          */
         @Override
         public void finished() {
-            monitor.end(ContentionDriver.this);
+            monitor.remove(ContentionDriver.this);
             watches.forEach(watch -> watch.remove(client));
             watches.clear();
             followed.forEach(name -> participants.unfollow(name, this));
@@ -758,7 +623,7 @@ public final class ContentionDriver {
                 session = 0;
                 boolean deleted = type == WatcherType.DATA && event.type() == WatchEventType.NODE_DELETED;
                 if (deleted) {
-                    owner.participants.gone(ZnodePath.name(path));
+                    owner.listings.gone(ZnodePath.name(path));
                 }
                 owner.watchEnded(ticket, deleted);
             }

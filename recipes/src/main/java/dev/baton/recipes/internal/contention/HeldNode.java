@@ -4,7 +4,6 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
-import dev.baton.client.internal.recipe.RecipeContext.Timer;
 import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.LostReason;
@@ -14,18 +13,16 @@ import dev.baton.wire.path.ZnodePath;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The znode of an admitted participant, with its session and state.
  *
  * <p>Thread-safe, because a stalled event loop must never make the znode look held. Any thread can check the lease or
- * release the znode, and a watchdog notifies the listeners before the lease expires.
+ * release the znode, and the {@link LeaseWatchdog} suspends it shortly before the lease expires. That is the only
+ * warning: listeners receive it, and tasks are cancelled by it.
  */
 public final class HeldNode {
     private static final SafeLogger LOG = SafeLogger.of(HeldNode.class);
-    private static final int MARGIN_DIVISOR = 16;
-    private static final long MARGIN_NANOS_MAX = 250_000_000;
 
     private final ContentionDriver driver;
     private final BatonClient client;
@@ -33,6 +30,7 @@ public final class HeldNode {
     private final long fencingToken;
     private final long sessionId;
     private final SessionLease lease;
+    private final LeaseWatchdog watchdog;
     private final RecipeContext context;
     private final CompletableFuture<LostReason> lost = new CompletableFuture<>();
     private final CompletableFuture<Void> revocation = new CompletableFuture<>();
@@ -43,16 +41,24 @@ public final class HeldNode {
     /** Written only while holding the monitor. */
     private volatile LockState state = LockState.HELD;
 
-    /** Null until the first listener is added, because most locks have none. Guarded by this. */
-    private @Nullable Timer watchdog;
+    /** How long before the end of the lease the znode is suspended. Written only while holding the monitor. */
+    private volatile long marginNanos;
 
-    HeldNode(ContentionDriver driver, RecipeContext context, String path, long fencingToken, long sessionId) {
+    HeldNode(
+            ContentionDriver driver,
+            RecipeContext context,
+            LeaseWatchdog watchdog,
+            String path,
+            long fencingToken,
+            long sessionId) {
         this.driver = driver;
         this.client = context.client();
         this.path = path;
         this.fencingToken = fencingToken;
         this.sessionId = sessionId;
         this.lease = new SessionLease(context, sessionId);
+        this.marginNanos = lease.marginNanos();
+        this.watchdog = watchdog;
         this.context = context;
     }
 
@@ -110,6 +116,11 @@ public final class HeldNode {
         return isLostOrReleased() ? 0 : lease.remainingNanos();
     }
 
+    /** Returns the time until the znode is suspended, unless the lease is renewed first. */
+    public long nanosUntilSuspension() {
+        return Math.max(0, remainingNanos() - marginNanos);
+    }
+
     /**
      * Returns a future that completes on the event loop, with the reason, when the znode is lost. It never completes
      * after a release. The future is shared, because a copy would be retained for each call; do not complete it.
@@ -125,25 +136,21 @@ public final class HeldNode {
 
     /** Adds a listener as {@link Listeners#add} does. It receives the current state first and then each change. */
     public synchronized ListenerRegistration addListener(Executor thread, Consumer<LockState> listener) {
-        if (watchdog == null) {
-            watchdog = Timer.NONE;
-            watchLease();
-        }
+        // The listener may belong to a task that starts now, on a longer lease than that of the admission.
+        marginNanos = Math.max(marginNanos, lease.marginNanos());
+        checkLease();
         return states.add(thread, listener);
     }
 
-    /**
-     * Changes the state to suspended if the session lease is about to expire, and otherwise schedules the next check.
-     */
-    private synchronized void watchLease() {
-        if (watchdog == null || state != LockState.HELD) {
+    /** Suspends the znode if the session lease is about to expire, and otherwise schedules the next check. */
+    synchronized void checkLease() {
+        if (state != LockState.HELD) {
             return;
         }
-        watchdog.cancel();
-        long nanos = nanosUntilExpiring();
+        long nanos = nanosUntilSuspension();
         if (nanos > 0) {
-            // Run off the event loop, so that listeners are warned in time even if the loop is stalled.
-            watchdog = context.scheduleOffLoop(nanos, this::watchLease);
+            // Check in between too, because the lease shrinks if another server grants a shorter session timeout.
+            watchdog.watch(this, Math.min(nanos, SessionLease.renewalPeriodNanos(client)));
         } else {
             suspend();
             // Have the state machine re-read the znode. The lock is held again if the znode is unchanged.
@@ -196,7 +203,7 @@ public final class HeldNode {
     /** Changes the state from suspended to held. */
     void resume() {
         replace(LockState.SUSPENDED, LockState.HELD);
-        watchLease();
+        checkLease();
     }
 
     /** Changes the state to lost, unless the znode has already been lost or released. */
@@ -222,26 +229,6 @@ public final class HeldNode {
         revocation.complete(null);
     }
 
-    /** Returns whether the session lease is sufficient to admit the participant, or to end its suspension. */
-    boolean hasLeaseForAdmission() {
-        return lease.isSufficient();
-    }
-
-    /** Returns whether the participant must be suspended because its session lease is about to expire. */
-    boolean isLeaseExpiring() {
-        return nanosUntilExpiring() <= 0;
-    }
-
-    /**
-     * Returns the time until {@link #isLeaseExpiring()} can become true, or {@code Long.MAX_VALUE} if the znode is not
-     * currently held.
-     */
-    long nanosUntilExpiring() {
-        // Suspend slightly early, so that listeners have time to run before the lease expires.
-        long marginNanos = Math.min(client.sessionTimeout().toNanos() / MARGIN_DIVISOR, MARGIN_NANOS_MAX);
-        return state == LockState.HELD ? lease.remainingNanos() - marginNanos : Long.MAX_VALUE;
-    }
-
     private boolean isLostOrReleased() {
         LockState now = state;
         return now == LockState.LOST || now == LockState.RELEASED;
@@ -264,8 +251,8 @@ public final class HeldNode {
     }
 
     private synchronized void publishState() {
-        if (watchdog != null && isLostOrReleased()) {
-            watchdog.cancel();
+        if (state != LockState.HELD) {
+            watchdog.unwatch(this);
         }
         states.publish(state);
     }

@@ -1,67 +1,71 @@
 package dev.baton.recipes.internal.contention;
 
+import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.client.internal.recipe.RecipeContext.Timer;
-import java.util.function.LongSupplier;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 
-/** Calls an action once when the remaining lease is shorter than a margin, even if the event loop is stalled. Thread-safe. */
-public final class LeaseWatchdog {
-    private static final long PAUSE_NANOS_MIN = 1_000_000;
+/**
+ * The one timer that watches a client's session lease, for all of its holders. It runs off the event loop, so that they
+ * are suspended in time even if the loop is stalled. Thread-safe.
+ */
+final class LeaseWatchdog {
+    private static final SafeLogger LOG = SafeLogger.of(LeaseWatchdog.class);
 
     private final RecipeContext context;
-    private final LongSupplier remainingNanos;
-    private final long marginNanos;
-    private final Runnable action;
 
     // guarded by this
+    private final Set<HeldNode> holders = new LinkedHashSet<>();
     private Timer timer = Timer.NONE;
-    private boolean over;
+    private long dueNanos;
 
-    /**
-     * Creates a watchdog. Call {@link #check} to start it.
-     *
-     * @param remainingNanos returns the remaining lease, which can grow when it is renewed
-     * @param marginNanosMax the margin, unless an eighth of the current lease is shorter
-     * @param action called at most once, on any thread; it must not block
-     */
-    public LeaseWatchdog(RecipeContext context, LongSupplier remainingNanos, long marginNanosMax, Runnable action) {
+    LeaseWatchdog(RecipeContext context) {
         this.context = context;
-        this.remainingNanos = remainingNanos;
-        this.marginNanos = Math.min(marginNanosMax, remainingNanos.getAsLong() / 8);
-        this.action = action;
     }
 
-    public long marginNanos() {
-        return marginNanos;
+    /** Returns the watchdog of a client. Must be called on the event loop. */
+    static LeaseWatchdog of(RecipeContext context) {
+        return context.shared(LeaseWatchdog.class, () -> new LeaseWatchdog(context.root()));
     }
 
-    /** Checks the lease now, and schedules another check for when it could reach the margin. */
-    public void check() {
-        long wait = remainingNanos.getAsLong() - marginNanos;
-        if (wait <= 0) {
-            if (end()) {
-                action.run();
-            }
-            return;
-        }
-        synchronized (this) {
-            if (over) {
-                return;
-            }
+    /** Calls {@link HeldNode#checkLease} after the given delay, or earlier. */
+    synchronized void watch(HeldNode holder, long delayNanos) {
+        holders.add(holder);
+        long due = System.nanoTime() + delayNanos;
+        if (timer == Timer.NONE || due - dueNanos < 0) {
             timer.cancel();
-            timer = context.scheduleOffLoop(Math.max(PAUSE_NANOS_MIN, wait), this::check);
+            dueNanos = due;
+            timer = context.scheduleOffLoop(delayNanos, this::checkHolders);
         }
     }
 
-    /** Stops the watchdog. The action is not started afterwards. */
-    public void stop() {
-        end();
+    synchronized void unwatch(HeldNode holder) {
+        holders.remove(holder);
+        if (holders.isEmpty()) {
+            stopTimer(); // do not let it outlive the client
+        }
     }
 
-    private synchronized boolean end() {
-        boolean first = !over;
-        over = true;
+    private void checkHolders() {
+        List<HeldNode> watched;
+        synchronized (this) {
+            stopTimer();
+            watched = List.copyOf(holders);
+        }
+        // Call the holders without this monitor, because they acquire it while holding their own.
+        for (HeldNode holder : watched) {
+            try {
+                holder.checkLease();
+            } catch (Throwable e) {
+                LOG.error("internal error while checking the lease of {}", holder, e);
+            }
+        }
+    }
+
+    private void stopTimer() {
         timer.cancel();
-        return first;
+        timer = Timer.NONE;
     }
 }

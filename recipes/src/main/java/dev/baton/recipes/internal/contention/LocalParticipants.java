@@ -1,14 +1,8 @@
 package dev.baton.recipes.internal.contention;
 
-import dev.baton.client.BatonClient;
-import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
-import dev.baton.recipes.internal.node.Requests;
-import dev.baton.recipes.internal.statemachine.AdmissionRule;
-import dev.baton.recipes.internal.statemachine.ParticipantQueue;
 import dev.baton.recipes.internal.statemachine.QueuePosition;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -16,8 +10,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,13 +23,9 @@ import org.jspecify.annotations.Nullable;
  * That reply also proves that the session, which owns the other znodes, was alive at the time. If a participant loses
  * its znode in any other way, those behind it must ask the server.
  *
- * <p>The participants also share their listings. Nobody can join ahead of an existing znode, so any listing that
- * contains a participant, however old, contains all those ahead of it. The exception is a writer that downgrades, which
- * puts a reader in its place.
- *
  * <p>Confined to the event loop. Replies can arrive in any order; a late one merely makes a participant ask the server.
  */
-final class LocalParticipants {
+public final class LocalParticipants {
     /** A participant that is waiting for a local znode to go away. */
     interface Follower {
         /**
@@ -46,36 +36,6 @@ final class LocalParticipants {
          */
         void localNodeEnded(int ticket, boolean deleted);
     }
-
-    /**
-     * The children of the parent.
-     *
-     * @param names the participants, in any order
-     * @param foreign the children that {@link ParticipantLayout#check} needs
-     * @param queue the participants in order, minus those known to have left since; null if no other local participant
-     *     could use it
-     */
-    record Listing(
-            List<String> names,
-            List<String> foreign,
-            @Nullable ParticipantQueue queue) {
-
-        /** Returns at least the participants that a mutex, a reader or a writer needs to decide. */
-        List<String> excerptFor(String own) {
-            return queue == null ? names : queue.excerptFor(own);
-        }
-    }
-
-    /** The number of local participants above which they wait for a shared listing rather than send their own. */
-    private static final int CROWD = 16;
-
-    /**
-     * An old listing may contain other clients' participants that have left, and finding that out takes one read for
-     * each. That is cheaper than a new listing only if they are few and the queue is long.
-     */
-    private static final int UNCERTAIN_MAX = 8;
-
-    private static final int NAMES_PER_READ = 64;
 
     private static final SafeLogger LOG = SafeLogger.of(LocalParticipants.class);
 
@@ -99,25 +59,18 @@ final class LocalParticipants {
     /** The znodes of local participants, each with the participants that are waiting for it and their tickets. */
     private final Map<String, Map<Follower, Integer>> followersByNode = new HashMap<>();
 
-    /** The keys of {@link #followersByNode}, in order. */
-    private final ParticipantQueue local = new ParticipantQueue();
-
-    /** The local writers that have begun a downgrade. */
-    private final Set<String> downgrading = new HashSet<>();
-
-    private @Nullable Listing latest;
-
-    /** The requests for the next shared listing, which is sent when the previous one has arrived. */
-    private final List<CompletableFuture<Listing>> nextRound = new ArrayList<>();
-
-    private boolean nextRoundSyncs;
-    private CompletableFuture<?> lastRound = CompletableFuture.completedFuture(this);
+    private final SharedListings listings;
 
     /** Notifies each waiting participant in a separate event loop task, so that the calls do not nest. */
     private final Executor loop;
 
     LocalParticipants(Executor loop) {
         this.loop = loop;
+        this.listings = new SharedListings(loop, drivers::size);
+    }
+
+    SharedListings listings() {
+        return listings;
     }
 
     /**
@@ -136,11 +89,27 @@ final class LocalParticipants {
         return participants;
     }
 
+    /** Returns the names of the znodes under a parent that a thread has acquired through this client. */
+    public static List<String> heldByThread(RecipeContext context, String parent, @Nullable Object thread) {
+        return under(context, parent)
+                .filter(driver -> driver.isHeldBy(thread))
+                .flatMap(driver -> Stream.ofNullable(driver.ownName()))
+                .toList();
+    }
+
+    /** Returns the participant of this client that has waited longest under a parent, or null if none is waiting. */
+    public static @Nullable ContentionDriver longestWaiting(RecipeContext context, String parent) {
+        return under(context, parent)
+                .filter(ContentionDriver::isWaiting)
+                .findFirst()
+                .orElse(null);
+    }
+
     /** Returns a client's participants under a znode, in the order in which they joined. */
-    static List<ContentionDriver> under(RecipeContext context, String parent) {
+    private static Stream<ContentionDriver> under(RecipeContext context, String parent) {
         LocalParticipants participants =
                 context.shared(OfClient.class, OfClient::new).byParent.get(context.serverPath(parent));
-        return participants == null ? List.of() : List.copyOf(participants.drivers);
+        return participants == null ? Stream.empty() : participants.drivers.stream();
     }
 
     /**
@@ -173,21 +142,12 @@ final class LocalParticipants {
     /** Records that a local participant has created its znode. */
     void appeared(String name) {
         followersByNode.putIfAbsent(name, new LinkedHashMap<>(2));
-        local.add(name);
-    }
-
-    /** Records that a reader is about to replace a writer. Returns false if the writer is not, or no longer, local. */
-    boolean downgrades(String writer) {
-        if (!followersByNode.containsKey(writer)) {
-            return false;
-        }
-        downgrading.add(writer);
-        return true;
+        listings.addLocal(name);
     }
 
     /** Reports that the server has deleted a local participant's znode, or that it did not exist. */
     void removed(String name) {
-        gone(name);
+        listings.gone(name);
         forget(name, true);
     }
 
@@ -197,30 +157,11 @@ final class LocalParticipants {
     }
 
     private void forget(String name, boolean deleted) {
-        local.remove(name);
-        downgrading.remove(name);
+        listings.removeLocal(name);
         Map<Follower, Integer> followers = followersByNode.remove(name);
         if (followers != null) {
             followers.forEach((follower, ticket) -> loop.execute(() -> follower.localNodeEnded(ticket, deleted)));
         }
-    }
-
-    /** Reports that the znode of any client's participant no longer exists. */
-    void gone(String name) {
-        ParticipantQueue queue = latestQueue();
-        if (queue == null || !queue.contains(name)) {
-            return;
-        }
-        if (mayHaveDowngraded(name)) {
-            latest = null;
-        } else {
-            queue.remove(name);
-        }
-    }
-
-    private boolean mayHaveDowngraded(String name) {
-        return name.contains(AdmissionRule.WRITER_LABEL)
-                && (!followersByNode.containsKey(name) || downgrading.contains(name));
     }
 
     /**
@@ -241,80 +182,5 @@ final class LocalParticipants {
         if (followers != null) {
             followers.remove(follower);
         }
-    }
-
-    boolean isCrowded() {
-        return drivers.size() > CROWD;
-    }
-
-    /** Lists the children with a request that is sent after this call. A crowd has only one listing in flight. */
-    CompletableFuture<Listing> list(BatonClient client, String parent, boolean sync) {
-        if (!isCrowded()) {
-            return read(client, parent, sync);
-        }
-        CompletableFuture<Listing> listing = new CompletableFuture<>();
-        nextRound.add(listing);
-        nextRoundSyncs |= sync;
-        if (nextRound.size() == 1) {
-            lastRound.whenComplete((done, error) -> loop.execute(() -> startRound(client, parent)));
-        }
-        return listing;
-    }
-
-    private void startRound(BatonClient client, String parent) {
-        List<CompletableFuture<Listing>> round = List.copyOf(nextRound);
-        CompletableFuture<Listing> listing = read(client, parent, nextRoundSyncs);
-        nextRound.clear();
-        nextRoundSyncs = false;
-        // Answer in the order of the requests, so that participants that must rejoin the queue keep their order.
-        lastRound = listing.whenComplete((done, error) -> round.forEach(one -> Futures.forward(listing, one)));
-    }
-
-    private CompletableFuture<Listing> read(BatonClient client, String parent, boolean sync) {
-        return Requests.afterQuorumSyncIf(sync, client, parent, () -> client.getChildrenAsync(parent))
-                .thenApply(children -> listed(children.names(), drivers.size() > 1));
-    }
-
-    /** Prepares a listing from the server, and keeps it if there are other local participants to share it with. */
-    Listing listed(List<String> children, boolean shared) {
-        List<String> names = AdmissionRule.participants(children);
-        ParticipantQueue queue = null;
-        if (shared) {
-            queue = new ParticipantQueue();
-            names.forEach(queue::add);
-        }
-        Listing listing = new Listing(names, ParticipantLayout.foreignAmong(children), queue);
-        latest = shared ? listing : null;
-        return listing;
-    }
-
-    /** Returns the {@linkplain ParticipantQueue#excerptFor excerpt} that considers only local participants. */
-    List<String> localExcerptFor(String own) {
-        return local.excerptFor(own);
-    }
-
-    /** Returns an earlier listing that is good enough to rank a participant, or null if it needs a new one. */
-    @Nullable
-    Listing earlierListingFor(String own) {
-        ParticipantQueue queue = latestQueue();
-        if (queue == null || !queue.contains(own)) {
-            return null;
-        }
-        int allowed = Math.min(UNCERTAIN_MAX, queue.size() / NAMES_PER_READ);
-        long uncertain = queue.obstaclesOf(own)
-                .filter(name -> !followersByNode.containsKey(name))
-                .limit(allowed + 1L)
-                .count();
-        return uncertain <= allowed ? latest : null;
-    }
-
-    /** Returns the first participant as far as this client knows, if it knows one. */
-    List<String> head() {
-        ParticipantQueue queue = latestQueue();
-        return queue == null ? List.of() : queue.head();
-    }
-
-    private @Nullable ParticipantQueue latestQueue() {
-        return latest == null ? null : latest.queue();
     }
 }

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the event loop.
  */
-final class ParentPath {
+public final class ParentPath {
     static final int REMEMBERED_MAX = 4_096;
 
     /**
@@ -200,7 +200,7 @@ final class ParentPath {
     }
 
     /** Returns whether the client has no participant under a parent, and does not remember a recent one. */
-    static boolean isNew(RecipeContext context, String parent) {
+    public static boolean isNew(RecipeContext context, String parent) {
         OfClient all = context.shared(OfClient.class, OfClient::new);
         String serverPath = context.serverPath(parent);
         return !all.inUse.containsKey(serverPath) && all.lastUse(serverPath) == null;

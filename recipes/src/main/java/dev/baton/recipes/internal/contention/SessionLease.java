@@ -9,6 +9,7 @@ import dev.baton.client.internal.recipe.RecipeContext;
  */
 public final class SessionLease {
     private static final int RENEWALS_PER_TIMEOUT = 6;
+    private static final long MARGIN_NANOS_MAX = 500_000_000;
 
     private final RecipeContext context;
     private final BatonClient client;
@@ -38,6 +39,16 @@ public final class SessionLease {
 
     static boolean isSufficient(long leaseNanos, long sessionTimeoutNanos) {
         return leaseNanos >= sessionTimeoutNanos / 6;
+    }
+
+    /**
+     * Returns how long before the end of the lease work that starts now must be told to stop: an eighth of the session
+     * timeout, but at most 500 ms. Work that starts on a short lease gets as little as half of that, which leaves more
+     * time for the first renewal.
+     */
+    long marginNanos() {
+        long full = Math.min(client.sessionTimeout().toNanos() / 8, MARGIN_NANOS_MAX);
+        return Math.max(full / 2, Math.min(full, remainingNanos() / 8));
     }
 
     /** Returns how long the session is guaranteed to stay alive, or 0 if there is no guarantee. */

@@ -5,7 +5,6 @@ import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.client.internal.recipe.RecipeContext.Timer;
 import dev.baton.recipes.internal.node.Sessions;
-import dev.baton.recipes.internal.statemachine.ContentionMachine;
 import dev.baton.recipes.internal.statemachine.SessionEvents;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -48,21 +47,16 @@ public final class SessionMonitor {
         return client;
     }
 
-    /** Starts a participant: reports the current session to it, and then each change. */
-    void start(ContentionDriver driver) {
+    /** Reports each later session change and each tick to a participant. */
+    void add(ContentionDriver driver) {
         drivers.add(driver);
         if (states == null) {
             states = context.addStateListener(change -> tellAll(Sessions.eventOf(change)));
             closeStep = context.beforeClose(this::stopParticipants);
         }
-        // Report the current session to the participant. The state listener may still deliver older changes afterwards,
-        // but the participant recognizes those by their session id.
-        driver.enqueue(context.isClosing() ? SessionEvents::clientClosed : Sessions.firstEventOf(client));
-        driver.enqueue(ContentionMachine::start);
-        tickBy(earlier(driver.deadlineNanos(), driver.ownWatchDueNanos()));
     }
 
-    void end(ContentionDriver driver) {
+    void remove(ContentionDriver driver) {
         drivers.remove(driver);
         if (client.state().isFinal() || context.isClosing()) {
             close(); // do not let a timer outlive the client
@@ -93,7 +87,7 @@ public final class SessionMonitor {
         tellAll(SessionEvents::clientClosed);
         CompletableFuture<Void> finished = CompletableFuture.allOf(
                 drivers.stream().map(ContentionDriver::finished).toArray(CompletableFuture<?>[]::new));
-        if (drivers.stream().noneMatch(ContentionDriver::listenerNotified)) {
+        if (drivers.stream().allMatch(ContentionDriver::isWaiting)) {
             return finished;
         }
         // Use a zero-delay timer. It fires only after the pending event loop tasks have run, so their calls to the
@@ -108,7 +102,7 @@ public final class SessionMonitor {
      */
     void tickBy(long latestNanos) {
         long now = System.nanoTime();
-        long at = earlier(now + SessionLease.renewalPeriodNanos(client), latestNanos);
+        long at = now + Math.min(SessionLease.renewalPeriodNanos(client), latestNanos - now);
         if (tick == Timer.NONE || at - tickAtNanos < 0) {
             tick.cancel();
             tickAtNanos = at;
@@ -124,21 +118,12 @@ public final class SessionMonitor {
         }
         context.renewLease();
         long now = System.nanoTime();
-        long next = now + SessionLease.renewalPeriodNanos(client);
+        long wait = SessionLease.renewalPeriodNanos(client);
         for (ContentionDriver driver : drivers) {
-            next = earlier(next, driver.nextTickNanos(now));
-            if (!driver.listenerNotified() && driver.deadlineNanos() - now <= 0) {
-                driver.timeOut();
-            } else {
-                driver.checkClock();
-            }
+            wait = Math.min(wait, driver.tick(now));
         }
         // Each tick visits every participant, so leave a gap between ticks that grows with their number.
         long gap = Math.min(TICK_GAP_NANOS_MAX, drivers.size() * TICK_GAP_NANOS_PER_PARTICIPANT);
-        tickBy(now + Math.max(next - now, gap));
-    }
-
-    private static long earlier(long left, long right) {
-        return left - right < 0 ? left : right;
+        tickBy(now + Math.max(wait, gap));
     }
 }

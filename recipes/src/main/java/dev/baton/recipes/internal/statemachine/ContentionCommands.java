@@ -4,7 +4,7 @@ import dev.baton.recipes.LostReason;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests and reports that a {@link ContentionMachine} issues. All names refer to children of one parent.
+ * The requests, queries and reports that a {@link ContentionMachine} issues. All names refer to children of one parent.
  *
  * <p>The driver sends the requests in order, over one session. It answers each request once, with the same ticket,
  * through either the method named in its description or {@link ContentionMachine#failed}. Calls to the state machine
@@ -43,10 +43,15 @@ public interface ContentionCommands {
      */
     void createParents(int ticket);
 
+    /** Reports the name of the participant's znode, which is valid until the next {@link #create}. */
+    void joined(String name);
+
+    /** Returns whether the client has so many participants under the parent that they rarely need a new listing. */
+    boolean isCrowded();
+
     /**
-     * Lists the children; the reply is {@link ContentionMachine#listed}. Without a sync, the driver may answer from what
-     * it already knows, and may leave out participants, as long as that cannot lead to a wrong admission. If the
-     * preceding create fails, it need not answer.
+     * Lists the children; the reply is {@link ContentionMachine#listed}. Without a sync, the reply may be an excerpt of
+     * what the client already knows, as long as that cannot lead to a wrong admission.
      *
      * @param sync whether a sync must come first, so that the list shows all earlier transactions
      */
@@ -72,6 +77,9 @@ public interface ContentionCommands {
      */
     void pause(int ticket, int attempt);
 
+    /** Returns whether enough of a session's lease remains for a holder to start or resume its work. */
+    boolean hasSufficientLease(long session);
+
     /** Reports the admission, at most once, with the name, creation zxid and session of the participant's znode. */
     void admitted(String name, long czxid, long owner);
 
@@ -81,7 +89,10 @@ public interface ContentionCommands {
     /** Reports that the participant has re-read its znode and found it unchanged. */
     void resumed();
 
-    /** Reports that the participant has lost its znode. Called at most once, and only after {@link #admitted}. */
+    /**
+     * Reports, at most once, that the participant has lost its znode: after {@link #admitted}, or while only the lease
+     * delayed that call.
+     */
     void lost(LostReason reason);
 
     /** Reports, at most once, that another client has asked the participant to release its znode. */

@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>Reconnection.</b> The machine ignores its earlier watches, and re-reads its znode and its predecessor. A
  *       holder keeps holding meanwhile, because its lease does not depend on the connection.
  *   <li><b>Suspension.</b> A holder whose lease is about to run out is suspended, until a read after a sync shows its
- *       znode with the same creation zxid and owner.
+ *       znode with the same creation zxid and owner, and the lease is sufficient again. A participant whose turn comes
+ *       while the lease is short starts out suspended, and the recipe learns of its admission only afterwards.
  *   <li><b>Admission without a listing.</b> The machine also watches its second predecessor. When that is deleted, it
  *       lists the children in advance, so it already knows that it is next when its predecessor leaves.
  *   <li><b>Watching its own znode.</b> The machine sets this watch only after {@link #ownWatchDue}, so short
@@ -81,6 +82,9 @@ public final class ContentionMachine implements SessionEvents {
 
     /** Whether the recipe has given up while the outcome of the create is still unknown. */
     private boolean abandoned;
+
+    /** Whether the recipe has been told of the admission. */
+    private boolean handedOver;
 
     /** Whether the timeout has expired, so that the participant is admitted only if it need not wait. */
     private boolean timedOut;
@@ -141,8 +145,8 @@ public final class ContentionMachine implements SessionEvents {
     }
 
     /**
-     * Withdraws the participant because the recipe no longer needs it. If it has been admitted, this releases its
-     * znode, and the reason is ignored.
+     * Withdraws the participant because the recipe no longer needs it. If the recipe knows of the admission, this
+     * releases the znode, and the reason is ignored.
      */
     public void abandon(NotAdmittedReason reason) {
         if (abandoned) {
@@ -161,7 +165,13 @@ public final class ContentionMachine implements SessionEvents {
                 }
             }
             case VERIFYING_NODE, RANKING, WAITING -> giveUpAndRemove(reason);
-            case HOLDING, SUSPENDED -> enter(Phase.REMOVING);
+            case HOLDING, SUSPENDED -> {
+                if (handedOver) {
+                    enter(Phase.REMOVING);
+                } else {
+                    giveUpAndRemove(reason);
+                }
+            }
             case REMOVING, DONE -> {
                 // already finishing
             }
@@ -187,10 +197,8 @@ public final class ContentionMachine implements SessionEvents {
     /** Reports that the session lease is about to expire, so that a holder must confirm its znode. */
     public void leaseExpiring() {
         if (phase == Phase.HOLDING) {
-            phase = Phase.SUSPENDED;
-            dropWatches();
             commands.suspended();
-            proceed();
+            suspend();
         }
     }
 
@@ -270,7 +278,7 @@ public final class ContentionMachine implements SessionEvents {
 
     @Override
     public void clientClosed() {
-        if (isAdmitted()) {
+        if (isAdmitted() && handedOver) {
             lose(LostReason.CLIENT_CLOSED);
         } else if (phase == Phase.REMOVING) {
             finish();
@@ -294,20 +302,21 @@ public final class ContentionMachine implements SessionEvents {
             return;
         }
         own = own.found(name).seen(czxid, owner);
+        commands.joined(name);
         if (abandoned) {
             enter(Phase.REMOVING);
             return;
         }
         List<String> names = earlyListing;
         earlyListing = null;
-        // The listing was pipelined behind the create, so it has either arrived already or is still in flight.
+        // A listing that was pipelined behind the create has either arrived already or is still in flight.
         if (names != null && names.contains(name)) {
             phase = Phase.RANKING;
             rank(names);
         } else if (listTicket != NONE) {
             phase = Phase.RANKING;
         } else {
-            // The listing failed, or was executed before the create and so does not include our znode.
+            // The listing was not sent, has failed, or was executed before the create and so lacks our znode.
             enter(Phase.RANKING);
         }
     }
@@ -345,6 +354,7 @@ public final class ContentionMachine implements SessionEvents {
             restart();
         } else {
             own = own.found(name);
+            commands.joined(name);
             // The znode exists, but a listing does not show its owner or czxid, so read it before relying on it.
             enter(abandoned ? Phase.REMOVING : Phase.VERIFYING_NODE);
         }
@@ -407,8 +417,7 @@ public final class ContentionMachine implements SessionEvents {
         } else {
             revocationRequested |= revoked;
             if (phase == Phase.SUSPENDED) {
-                phase = Phase.HOLDING;
-                commands.resumed();
+                hold();
             }
             reportRevocation();
         }
@@ -568,7 +577,11 @@ public final class ContentionMachine implements SessionEvents {
             case CREATING -> {
                 createTicket = ++lastTicket;
                 commands.create(createTicket, own.prefix(), own.replaced());
-                list(); // the server replies in order, so the listing includes the new znode
+                // In a crowd, the reply will probably show that we are behind other participants of this client, which
+                // saves the request for a listing.
+                if (!commands.isCrowded()) {
+                    list(); // the server replies in order, so the listing includes the new znode
+                }
             }
             case CREATING_PARENTS -> {
                 parentsOrDeleteTicket = ++lastTicket;
@@ -672,12 +685,28 @@ public final class ContentionMachine implements SessionEvents {
         return phase == Phase.HOLDING || phase == Phase.SUSPENDED;
     }
 
+    /** Lets the recipe start or resume its work, unless too little of the session lease remains for that. */
     private void hold() {
-        phase = Phase.HOLDING;
         listTicket = NONE;
-        commands.admitted(own.knownName(), own.czxid(), own.owner());
+        if (!commands.hasSufficientLease(own.owner())) {
+            suspend();
+            return;
+        }
+        phase = Phase.HOLDING;
+        if (handedOver) {
+            commands.resumed();
+        } else {
+            handedOver = true;
+            commands.admitted(own.knownName(), own.czxid(), own.owner());
+        }
         proceed();
         reportRevocation();
+    }
+
+    /** Re-reads our znode after a sync, which also renews the lease. */
+    private void suspend() {
+        dropWatches();
+        enter(Phase.SUSPENDED);
     }
 
     /** Reports a revocation request once, and only while the participant holds its znode. */

@@ -17,7 +17,8 @@ class HeldNodeTest {
     private final List<String> order = new ArrayList<>();
     private final BatonClient client = BatonClient.connect("127.0.0.1:1");
     private final ContentionDriver driver = mock(ContentionDriver.class);
-    private final HeldNode held = new HeldNode(driver, RecipeContext.of(client), "/lock/node", 1, 1);
+    private final RecipeContext context = RecipeContext.of(client);
+    private final HeldNode held = new HeldNode(driver, context, new LeaseWatchdog(context), "/lock/node", 1, 1);
 
     @AfterEach
     void close() {

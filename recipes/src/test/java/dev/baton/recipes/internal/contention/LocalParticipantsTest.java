@@ -10,14 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class LocalParticipantsTest {
     private static final String FIRST = "_c_a-lock-0000000001";
     private static final String SECOND = "_c_b-lock-0000000002";
     private static final String STRANGER = "_c_s-lock-0000000003";
-    private static final String LAST = "_c_d-lock-0000000004";
 
     private final LocalParticipants participants = new LocalParticipants(Runnable::run);
     private final List<String> told = new ArrayList<>();
@@ -108,74 +106,6 @@ class LocalParticipantsTest {
         standing(FIRST);
 
         assertThat(participants.follow(STRANGER, 7, listener)).isFalse();
-    }
-
-    private @Nullable List<String> rankingOf(String own) {
-        LocalParticipants.Listing earlier = participants.earlierListingFor(own);
-        return earlier == null ? null : earlier.excerptFor(own);
-    }
-
-    @Test
-    void knowsAQueueOfLocalParticipants() {
-        standing(FIRST, SECOND);
-        participants.listed(List.of(SECOND, FIRST, STRANGER), true);
-        assertThat(rankingOf(SECOND)).containsExactly(SECOND, FIRST);
-
-        participants.removed(FIRST);
-
-        assertThat(rankingOf(SECOND)).containsExactly(SECOND);
-    }
-
-    @Test
-    void doesNotKnowAShortQueueWithOtherClientsUntilTheyHaveLeft() {
-        standing(FIRST, SECOND, LAST);
-        participants.listed(List.of(FIRST, SECOND, STRANGER, LAST), true);
-        assertThat(rankingOf(LAST)).isNull();
-
-        participants.gone(STRANGER);
-
-        assertThat(rankingOf(LAST)).containsExactly(LAST, SECOND, FIRST);
-    }
-
-    /** An abandoned znode may exist for as long as the session does. */
-    @Test
-    void doesNotKnowAQueueWithAnAbandonedNode() {
-        standing(FIRST, SECOND);
-        participants.listed(List.of(FIRST, SECOND), true);
-
-        participants.abandoned(FIRST);
-
-        assertThat(rankingOf(SECOND)).isNull();
-    }
-
-    @Test
-    void doesNotUseAListWithoutTheOwnNode() {
-        standing(FIRST, SECOND);
-        participants.listed(List.of(FIRST, SECOND), true);
-        standing(LAST);
-
-        assertThat(rankingOf(LAST)).isNull();
-    }
-
-    @Test
-    void needsANewListingAfterAWriterThatMayHaveLeftAReaderInItsPlace() {
-        String foreign = "_c_s-__WRIT__0000000001";
-        String releasing = "_c_a-__WRIT__0000000002";
-        String downgrading = "_c_b-__WRIT__0000000003";
-        String own = "_c_c-__WRIT__0000000004";
-        standing(releasing, downgrading, own);
-
-        participants.listed(List.of(foreign, releasing, downgrading, own), true);
-        participants.gone(foreign);
-        assertThat(rankingOf(own)).isNull();
-
-        participants.listed(List.of(releasing, downgrading, own), true);
-        participants.removed(releasing);
-        assertThat(rankingOf(own)).containsExactly(own, downgrading);
-
-        participants.downgrades(downgrading);
-        participants.removed(downgrading);
-        assertThat(rankingOf(own)).isNull();
     }
 
     @Test

@@ -563,6 +563,53 @@ class ContentionMachineTest {
         assertThat(tell(new NodeDeleted(3))).doesNotHaveAnyElementsOfTypes(Admitted.class);
     }
 
+    @Test
+    void aCrowdListsOnlyAfterTheReplyToTheCreate() {
+        recorder.crowded = true;
+        assertThat(start()).containsExactly(new CreateNode(1, FIRST_ID, null));
+        assertThat(tell(new Created(1, OWN, 33, SESSION))).containsExactly(new ListChildren(2, false));
+    }
+
+    @Test
+    void aShortLeaseDelaysTheAdmission() {
+        comeFirstWithAShortLease();
+        assertThat(tell(new NodeSeen(3, 33, SESSION, true))).containsExactly(new WatchNode(4, OWN, true));
+        recorder.leaseSufficient = true;
+        assertThat(tell(new NodeSeen(4, 33, SESSION, true)))
+                .containsExactly(new Admitted(OWN, 33, SESSION), new RevocationRequested());
+    }
+
+    @Test
+    void aShortLeaseProlongsASuspension() {
+        hold();
+        recorder.leaseSufficient = false;
+        tell(new LeaseExpiring());
+        assertThat(tell(new NodeSeen(4, 33, SESSION))).containsExactly(new WatchNode(5, OWN, true));
+        recorder.leaseSufficient = true;
+        assertThat(tell(new NodeSeen(5, 33, SESSION))).containsExactly(new HoldResumed());
+    }
+
+    @Test
+    void aDelayedAdmissionCanTimeOut() {
+        comeFirstWithAShortLease();
+        assertThat(tell(new Abandon(NotAdmittedReason.TIMEOUT)))
+                .containsExactly(new RemoveNode(4, OWN), new GaveUp(NotAdmittedReason.TIMEOUT));
+    }
+
+    @Test
+    void aDelayedAdmissionFailsWhenTheClientIsClosed() {
+        comeFirstWithAShortLease();
+        assertThat(tell(new ContentionInput.ClientClosed()))
+                .containsExactly(new GaveUp(NotAdmittedReason.CLOSED), new Finished());
+    }
+
+    private void comeFirstWithAShortLease() {
+        recorder.leaseSufficient = false;
+        start();
+        tell(new Created(1, OWN, 33, SESSION));
+        assertThat(tell(new Listed(2, List.of(OWN)))).containsExactly(new WatchNode(3, OWN, true));
+    }
+
     /** Drives the state machine until the participant holds the lock. The watch on its own znode gets ticket 3. */
     private void hold() {
         start();

@@ -37,6 +37,8 @@ sealed interface ContentionOutput {
 
     /** Records the commands that state machines issue. */
     final class Recorder implements ContentionCommands {
+        boolean crowded;
+        boolean leaseSufficient = true;
         private List<ContentionOutput> calls = new ArrayList<>();
 
         /**
@@ -57,6 +59,19 @@ sealed interface ContentionOutput {
         @Override
         public void createParents(int ticket) {
             calls.add(new CreateParents(ticket));
+        }
+
+        @Override
+        public void joined(String name) {}
+
+        @Override
+        public boolean isCrowded() {
+            return crowded;
+        }
+
+        @Override
+        public boolean hasSufficientLease(long session) {
+            return leaseSufficient;
         }
 
         @Override

@@ -174,10 +174,30 @@ public final class LockProgram implements Program {
         }
 
         @Override
+        public void joined(String name) {}
+
+        @Override
+        public boolean isCrowded() {
+            return false;
+        }
+
+        @Override
+        public boolean hasSufficientLease(long session) {
+            owner = session;
+            boolean sufficient = remainingNanos() >= client.timeoutNanos() / TICKS;
+            if (!sufficient) {
+                suspended();
+            }
+            return sufficient;
+        }
+
+        @Override
         public void admitted(String name, long czxid, long session) {
+            if (hold == Hold.SUSPENDED) {
+                workload.context.reached(CoveragePoint.LOCK_CONFIRMED);
+            }
             hold = Hold.HELD;
             token = czxid;
-            owner = session;
             workload.locks.admitted(LockProgram.this, PARENT + "/" + name, token);
             handOver();
         }
@@ -192,13 +212,14 @@ public final class LockProgram implements Program {
         public void resumed() {
             workload.context.reached(CoveragePoint.LOCK_CONFIRMED);
             hold = Hold.HELD;
-            handOver();
         }
 
         @Override
         public void lost(LostReason reason) {
             workload.context.reached(CoveragePoint.LOCK_LOST);
-            useLate();
+            if (handedOver) {
+                useLate();
+            }
             hold = Hold.NONE;
         }
 
@@ -222,15 +243,8 @@ public final class LockProgram implements Program {
 
     // ---- holding ----
 
-    /** Hands the lock to the user: immediately if enough of the session lease remains, otherwise once it is renewed. */
+    /** Hands the lock to the user, who releases it after a while. */
     private void handOver() {
-        if (handedOver || hold != Hold.HELD) {
-            return;
-        }
-        if (remainingNanos() < client.timeoutNanos() / TICKS) {
-            inbox.add(ContentionMachine::leaseExpiring);
-            return;
-        }
         handedOver = true;
         int mine = attempts;
         use(mine);

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-class AcquisitionTest {
+class LockFailuresTest {
     private final CompletableFuture<LockHandle> acquisition = new CompletableFuture<>();
     private final CompletableFuture<Optional<LockHandle>> result =
             LockFailures.emptyAfterTimeout(acquisition, LockHandle::release);
