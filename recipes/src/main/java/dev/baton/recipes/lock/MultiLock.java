@@ -6,6 +6,7 @@ import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LockState;
@@ -111,10 +112,7 @@ public final class MultiLock {
     /** Asynchronous version of {@link #tryAcquire()}. */
     @CheckReturnValue
     public CompletableFuture<Optional<MultiLockHandle>> tryAcquireAsync() {
-        Step step = lock -> {
-            CompletableFuture<Optional<LockHandle>> one = CallbackFuture.sourceOf(lock.tryAcquireAsync());
-            return new Pending(one, one);
-        };
+        Step step = lock -> CallbackFuture.sourceOf(lock.tryAcquireAsync());
         var all = new SequentialAcquisition<>(step, Optional::of, Optional.<MultiLockHandle>empty());
         return context.callNow(all::start, taken -> taken.ifPresent(MultiLockHandle::release));
     }
@@ -184,19 +182,13 @@ public final class MultiLock {
         Step step = lock -> {
             CompletableFuture<LockHandle> one = CallbackFuture.sourceOf(
                     lock.acquireAsync(Duration.ofNanos(Math.max(1, deadline - System.nanoTime()))));
-            return new Pending(one, one.thenApply(Optional::of));
+            return Futures.mapped(one, Optional::of, taken -> taken.ifPresent(LockHandle::release));
         };
         return new SequentialAcquisition<>(step, handle -> handle, null);
     }
 
-    /**
-     * The future that acquires one lock, and the result derived from it. Both are kept because cancelling the result
-     * would not cancel the acquisition.
-     */
-    private record Pending(CompletableFuture<?> acquisition, CompletableFuture<Optional<LockHandle>> result) {}
-
     private interface Step {
-        Pending acquire(FencedLock lock);
+        CompletableFuture<Optional<LockHandle>> acquire(FencedLock lock);
     }
 
     /** Acquires the locks one at a time, and releases them all if an acquisition fails or a lock is lost. */
@@ -234,9 +226,9 @@ public final class MultiLock {
                 return;
             }
             try {
-                Pending pending = step.acquire(parts.get(acquired.size()));
-                current = pending.acquisition();
-                pending.result().whenComplete((handle, error) -> context.execute(() -> answered(handle, error)));
+                CompletableFuture<Optional<LockHandle>> pending = step.acquire(parts.get(acquired.size()));
+                current = pending;
+                pending.whenComplete((handle, error) -> context.execute(() -> answered(handle, error)));
             } catch (Throwable e) {
                 fail(e);
             }
