@@ -49,8 +49,8 @@ class OldNettyTest {
         Consumer<Throwable> ignored = error -> {};
         try (OldNetty classes = new OldNetty()) {
             assertThatThrownBy(() -> classes.loadClass(ServerEventLoop.class.getName())
-                            .getMethod("create", Consumer.class)
-                            .invoke(null, ignored))
+                            .getMethod("createIdle", String.class, Consumer.class)
+                            .invoke(null, "test", ignored))
                     .cause()
                     .isInstanceOf(IllegalStateException.class)
                     .hasMessageContaining("the server needs Netty 4.2");
