@@ -41,9 +41,6 @@ public final class HeldNode {
     /** Written only while holding the monitor. */
     private volatile LockState state = LockState.HELD;
 
-    /** How long before the end of the lease the znode is suspended. Written only while holding the monitor. */
-    private volatile long marginNanos;
-
     HeldNode(
             ContentionDriver driver,
             RecipeContext context,
@@ -57,7 +54,6 @@ public final class HeldNode {
         this.fencingToken = fencingToken;
         this.sessionId = sessionId;
         this.lease = new SessionLease(context, sessionId);
-        this.marginNanos = lease.marginNanos();
         this.watchdog = watchdog;
         this.context = context;
     }
@@ -118,7 +114,7 @@ public final class HeldNode {
 
     /** Returns the time until the znode is suspended, unless the lease is renewed first. */
     public long nanosUntilSuspension() {
-        return Math.max(0, remainingNanos() - marginNanos);
+        return Math.max(0, remainingNanos() - lease.marginNanos());
     }
 
     /**
@@ -136,9 +132,7 @@ public final class HeldNode {
 
     /** Adds a listener as {@link Listeners#add} does. It receives the current state first and then each change. */
     public synchronized ListenerRegistration addListener(Executor thread, Consumer<LockState> listener) {
-        // The listener may belong to a task that starts now, on a longer lease than that of the admission.
-        marginNanos = Math.max(marginNanos, lease.marginNanos());
-        checkLease();
+        checkLease(); // a task must not start within the margin, even if the watchdog is late
         return states.add(thread, listener);
     }
 

@@ -42,13 +42,12 @@ public final class SessionLease {
     }
 
     /**
-     * Returns how long before the end of the lease work that starts now must be told to stop: an eighth of the session
-     * timeout, but at most 500 ms. Work that starts on a short lease gets as little as half of that, which leaves more
-     * time for the first renewal.
+     * Returns how long before the end of the lease a holder is told to stop: a twelfth of the session timeout, but at
+     * most 500 ms. That is at most half of a {@linkplain #isSufficient() sufficient} lease, which leaves a new holder the
+     * other half for its first renewal.
      */
     long marginNanos() {
-        long full = Math.min(client.sessionTimeout().toNanos() / 8, MARGIN_NANOS_MAX);
-        return Math.max(full / 2, Math.min(full, remainingNanos() / 8));
+        return Math.min(client.sessionTimeout().toNanos() / 12, MARGIN_NANOS_MAX);
     }
 
     /** Returns how long the session is guaranteed to stay alive, or 0 if there is no guarantee. */

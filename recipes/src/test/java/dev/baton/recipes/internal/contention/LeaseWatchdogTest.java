@@ -70,15 +70,14 @@ class LeaseWatchdogTest {
     }
 
     @Test
-    void theMarginShrinksWithAShortLeaseOrSessionTimeout() {
-        SessionLease session = new SessionLease(context, SESSION);
-        assertThat(Duration.ofNanos(session.marginNanos())).hasMillis(500);
-
+    void aShortSessionTimeoutLeavesANewHolderTimeToRenew() {
+        when(client.sessionTimeout()).thenReturn(Duration.ofMillis(2_400));
         lease = Duration.ofMillis(400);
-        assertThat(Duration.ofNanos(session.marginNanos())).hasMillis(250);
+        HeldNode held = hold();
+        assertThat(held.state()).isEqualTo(HELD);
 
-        when(client.sessionTimeout()).thenReturn(Duration.ofSeconds(2));
-        assertThat(Duration.ofNanos(session.marginNanos())).hasMillis(125);
+        fireWith(Duration.ofMillis(200));
+        assertThat(held.state()).isEqualTo(SUSPENDED);
     }
 
     private HeldNode hold() {
