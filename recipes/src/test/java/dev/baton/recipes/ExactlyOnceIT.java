@@ -245,13 +245,15 @@ class ExactlyOnceIT extends RecipeSuite {
         connect(kind);
         WorkQueue<String> queue = queueOf(client);
         List<String> items = IntStream.range(0, 10).mapToObj(i -> "item " + i).toList();
-        for (var put : items.stream().limit(5).map(queue::putAsync).toList()) {
-            get(put);
-        }
+        items.stream().limit(5).forEach(queue::put);
         other.sync("/");
         other.delete(RECEIPTS, DeleteOptions.DEFAULT.withChildren());
 
-        for (var put : items.stream().skip(5).map(queue::putAsync).toList()) {
+        // The first of these puts gets the deleted receipt, and the others need new ones.
+        link.hold();
+        var puts = items.stream().skip(5).map(queue::putAsync).toList();
+        link.heal();
+        for (var put : puts) {
             get(put);
         }
 

@@ -166,8 +166,12 @@ public final class Receipts {
     private void create(Receipt receipt) {
         String parent = ZnodePath.parent(receipt.path);
         List<Acl> acl = receipt.acl;
-        // The parent is a container, so that nothing remains after the last session.
-        send(receipt, new CreateContainer.Request(parent, new byte[0], acl, CreateMode.CONTAINER.flag()));
+        // A receipt in use keeps the parent alive. If an operator has deleted both, the next write must fail too, or it
+        // would overtake the one that is sent again.
+        if (used.stream().noneMatch(Receipt::isCreated)) {
+            // The parent is a container, so that nothing remains after the last session.
+            send(receipt, new CreateContainer.Request(parent, new byte[0], acl, CreateMode.CONTAINER.flag()));
+        }
         send(receipt, new Create.Request(receipt.path, VOID, acl, CreateMode.EPHEMERAL.flag()));
     }
 
