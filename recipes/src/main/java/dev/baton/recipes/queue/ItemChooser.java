@@ -118,12 +118,10 @@ final class ItemChooser implements QueueWatch.Target {
         }
         index.setReserved(turn.item(), true);
         long generation = watch.generation();
+        // A closed watch would not notice that the queue is recreated.
+        BooleanSupplier sameGeneration = () -> generation == watch.generation() && !watch.isClosed();
         return new Choice(
-                turn.item(),
-                turn.ticket(),
-                index.incarnation(),
-                index.hasAttempts(turn.item()),
-                () -> generation == watch.generation() && !watch.isClosed());
+                turn.item(), turn.ticket(), index.incarnation(), index.hasAttempts(turn.item()), sameGeneration);
     }
 
     private boolean mayClaim() {

@@ -112,13 +112,17 @@ final class ItemDispatcher<T> {
         private final Choice choice;
         private final ItemClaim claim;
 
-        /** Completes when this client no longer has a claim on the item, and is not requesting one. */
+        /**
+         * Completes when this client no longer has a claim on the item, and is not requesting one. If the application
+         * holds the item when the session is lost, {@link OpenClaims} completes it.
+         */
         private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
         private Delivery(Take call, Choice choice) {
             this.call = call;
             this.choice = choice;
             this.claim = new ItemClaim(context.client(), layout, clock, choice, options.maxAttempts());
+            ended.thenRun(() -> chooser.unreserve(choice));
         }
 
         // ---- 2. claim ----
@@ -256,10 +260,9 @@ final class ItemDispatcher<T> {
             return result;
         }
 
-        /** Every delivery ends here. If the item is still in the queue, it can be chosen again. */
+        /** Ends the delivery. If the item is still in the queue, it can be chosen again. */
         private void end() {
             ended.complete(null);
-            chooser.unreserve(choice);
         }
     }
 

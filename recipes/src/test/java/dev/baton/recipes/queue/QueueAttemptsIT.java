@@ -186,15 +186,20 @@ class QueueAttemptsIT extends RecipeSuite {
 
     @ParameterizedTest
     @OnBackEnds(calm = true)
-    void aRetryThatWasLostWithItsSessionDoesNotHoldUpTheNextOne(BackEnd kind) throws Exception {
+    void aRetryThatWasLostWithItsSessionComesBackAndDoesNotHoldUpTheNextOne(BackEnd kind) throws Exception {
         putAndCrash(kind, path, "abandoned", "next");
         FaultProxy link = link(kind);
         BatonClient client = client(link, SESSION_TO_LOSE);
         WorkQueue<String> queue = queue(client, attempts(5));
-        assertThat(queue.take(LIMIT).value()).isEqualTo("abandoned");
+        WorkItem<String> abandoned = queue.take(LIMIT);
 
         loseSession(kind, link, client);
+        awaitChildren(kind, path + "-claims", 0);
 
+        WorkItem<String> again = queue.take(LIMIT);
+        assertThat(again.id()).isEqualTo(abandoned.id());
+        get(abandoned.releaseAsync()); // must not affect the new claim
+        again.ack();
         assertThat(queue.take(LIMIT).value()).isEqualTo("next");
     }
 
