@@ -140,7 +140,8 @@ final class InstanceJson {
         builder.weight = extensions.get("weight").asInt(ServiceInstance.WEIGHT_DEFAULT);
 
         // An operator may have changed only "enabled", so it takes precedence over the state that the owner has set.
-        boolean enabled = root.get("enabled").asBoolean(true);
+        // As in Curator, a missing field means true, but null means false.
+        boolean enabled = root.get("enabled").asBoolean(!root.fields().containsKey("enabled"));
         builder.state =
                 enabled ? InstanceState.UP : state(extensions.get("state").asText());
         boolean disabled = !enabled

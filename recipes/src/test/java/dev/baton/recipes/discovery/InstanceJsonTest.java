@@ -131,6 +131,14 @@ class InstanceJsonTest {
         assertThat(read.registrationTimeMillis()).isEqualTo(17);
     }
 
+    @Test
+    void agreesWithCuratorOnUnusualData() throws IOException {
+        assertThat(readWith("\"enabled\":null").state()).isEqualTo(InstanceState.DRAINING);
+        assertThat(readWith("\"enabled\":\"False\"").state()).isEqualTo(InstanceState.DRAINING);
+        assertThat(InstanceJson.read(bytes("{\"name\":\"a\",\"id\":\"1\"}\0")).state())
+                .isEqualTo(InstanceState.UP);
+    }
+
     @ParameterizedTest
     @CsvSource({"port,{}", "port,4294967376", "registrationTimeUTC,1e999999999", "address,[]", "enabled,{}"})
     void anErrorNamesTheInvalidField(String field, String value) {

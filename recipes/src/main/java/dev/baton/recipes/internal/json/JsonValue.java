@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -37,27 +38,29 @@ public final class JsonValue {
         this.elements = type == JsonToken.START_ARRAY ? new ArrayList<>() : List.of();
     }
 
-    /** Parses exactly one object. */
+    /** Parses an object. Like Curator, it ignores what follows, such as the NUL that a program in C may append. */
     public static JsonValue parseObject(byte[] json) throws IOException {
-        return readDocument(Json.FACTORY.createParser(json)).requireObject();
+        try (JsonParser in = Json.FACTORY.createParser(json)) {
+            return readRoot(in).requireObject();
+        }
     }
 
     /** Parses exactly one value of any type. */
     public static JsonValue parse(String json) throws IOException {
-        return readDocument(Json.FACTORY.createParser(json));
-    }
-
-    private static JsonValue readDocument(JsonParser in) throws IOException {
-        try (in) {
-            if (in.nextToken() == null) {
-                throw new IOException("expected JSON, but the data is empty");
-            }
-            JsonValue root = read(in, "", 0);
+        try (JsonParser in = Json.FACTORY.createParser(json)) {
+            JsonValue root = readRoot(in);
             if (in.nextToken() != null) {
                 throw new IOException("more data follows the JSON value");
             }
             return root;
         }
+    }
+
+    private static JsonValue readRoot(JsonParser in) throws IOException {
+        if (in.nextToken() == null) {
+            throw new IOException("expected JSON, but the data is empty");
+        }
+        return read(in, "", 0);
     }
 
     private static JsonValue read(JsonParser in, String name, int depth) throws IOException {
@@ -132,7 +135,7 @@ public final class JsonValue {
     }
 
     public boolean asBoolean(boolean fallback) throws IOException {
-        return switch (text) {
+        return switch (text.toLowerCase(Locale.ROOT)) {
             case "true", "1" -> true;
             case "false", "0" -> false;
             case "null", "" -> fallback;
