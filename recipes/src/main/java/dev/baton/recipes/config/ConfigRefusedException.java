@@ -15,7 +15,7 @@ public final class ConfigRefusedException extends RecipeException {
     private static final long serialVersionUID = 1L;
 
     ConfigRefusedException(ErrorContext context, String why, @Nullable Throwable cause) {
-        super(why + "; nothing was published", context, Applied.NO, cause);
+        super(why + "; this call has published nothing", context, Applied.NO, cause);
     }
 
     @Override

@@ -77,6 +77,7 @@ public final class CohortLock implements FencedLock {
     /**
      * Returns a lock that shares the given lock among the threads of this process.
      *
+     * @param lock the lock to share; for a cohort lock, the lock that it shares
      * @param maxHandOvers how many times the process hands the lock over before releasing it; at least 1
      * @throws IllegalArgumentException if the lock is not one of Baton's own, such as a decorator or a mock
      */
@@ -87,6 +88,7 @@ public final class CohortLock implements FencedLock {
     /**
      * Returns a lock that shares the given lock among the threads of this process, for a limited time per acquisition.
      *
+     * @param lock the lock to share; for a cohort lock, the lock that it shares
      * @param maxHandOvers how many times the process hands the lock over before releasing it; at least 1
      * @param handOverTime how long after acquiring the lock the process keeps handing it over; positive. The last
      *     holder keeps the lock until it releases it

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  *    |  |   RESOLVING_CREATE --own node found--> VERIFYING_NODE --own session--> RANKING
  *    |  +-- not there                            other session --> CREATING
  *    parent missing --> CREATING_PARENTS --> CREATING
+ *   RANKING --first, but the lease is short--> SUSPENDED
  * </pre>
  *
  * <ul>
