@@ -27,7 +27,11 @@ final class LeaseWatchdog {
 
     /** Returns the watchdog of a client. Must be called on the event loop. */
     static LeaseWatchdog of(RecipeContext context) {
-        return context.shared(LeaseWatchdog.class, () -> new LeaseWatchdog(context.root()));
+        return context.shared(LeaseWatchdog.class, () -> {
+            LeaseWatchdog watchdog = new LeaseWatchdog(context.root());
+            var unused = context.addStateListener(change -> watchdog.stopIfClientEnded());
+            return watchdog;
+        });
     }
 
     /** Calls {@link HeldNode#checkLease} after the given delay, or earlier. */
@@ -41,9 +45,14 @@ final class LeaseWatchdog {
         }
     }
 
+    /** Leaves the timer running, because setting it again for the next holder would slow down each hand-over. */
     synchronized void unwatch(HeldNode holder) {
         holders.remove(holder);
-        if (holders.isEmpty()) {
+        stopIfClientEnded();
+    }
+
+    private synchronized void stopIfClientEnded() {
+        if (holders.isEmpty() && context.client().state().isFinal()) {
             stopTimer(); // do not let it outlive the client
         }
     }

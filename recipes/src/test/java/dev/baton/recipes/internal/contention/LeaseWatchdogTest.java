@@ -9,6 +9,7 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import dev.baton.client.BatonClient;
+import dev.baton.client.event.ConnectionState;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.LockState;
 import java.time.Duration;
@@ -29,6 +30,7 @@ class LeaseWatchdogTest {
     LeaseWatchdogTest() {
         when(client.sessionId()).thenReturn(SESSION);
         when(client.sessionTimeout()).thenReturn(Duration.ofMinutes(1));
+        when(client.state()).thenReturn(ConnectionState.CONNECTED);
         when(context.client()).thenReturn(client);
         when(context.leaseExpiryNanos()).then(call -> System.nanoTime() + lease.toNanos());
         when(context.scheduleOffLoop(anyLong(), any())).then(call -> {
@@ -59,12 +61,13 @@ class LeaseWatchdogTest {
     }
 
     @Test
-    void stopsWithTheLastHolder() {
-        HeldNode first = hold();
-        HeldNode last = hold();
+    void stopsWhenIdleOrWithTheClient() {
+        hold().release();
+        fireWith(lease);
+        assertThat(timers).isEmpty();
 
-        first.release();
-        assertThat(timers).hasSize(1);
+        HeldNode last = hold();
+        when(client.state()).thenReturn(ConnectionState.CLOSED);
         last.release();
         assertThat(timers).isEmpty();
     }
