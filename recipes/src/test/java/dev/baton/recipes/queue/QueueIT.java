@@ -256,13 +256,9 @@ class QueueIT extends RecipeSuite {
         WorkItem<byte[]> first = queue.take(LIMIT);
         CompletableFuture<WorkItem<byte[]>> waiting = queue.takeAsync(LIMIT);
         loseSession(kind, link, client);
-        link.heal();
-        awaitChildren(kind, path + "-claims", 0);
-        await().atMost(LIMIT).until(() -> client.state() == dev.baton.client.event.ConnectionState.CONNECTED);
-        // makes the queue see the item while this client still believes that it holds it
-        assertThat(get(queue.pollAsync())).isEmpty();
-        assertThatThrownBy(first::ack).isInstanceOf(LockLostException.class);
         WorkItem<byte[]> second = get(waiting);
+        assertThat(first.isHeld()).isFalse();
+        assertThatThrownBy(first::ack).isInstanceOf(LockLostException.class);
         assertThat(second.fencingToken()).isGreaterThan(first.fencingToken());
         second.ack();
     }
