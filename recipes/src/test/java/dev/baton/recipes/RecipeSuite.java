@@ -5,10 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
+import dev.baton.client.CreateOptions;
 import dev.baton.client.NodeChildren;
 import dev.baton.client.RequestListener;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.event.ConnectionState;
+import dev.baton.data.CreateMode;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.testing.FaultProxy;
 import dev.baton.testing.harness.BackEnd;
@@ -126,6 +128,10 @@ public abstract class RecipeSuite {
     }
 
     protected final CuratorFramework curator(BackEnd on) {
+        // Curator fails with NoNode if the server deletes an empty container while Curator creates parents below it.
+        // A sibling of the test's path keeps the containers above that path from becoming empty.
+        CreateOptions ephemeral = CreateOptions.of(CreateMode.EPHEMERAL_SEQUENTIAL);
+        observer(on).create(path + "-sibling-", new byte[0], ephemeral.withParents());
         CuratorFramework curator =
                 CuratorFrameworkFactory.newClient(on.connectString(), 30_000, 10_000, new RetryNTimes(100, 100));
         curator.start();

@@ -484,7 +484,7 @@ class BarrierIT extends RecipeSuite {
         ExecutorService threads = Executors.newFixedThreadPool(2);
         try {
             for (int round = 0; round < 3; round++) {
-                String here = path + "/" + round;
+                String here = path + "-" + round;
                 var theirs = List.of(
                         new org.apache.curator.framework.recipes.barriers.DistributedDoubleBarrier(curator, here, 4),
                         new org.apache.curator.framework.recipes.barriers.DistributedDoubleBarrier(curator, here, 4));
@@ -498,6 +498,8 @@ class BarrierIT extends RecipeSuite {
                 List<CompletableFuture<DoubleBarrierEntry>> ours = List.of(
                         DistributedDoubleBarrier.on(client(kind), here, 4).enterAsync(LIMIT),
                         DistributedDoubleBarrier.on(client(kind), here, 4).enterAsync(LIMIT));
+                // If one of Curator's members fails, report its error instead of the others' timeouts.
+                get(CompletableFuture.anyOf(inside.get(0), inside.get(1)));
                 for (CompletableFuture<DoubleBarrierEntry> seat : ours) {
                     entries.add(get(seat));
                 }
