@@ -44,11 +44,30 @@ import javax.sql.DataSource;
  *
  * <p>The supported databases are PostgreSQL, MySQL 8, MariaDB 10.6 and H2 2.2, and later versions. Instances are
  * immutable and thread-safe.
+ *
+ * <h2>Several transactions under one lease</h2>
+ *
+ * <p>{@link #raise} alone protects one transaction. A holder that carries what it has read from one transaction to
+ * another calls {@link #takeOver} first. From then on, no former holder can commit:
+ *
+ * <ul>
+ *   <li>Every fenced transaction locks a row, one for each level of nesting. The takeover waits for each of these rows
+ *       and commits the new token there, so a former holder's transaction has either finished or finds that token.
+ *   <li>A row that the takeover did not see was inserted after this holder was admitted. A new row has no token, and
+ *       only a holder that the ensemble confirms after it has locked the row may store one.
+ * </ul>
+ *
+ * <p>The takeover cannot share the commit of the holder's first transaction. If that transaction reads and then rolls
+ * back or loses its connection, the table is as if the holder had never existed. A former holder whose clock has
+ * stopped cannot tell the difference, and would commit. Also, a transaction that waits for a former holder fails at
+ * PostgreSQL's {@code REPEATABLE READ}; the takeover is simply retried, but the application's transaction cannot be.
+ * Only a {@linkplain ExclusiveHold#isFirstHolder() first holder} can skip the takeover, as it has nobody to fence off.
  */
 public final class JdbcFence {
     private static final int PATH_COLUMN_LENGTH = 500;
     private static final int DELETE_BATCH = 500;
     private static final String ROW = " WHERE id = ? AND nesting = ?";
+    private static final long MINUTE_MILLIS = 60_000;
 
     /** How much longer than the timeout a row is kept at least, for the transaction itself and for clock skew. */
     private static final Duration RETENTION_MARGIN = Duration.ofMinutes(1);
@@ -123,8 +142,8 @@ public final class JdbcFence {
     /**
      * Fences a transaction that may run while its thread has suspended others under the same lease. This is for
      * frameworks that support nested transactions. Each level locks its own row, so it does not wait for the outer
-     * levels and stays fenced if the database aborts them. Every holder of the recipe must call {@link #takeOver}
-     * before its first transaction, and {@link #prepareNested} before each nested one.
+     * levels and stays fenced if the database aborts them. Every holder of the recipe must call
+     * {@link #prepareNested} before each nested transaction, and all but the first must begin with {@link #takeOver}.
      *
      * @param nesting the number of suspended transactions under this lease
      * @see #raise(Connection, DistributedLease)
@@ -144,7 +163,7 @@ public final class JdbcFence {
                 throw new SQLTransientException("the row of " + hold.serverPath() + " in " + table
                         + " was removed while a nested transaction began; retry the transaction");
             }
-            store(connection, lease, hold, nesting, stored);
+            admit(connection, lease, hold, nesting, stored);
         }
         // Check the lease too, because the table does not reveal every later holder: the members of a cohort lock share
         // one token, and holders of a read lock store no token.
@@ -159,13 +178,17 @@ public final class JdbcFence {
     public void takeOver(DataSource database, DistributedLease lease) throws SQLException {
         for (ExclusiveHold hold : lease.exclusiveHolds()) {
             Table.inTransaction(database, connection -> {
-                store(connection, lease, hold, 0, lockOrInsert(connection, hold, 0));
+                Outermost row = lockOutermost(connection, hold);
+                admit(connection, lease, hold, 0, row.token());
+                if (!row.mayHaveNestedRows()) {
+                    return;
+                }
                 // Lock the rows of nested transactions too. A former holder's nested transaction can still be running
                 // if the database has aborted its outer transaction.
                 for (int nesting : nestedRows(connection, hold)) {
                     long stored = lockIfPresent(connection, hold, nesting);
                     if (stored != NO_ROW) {
-                        store(connection, lease, hold, nesting, stored);
+                        admit(connection, lease, hold, nesting, stored);
                     }
                 }
             });
@@ -222,20 +245,31 @@ public final class JdbcFence {
         table.create(database);
     }
 
-    /** Locks a row, inserting it if necessary, and returns its token. */
+    /** The row of a recipe's outermost transactions. */
+    private record Outermost(long token, boolean mayHaveNestedRows) {}
+
+    /** Like {@link #lockOrInsert}. PostgreSQL can also rule out nested rows in the same round trip. */
+    private Outermost lockOutermost(Connection connection, ExclusiveHold hold) throws SQLException {
+        if (Dialect.of(connection) != Dialect.POSTGRESQL) {
+            return new Outermost(lockOrInsert(connection, hold, 0), /* mayHaveNestedRows= */ true);
+        }
+        // The subquery misses the rows that are inserted while the statement waits, but those have no token.
+        String sql = upsert(Dialect.POSTGRESQL, newerToken()) + " RETURNING token, EXISTS (SELECT 1 FROM " + table
+                + " nested_row WHERE nested_row.id = " + table + ".id AND nested_row.nesting > 0)";
+        Object[] parameters = upsertParameters(Dialect.POSTGRESQL, hold, 0);
+        return table.query(connection, sql, row -> new Outermost(row.getLong(1), row.getBoolean(2)), parameters)
+                .get(0);
+    }
+
+    /** Like {@link #lockIfPresent}, but inserts a missing row. */
     private long lockOrInsert(Connection connection, ExclusiveHold hold, int nesting) throws SQLException {
         Dialect dialect = Dialect.of(connection);
-        String insert = "INSERT INTO " + table + " (id, nesting, recipe_path, token, used_at) VALUES (?, ?, ?, ?, ?)";
-        Object[] row = {idOf(hold), nesting, shortPath(hold), UNKNOWN, System.currentTimeMillis()};
         if (dialect == Dialect.POSTGRESQL) {
-            // At the SERIALIZABLE level, a SELECT would take a predicate lock that also covers the rows of other keys.
-            String upsert = insert + " ON CONFLICT (id, nesting) DO UPDATE SET used_at = EXCLUDED.used_at";
-            return queryToken(connection, upsert + " RETURNING token", row);
+            String sql = upsert(dialect, newerToken()) + " RETURNING token";
+            return queryToken(connection, sql, upsertParameters(dialect, hold, nesting));
         }
         if (dialect == Dialect.MYSQL) {
-            // Use an upsert, because an UPDATE that finds no row would take a gap lock and block unrelated keys until
-            // the transaction ends.
-            table.execute(connection, insert + " ON DUPLICATE KEY UPDATE used_at = VALUES(used_at)", row);
+            table.execute(connection, upsert(dialect, newerToken()), upsertParameters(dialect, hold, nesting));
             return storedToken(connection, hold, nesting);
         }
         for (int attempt = 1; ; attempt++) {
@@ -244,7 +278,7 @@ public final class JdbcFence {
                 return stored;
             }
             try {
-                table.execute(connection, insert, row);
+                table.execute(connection, insert(), idOf(hold), nesting, shortPath(hold), System.currentTimeMillis());
                 return UNKNOWN;
             } catch (SQLException e) {
                 // Another transaction has inserted the row first. In H2, that does not abort this transaction.
@@ -255,20 +289,55 @@ public final class JdbcFence {
         }
     }
 
-    /** Locks a row and returns its token, or {@link #NO_ROW}. */
+    /** Locks a row and gives it the {@linkplain #newerToken() newer token}. Returns that token, or {@link #NO_ROW}. */
     private long lockIfPresent(Connection connection, ExclusiveHold hold, int nesting) throws SQLException {
-        String update = "UPDATE " + table + " SET used_at = ?" + ROW;
-        table.execute(connection, update, System.currentTimeMillis(), idOf(hold), nesting);
+        String update = "UPDATE " + table + " SET used_at = ?, token = " + newerToken() + ROW;
+        table.execute(connection, update, System.currentTimeMillis(), hold.fencingToken(), idOf(hold), nesting);
         return storedToken(connection, hold, nesting);
     }
 
+    /** Returns the expression for the larger of a row's token and a parameter. It leaves {@link #UNKNOWN} in place. */
+    private String newerToken() {
+        String stored = table + ".token";
+        return "CASE WHEN " + stored + " = " + UNKNOWN + " THEN " + stored + " ELSE GREATEST(" + stored + ", ?) END";
+    }
+
+    private String insert() {
+        return "INSERT INTO " + table + " (id, nesting, recipe_path, used_at, token) VALUES (?, ?, ?, ?, " + UNKNOWN
+                + ")";
+    }
+
     /**
-     * Stores the hold's token in a row that this transaction has locked, given the token that is currently
-     * {@code stored} there.
+     * Returns a statement that inserts a row without a token, or sets the token of an existing row. An UPDATE would
+     * also lock other keys: with a gap lock if MySQL finds no row, and with a predicate lock at PostgreSQL's
+     * SERIALIZABLE level.
+     *
+     * @param token an expression with one parameter, for the holder's token
      */
-    private void store(Connection connection, DistributedLease lease, ExclusiveHold hold, int nesting, long stored)
+    private String upsert(Dialect dialect, String token) {
+        String onConflict = dialect == Dialect.POSTGRESQL
+                ? " ON CONFLICT (id, nesting) DO UPDATE SET used_at = EXCLUDED.used_at"
+                : " ON DUPLICATE KEY UPDATE used_at = VALUES(used_at)";
+        return insert() + onConflict + ", token = " + token;
+    }
+
+    private static Object[] upsertParameters(Dialect dialect, ExclusiveHold hold, int nesting) {
+        long now = System.currentTimeMillis();
+        // Round up, because PostgreSQL adds no index entries for an update that changes no indexed column (HOT).
+        long usedAt = dialect == Dialect.POSTGRESQL ? (now / MINUTE_MILLIS + 1) * MINUTE_MILLIS : now;
+        return new Object[] {idOf(hold), nesting, shortPath(hold), usedAt, hold.fencingToken()};
+    }
+
+    /**
+     * Rejects a former holder, given the token that is {@code stored} in a row that this transaction has locked. If
+     * this method returns, the row has the holder's token.
+     */
+    private void admit(Connection connection, DistributedLease lease, ExclusiveHold hold, int nesting, long stored)
             throws SQLException {
         long token = hold.fencingToken();
+        if (stored == token) {
+            return;
+        }
         if (stored > token) {
             // A larger stored token normally means that this holder is stale. But if the ensemble confirms that it is
             // still the holder, the tokens must have restarted from a lower value. If the lease has expired, there is
@@ -282,12 +351,15 @@ public final class JdbcFence {
         // The row was just inserted, but a later holder may have had a row that has since been deleted, so ask the
         // ensemble whether we are still the holder. The row is already locked, so anyone who acquires the lock
         // afterwards waits for this transaction.
-        if (stored == UNKNOWN && !confirm(lease, hold)) {
+        if (!confirm(lease, hold)) {
             RuntimeException rejection = stale(hold, "its znode no longer exists");
             rejection.fillInStackTrace();
             throw rejection;
         }
-        if (stored < token) {
+        Dialect dialect = Dialect.of(connection);
+        if (dialect == Dialect.POSTGRESQL) {
+            table.execute(connection, upsert(dialect, "?"), upsertParameters(dialect, hold, nesting));
+        } else {
             table.execute(connection, "UPDATE " + table + " SET token = ?" + ROW, token, idOf(hold), nesting);
         }
     }

@@ -1,6 +1,7 @@
 package dev.baton.spring.fence;
 
 import dev.baton.bindings.jdbc.JdbcFence;
+import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.FencedLease;
 import dev.baton.spring.autoconfigure.SchemaInitialization;
 import dev.baton.spring.jdbc.RequiredTable;
@@ -58,8 +59,9 @@ final class FenceTable {
      * Locks earlier holders of a lease out of the database. This is done only once per lease and database.
      *
      * @param connections provides connections of this table's data source
+     * @param readOnly whether the transaction that follows is read-only, and so does not raise the fence itself
      */
-    void takeOver(FencedLease lease, DataSource connections) throws SQLException {
+    void takeOver(FencedLease lease, DataSource connections, boolean readOnly) throws SQLException {
         if (takenOver.containsKey(lease)) {
             return;
         }
@@ -67,9 +69,11 @@ final class FenceTable {
         // Identify the database for each lease, because a routing data source can point to different databases over
         // time.
         Object database = all.size() == 1 ? source : locate(connections);
+        // A first holder has nobody to fence off, but something must still check that it has no successor.
+        boolean needed = readOnly || !lease.exclusiveHolds().stream().allMatch(ExclusiveHold::isFirstHolder);
         // Skip the takeover if it has already been done through another connection pool for the same database. A second
         // takeover would wait for this lease's own open transaction.
-        if (all.stream().noneMatch(table -> database.equals(table.takenOver.get(lease)))) {
+        if (needed && all.stream().noneMatch(table -> database.equals(table.takenOver.get(lease)))) {
             fence.takeOver(connections, lease);
         }
         takenOver.put(lease, database);

@@ -1,6 +1,7 @@
 package dev.baton.spring.fence;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -8,13 +9,19 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.baton.bindings.jdbc.JdbcFence;
 import dev.baton.bindings.jdbc.TokensRestartedException;
 import dev.baton.client.BatonClient;
+import dev.baton.client.DataCodec;
+import dev.baton.recipes.FencedLease;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.lock.LockHandle;
+import dev.baton.recipes.lock.Mutex;
+import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.spring.annotation.CurrentLease;
+import dev.baton.spring.intercept.LeaseScope;
 import dev.baton.testing.ClientPause;
 import dev.baton.testing.EmbeddedBaton;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -23,10 +30,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.hibernate.FlushMode;
@@ -39,6 +48,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.MethodBeforeAdvice;
@@ -57,9 +67,11 @@ import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionCallback;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.function.ThrowingSupplier;
 
 /** Checks automatic fencing with two instances of an application. Each subclass provides a database. */
 @Timeout(300)
@@ -442,6 +454,158 @@ abstract class FenceSuite {
         }
     }
 
+    enum Recipe {
+        LOCK,
+        QUEUE_ITEM
+    }
+
+    /** Returns the successive holders of a new lock or item. Their clocks have stopped, so none notices its successor. */
+    Supplier<FencedLease> holdersOf(Recipe recipe) {
+        String path = "/" + UUID.randomUUID();
+        Duration timeout = Duration.ofSeconds(60);
+        Callable<AutoCloseable> acquire;
+        if (recipe == Recipe.LOCK) {
+            acquire = () -> Mutex.on(first.client(), path).acquire(timeout);
+        } else {
+            WorkQueue<String> queue = closeAtEnd(WorkQueue.on(first.client(), path, DataCodec.utf8()));
+            queue.put("tea");
+            acquire = () -> queue.take(timeout);
+        }
+        Deque<AutoCloseable> held = new ArrayDeque<>();
+        return ThrowingSupplier.of(() -> {
+            if (!held.isEmpty()) {
+                held.pop().close();
+            }
+            AutoCloseable lease = acquire.call();
+            held.push(lease);
+            return (FencedLease) Proxy.newProxyInstance(
+                    FencedLease.class.getClassLoader(),
+                    new Class<?>[] {FencedLease.class},
+                    (proxy, method, arguments) -> switch (method.getName()) {
+                        case "isHeld" -> true;
+                        case "requireHeld" -> null;
+                        case "equals" -> proxy == arguments[0];
+                        default -> method.invoke(lease, arguments);
+                    });
+        });
+    }
+
+    /** Runs a transaction as an annotated method with this lease would. */
+    static <T> T under(FencedLease lease, TransactionTemplate transactions, TransactionCallback<T> work) {
+        LeaseScope previous = LeaseScope.swap(new LeaseScope(lease, null, null));
+        try {
+            return transactions.execute(work);
+        } finally {
+            LeaseScope.swap(previous);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"LOCK, jdbc", "LOCK, jpa", "QUEUE_ITEM, jdbc"})
+    void aFormerHolderStaysFencedOffIfTheFirstTransactionRollsBack(Recipe recipe, String manager) {
+        TransactionTemplate transactions = first.transactions(manager);
+        Supplier<FencedLease> holders = holdersOf(recipe);
+        FencedLease former = holders.get();
+        under(former, transactions, status -> quantity());
+        FencedLease idle = holders.get(); // its token is newer than the table's, too
+        FencedLease current = holders.get();
+
+        int read = under(current, transactions, status -> {
+            status.setRollbackOnly();
+            return quantity();
+        });
+
+        for (FencedLease stale : List.of(former, idle)) {
+            assertThatThrownBy(() -> under(stale, transactions, status -> sellOne()))
+                    .isInstanceOf(LockLostException.class);
+        }
+        under(current, transactions, status -> write(read - 1));
+        assertThat(quantity()).isEqualTo(INITIAL_STOCK - 1);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aFormerHolderCannotOverwriteANestedTransactionWhoseOuterOneRollsBack(Recipe recipe) {
+        TransactionTemplate transactions = first.transactions("jdbc");
+        Supplier<FencedLease> holders = holdersOf(recipe);
+        FencedLease former = holders.get();
+        int read = under(former, transactions, status -> quantity());
+
+        under(holders.get(), transactions, outer -> {
+            outer.setRollbackOnly();
+            return transactions.execute(nested -> sellOne());
+        });
+
+        assertThatThrownBy(() -> under(former, transactions, status -> write(read - 1)))
+                .isInstanceOf(LockLostException.class);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aSuccessorWaitsForTheNestedTransactionOfAFormerHolder(Recipe recipe) {
+        TransactionTemplate transactions = first.transactions("jdbc");
+        Supplier<FencedLease> holders = holdersOf(recipe);
+
+        CompletableFuture<Integer> successor = under(holders.get(), transactions, outer -> {
+            Connection aborted = DataSourceUtils.getConnection(source);
+            return transactions.execute(nested -> {
+                assertThatNoException().isThrownBy(aborted::rollback);
+                return sellWhileASuccessorBegins(holders);
+            });
+        });
+
+        successor.join();
+        assertThat(quantity()).isEqualTo(INITIAL_STOCK - 2);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aSuccessorAtRepeatableReadSucceedsAfterWaitingForAFormerHolder(Recipe recipe) {
+        Supplier<FencedLease> holders = holdersOf(recipe);
+
+        under(holders.get(), first.transactions("jdbc"), status -> sellWhileASuccessorBegins(holders))
+                .join();
+
+        assertThat(quantity()).isEqualTo(INITIAL_STOCK - 2);
+    }
+
+    /** Sells an item in the current transaction. The successor begins its own sale between the read and the write. */
+    private CompletableFuture<Integer> sellWhileASuccessorBegins(Supplier<FencedLease> holders) {
+        FencedLease successor = inAnotherThread(holders::get);
+        TransactionTemplate transactions = second.transactions("jdbc");
+        transactions.setIsolationLevel(TransactionDefinition.ISOLATION_REPEATABLE_READ);
+        int read = quantity();
+        CompletableFuture<Integer> sale = CompletableFuture.supplyAsync(
+                () -> under(successor, transactions, status -> sellOne()), task -> new Thread(task).start());
+        until(() -> sale.isDone() || hasWaiter());
+        write(read - 1);
+        return sale;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theFirstDeliveryOfAnItemIsRejectedAfterARedelivery(boolean readOnly) {
+        TransactionTemplate transactions = first.transactions("jdbc");
+        transactions.setReadOnly(readOnly);
+        Supplier<FencedLease> deliveries = holdersOf(Recipe.QUEUE_ITEM);
+        FencedLease former = deliveries.get();
+        deliveries.get();
+
+        assertThatThrownBy(() -> under(former, transactions, status -> quantity()))
+                .isInstanceOf(LockLostException.class);
+    }
+
+    @Test
+    void serializableTransactionsOfDifferentItemsDoNotConflict() {
+        TransactionTemplate transactions = first.transactions("jdbc");
+        transactions.setIsolationLevel(TransactionDefinition.ISOLATION_SERIALIZABLE);
+        under(holdersOf(Recipe.QUEUE_ITEM).get(), transactions, one -> {
+            inAnotherThread(() -> under(holdersOf(Recipe.QUEUE_ITEM).get(), transactions, other -> quantity()));
+            return write(1);
+        });
+        assertThat(quantity()).isEqualTo(1);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"jdbc", "jpa"})
     void nestedTransactionsDoNotWaitForTheOuterOnes(String manager) {
@@ -613,7 +777,11 @@ abstract class FenceSuite {
         return count("select count(*) from baton_fence");
     }
 
-    private void write(int quantity) {
-        database.update("update stock set quantity = ?", quantity);
+    private int sellOne() {
+        return write(quantity() - 1);
+    }
+
+    private int write(int quantity) {
+        return database.update("update stock set quantity = ?", quantity);
     }
 }

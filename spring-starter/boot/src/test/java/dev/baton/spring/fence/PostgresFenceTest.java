@@ -26,6 +26,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +54,30 @@ class PostgresFenceTest extends ServerFenceSuite {
     @Override
     String idleTimeout() {
         return "set idle_in_transaction_session_timeout = '1s'";
+    }
+
+    @Test
+    void theFenceCostsTheDocumentedRoundTrips() {
+        Supplier<FencedLease> holders = holdersOf(Recipe.LOCK);
+        assertThat(extraRoundTrips(holders.get())).as("a new lock").isEqualTo(4);
+        FencedLease successor = holders.get();
+        assertThat(extraRoundTrips(successor)).as("a known lock").isEqualTo(3);
+        assertThat(extraRoundTrips(successor)).as("a second transaction").isEqualTo(1);
+        assertThat(extraRoundTrips(holdersOf(Recipe.QUEUE_ITEM).get()))
+                .as("a first delivery")
+                .isEqualTo(2);
+    }
+
+    /** Counts the statements and commits of an empty transaction, apart from its own commit. */
+    private int extraRoundTrips(FencedLease lease) {
+        AtomicInteger points = new AtomicInteger();
+        PausableDataSource.AT_EACH_POINT.set(points::incrementAndGet);
+        try {
+            under(lease, first.transactions("jdbc"), status -> null);
+        } finally {
+            PausableDataSource.AT_EACH_POINT.remove();
+        }
+        return points.get() / 2 - 1;
     }
 
     /** With JPA, the statement that waits is part of the flush, after the method has returned. */

@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.baton.bindings.jdbc.JdbcFence;
+import dev.baton.recipes.FencedLease;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -56,12 +59,30 @@ abstract class ServerFenceSuite extends FenceSuite {
     }
 
     @Test
+    void theTableCanBeInAnotherSchema() throws Exception {
+        database.execute("create schema locks");
+        DataSource source = database.getDataSource();
+        JdbcFence fence = JdbcFence.DEFAULT.withTable("locks.fences");
+        fence.createTable(source);
+        Supplier<FencedLease> holders = holdersOf(Recipe.LOCK);
+        FencedLease former = holders.get();
+        fence.takeOver(source, former);
+        fence.prepareNested(source, former, 1);
+
+        fence.takeOver(source, holders.get());
+
+        assertThatThrownBy(() -> fence.takeOver(source, former)).hasMessageContaining("has the newer token");
+    }
+
+    @Test
     void theCleanUpFailsNoTransaction() throws Exception {
         TransactionTemplate transactions = first.transactions("jdbc");
-        concurrently(6, thread -> {
+        concurrently(7, thread -> {
             for (int i = 0; i < 300; i++) {
                 if (thread < 2) {
                     removeAllUnusedRows();
+                } else if (thread == 6) {
+                    under(holdersOf(Recipe.QUEUE_ITEM).get(), transactions, status -> quantity());
                 } else {
                     first.stock()
                             .withItem("item" + (thread * i) % 20, () -> transactions.execute(status -> quantity()));
