@@ -15,7 +15,7 @@
   <artifactId>baton-bank</artifactId>
 
   <name>Baton Bank Benchmark</name>
-  <description>Counts the updates that a bank loses when its lock holders freeze; not published</description>
+  <description>Measures the speed of a small bank, and the updates that it loses when lock holders freeze; not published</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -65,8 +65,18 @@
       <artifactId>spring-integration-jdbc</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.zaxxer</groupId>
-      <artifactId>HikariCP</artifactId>
+      <groupId>com.github.kagkarlsson</groupId>
+      <artifactId>db-scheduler</artifactId>
+      <version>16.7.1</version>
+    </dependency>
+    <dependency>
+      <groupId>dev.baton</groupId>
+      <artifactId>baton-spring-boot-starter</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-jdbc</artifactId>
     </dependency>
     <dependency>
       <groupId>org.postgresql</groupId>

@@ -63,6 +63,11 @@ public final class DatabaseServer implements AutoCloseable {
     }
 
     public static DatabaseServer startPostgres(Path dir) throws IOException, InterruptedException {
+        return startPostgres(dir, /* durable= */ false);
+    }
+
+    /** Starts PostgreSQL. If it is durable, a commit waits for the disk, as it does in production. */
+    public static DatabaseServer startPostgres(Path dir, boolean durable) throws IOException, InterruptedException {
         Path initdb = realPath(find("initdb"));
         Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString("rwxrwxrwx"));
         Path log = dir.resolve("log");
@@ -82,7 +87,7 @@ public final class DatabaseServer implements AutoCloseable {
                             "--port=" + port,
                             "--listen_addresses=127.0.0.1",
                             "--unix_socket_directories=",
-                            "--fsync=off"));
+                            "--fsync=" + durable));
             return new DatabaseServer(server, "jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=test", log);
         }
     }

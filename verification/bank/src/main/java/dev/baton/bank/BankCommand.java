@@ -1,18 +1,14 @@
 package dev.baton.bank;
 
-import dev.baton.benchmarks.load.Frames;
-import dev.baton.benchmarks.server.ProcessFiles;
 import dev.baton.benchmarks.server.ServerKind;
-import dev.baton.benchmarks.server.ServerOptions;
 import dev.baton.benchmarks.server.ServerProcess;
-import dev.baton.testing.harness.DatabaseServer;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import org.springframework.boot.logging.LoggingSystem;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -22,6 +18,7 @@ import picocli.CommandLine.Spec;
 /** Starts the servers, runs a trial for each library and protection, and prints a Markdown table. */
 @Command(
         name = "bank",
+        subcommands = {LockBenchmark.class, OutboxBenchmark.class},
         mixinStandardHelpOptions = true,
         sortOptions = false,
         showDefaultValues = true,
@@ -50,6 +47,7 @@ public final class BankCommand implements Callable<Integer> {
 
     public static void main(String[] args) {
         System.setProperty("logback.configurationFile", "benchmarks-logback.xml");
+        System.setProperty(LoggingSystem.SYSTEM_PROPERTY, LoggingSystem.NONE); // or Spring Boot would replace it
         // A frozen process does not react to Ctrl+C.
         Runtime.getRuntime()
                 .addShutdownHook(new Thread(
@@ -61,20 +59,9 @@ public final class BankCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        // PostgreSQL may run as another user, so it cannot use a directory inside of a private one.
-        Path postgresHome = Files.createTempDirectory("baton-bank-postgres-");
-        Path home = Files.createTempDirectory("baton-bank-");
-        try (var postgres = DatabaseServer.startPostgres(postgresHome);
-                var redis = DatabaseServer.startRedis(home);
-                var zooKeeper = ServerProcess.start(
-                        ServerKind.APACHE, ServerOptions.under(home).withJvmOptions(SMALL_JVM), TICK)) {
-            zooKeeper.awaitServing(Frames.getData("/"));
-            var servers = new Servers(postgres.url(), "127.0.0.1:" + zooKeeper.port(), redis.url());
-            return runTrials(servers) ? 0 : 1;
-        } finally {
-            ProcessFiles.deleteTree(postgresHome);
-            ProcessFiles.deleteTree(home);
-        }
+        Servers.Launcher apache =
+                options -> ServerProcess.start(ServerKind.APACHE, options.withJvmOptions(SMALL_JVM), TICK);
+        return Servers.run(apache, /* durable= */ false, servers -> runTrials(servers) ? 0 : 1);
     }
 
     /** Returns false if an update was lost with Baton's fence. */

@@ -13,7 +13,7 @@ final class Books {
     private final JdbcTemplate sql;
 
     /** Empties the database and creates the tables of the bank and of the libraries. */
-    Books(String url) throws SQLException {
+    Books(String url, int accounts) throws SQLException {
         var database = new DriverManagerDataSource(url);
         sql = new JdbcTemplate(database);
         sql.execute("""
@@ -22,7 +22,7 @@ final class Books {
                 create table account (id int primary key, balance bigint default 0, token bigint default 0);
                 create table journal (id bigserial, teller bigint, account int, balance bigint)
                 """);
-        sql.update("insert into account (id) select generate_series(0, ?)", Teller.ACCOUNTS - 1);
+        sql.update("insert into account (id) select generate_series(0, ?)", accounts - 1);
         JdbcFence.DEFAULT.createTable(database);
         new ResourceDatabasePopulator(
                         new ClassPathResource("org/springframework/integration/jdbc/schema-postgresql.sql"))

@@ -15,13 +15,17 @@ final class SpringLocks implements Locks {
     private final JdbcLockRegistry registry;
 
     SpringLocks(DataSource database) {
+        registry = new JdbcLockRegistry(repository(database), TIMEOUT);
+    }
+
+    static DefaultLockRepository repository(DataSource database) {
         var repository = new DefaultLockRepository(database);
         repository.setTransactionManager(new JdbcTransactionManager(database));
         // The reference guide suggests this for PostgreSQL.
         repository.setInsertQuery(repository.getInsertQuery() + " ON CONFLICT DO NOTHING");
         repository.afterPropertiesSet();
         repository.afterSingletonsInstantiated();
-        registry = new JdbcLockRegistry(repository, TIMEOUT);
+        return repository;
     }
 
     @Override

@@ -50,7 +50,7 @@ final class Trial {
     /** Runs a trial, and leaves the tellers' logs in the directory. */
     static Result run(Library library, Protection protection, int freezes, Servers servers, Path directory)
             throws Exception {
-        var books = new Books(servers.postgres());
+        var books = new Books(servers.postgres(), Teller.ACCOUNTS);
         var trial = new Trial();
         try {
             for (int i = 0; i < TELLERS; i++) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class Results {
     /** The median and the range of a metric over the rounds on one server. */
     public record Summary(double median, double min, double max, int rounds) {
-        static Summary of(List<Double> values) {
+        public static Summary of(List<Double> values) {
             double[] sorted =
                     values.stream().mapToDouble(Double::doubleValue).sorted().toArray();
             int middle = sorted.length / 2;

@@ -1,0 +1,52 @@
+package dev.baton.bank;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/** Runs Spring Boot applications in this JVM. Each instance has its own context, connection pool and clients. */
+final class Instances implements AutoCloseable {
+    private static final int PER_APPLICATION = 2;
+
+    private final Servers servers;
+    private final Map<Application, List<ConfigurableApplicationContext>> running = new HashMap<>();
+
+    private record Application(Class<?> source, String property) {}
+
+    @EnableAutoConfiguration
+    static class Defaults {}
+
+    Instances(Servers servers) {
+        this.servers = servers;
+    }
+
+    /** Returns the instances of the application with the given bean and property, and starts them on first use. */
+    List<ConfigurableApplicationContext> of(Class<?> source, String property) {
+        var instances = running.computeIfAbsent(new Application(source, property), key -> new ArrayList<>());
+        while (instances.size() < PER_APPLICATION) {
+            instances.add(new SpringApplicationBuilder(Defaults.class, source)
+                    .web(WebApplicationType.NONE)
+                    .registerShutdownHook(false)
+                    .initializers(context -> context.getBeanFactory().registerSingleton("servers", servers))
+                    .properties(
+                            "spring.application.name=bank",
+                            "spring.main.banner-mode=off",
+                            "spring.datasource.url=" + servers.postgres(),
+                            "baton.connect-string=" + servers.zooKeeper(),
+                            "baton.outbox.initialize-schema=always",
+                            property)
+                    .run());
+        }
+        return instances;
+    }
+
+    @Override
+    public void close() {
+        running.values().forEach(instances -> instances.forEach(ConfigurableApplicationContext::close));
+    }
+}
