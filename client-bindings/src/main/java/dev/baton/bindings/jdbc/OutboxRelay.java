@@ -178,19 +178,31 @@ public final class OutboxRelay implements AutoCloseable {
 
     private void moveRows(Connection connection) throws SQLException {
         List<Row> rows = lockRows(connection);
-        List<CompletableFuture<String>> puts = rows.stream().map(this::putAsync).toList();
-        List<Object[]> relayed = new ArrayList<>();
+        List<CompletableFuture<String>> puts =
+                rows.stream().map(this::putAsync).map(CallbackFuture::awaited).toList();
+        // Wait once, instead of being woken for each reply. The puts end with the client's operation timeout.
+        CompletableFuture.allOf(puts.toArray(CompletableFuture<?>[]::new))
+                .exceptionally(handledBelow -> null)
+                .join();
+        List<Long> relayed = new ArrayList<>();
+        List<Long> failed = new ArrayList<>();
         Set<String> accepting = new HashSet<>();
         for (int i = 0; i < rows.size(); i++) {
+            Row row = rows.get(i);
             try {
-                CallbackFuture.awaited(puts.get(i)).join(); // ends with the client's operation timeout
-                relayed.add(new Object[] {rows.get(i).id()});
-                accepting.add(rows.get(i).queue());
+                puts.get(i).join();
+                relayed.add(row.id());
+                accepting.add(row.queue());
             } catch (CompletionException e) {
-                postpone(connection, rows.get(i), e);
+                if (failed.isEmpty()) { // the log takes only one warning a minute
+                    failures.warn("cannot put row " + row.id() + " of the outbox into the queue " + row.queue() + " ("
+                            + e.getCause() + "); will retry");
+                }
+                failed.add(row.id());
             }
         }
-        table.executeBatch(connection, "DELETE FROM " + table + " WHERE id = ?", relayed);
+        delete(connection, relayed);
+        postpone(connection, failed);
 
         moreRows = rows.size() == BATCH_ROWS;
         rows.stream()
@@ -211,8 +223,8 @@ public final class OutboxRelay implements AutoCloseable {
         parameters.addAll(refusing);
         String skipRefusing = refusing.isEmpty()
                 ? ""
-                : " AND (retry_at = " + JdbcOutbox.NEW_ROW + " OR queue_path NOT IN (?"
-                        + ", ?".repeat(refusing.size() - 1) + "))";
+                : " AND (retry_at = " + JdbcOutbox.NEW_ROW + " OR queue_path NOT IN " + placeholders(refusing.size())
+                        + ")";
         return table.query(
                 connection,
                 "SELECT " + Row.COLUMNS + " FROM " + table + " WHERE retry_at <= ? AND chroot = ?" + skipRefusing
@@ -240,16 +252,37 @@ public final class OutboxRelay implements AutoCloseable {
         }
     }
 
-    private void postpone(Connection connection, Row row, CompletionException failure) throws SQLException {
-        failures.warn("cannot put row " + row.id() + " of the outbox into the queue " + row.queue() + " ("
-                + failure.getCause() + "); will retry");
+    private void delete(Connection connection, List<Long> ids) throws SQLException {
+        if (Dialect.of(connection) == Dialect.MYSQL) {
+            // InnoDB may scan the table for a list of ids. A DELETE would then wait for the rows that others have
+            // locked, whereas an UPDATE at READ COMMITTED skips them.
+            List<Object[]> keys = ids.stream().map(id -> new Object[] {id}).toList();
+            table.executeBatch(connection, "DELETE FROM " + table + " WHERE id = ?", keys);
+        } else {
+            executeOnRows(connection, ids, "DELETE FROM " + table);
+        }
+    }
+
+    private void postpone(Connection connection, List<Long> ids) throws SQLException {
         // A backoff that is proportional to the age grows exponentially, without a count of attempts.
-        long backoffMillis = Math.max(BACKOFF_MILLIS_MIN, Math.min(row.ageMillis() / 2, BACKOFF_MILLIS_MAX));
-        table.execute(
-                connection,
-                "UPDATE " + table + " SET retry_at = ? WHERE id = ?",
-                System.currentTimeMillis() + backoffMillis,
-                row.id());
+        String backoff =
+                "GREATEST(" + BACKOFF_MILLIS_MIN + ", LEAST((? - created_at) / 2, " + BACKOFF_MILLIS_MAX + "))";
+        long now = System.currentTimeMillis();
+        executeOnRows(connection, ids, "UPDATE " + table + " SET retry_at = ? + " + backoff, now, now);
+    }
+
+    /** Runs a statement with a WHERE clause for the given rows. */
+    private void executeOnRows(Connection connection, List<Long> ids, String sql, Object... parameters)
+            throws SQLException {
+        if (!ids.isEmpty()) {
+            List<Object> all = new ArrayList<>(List.of(parameters));
+            all.addAll(ids);
+            table.execute(connection, sql + " WHERE id IN " + placeholders(ids.size()), all.toArray());
+        }
+    }
+
+    private static String placeholders(int count) {
+        return "(?" + ", ?".repeat(count - 1) + ")";
     }
 
     private void readStatus(Connection connection) throws SQLException {

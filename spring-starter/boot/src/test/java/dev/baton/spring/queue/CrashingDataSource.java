@@ -17,6 +17,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 final class CrashingDataSource extends DriverManagerDataSource {
     private final List<Connection> connections = new CopyOnWriteArrayList<>();
     private final AtomicInteger pointsLeft = new AtomicInteger(Integer.MAX_VALUE);
+    private final AtomicInteger executions = new AtomicInteger();
     private volatile Runnable onCrash = () -> {};
     private volatile boolean crashed;
 
@@ -28,6 +29,11 @@ final class CrashingDataSource extends DriverManagerDataSource {
     void crashAt(int point, Runnable rest) {
         onCrash = rest;
         pointsLeft.set(point);
+    }
+
+    /** Returns the number of statements and batches so far. */
+    int executions() {
+        return executions.get();
     }
 
     boolean hasCrashed() {
@@ -48,6 +54,9 @@ final class CrashingDataSource extends DriverManagerDataSource {
                     String name = method.getName();
                     if (name.equals("equals")) {
                         return proxy == arguments[0];
+                    }
+                    if (name.startsWith("execute")) {
+                        executions.incrementAndGet();
                     }
                     boolean isPoint = name.startsWith("execute") || name.equals("commit");
                     passIf(isPoint);

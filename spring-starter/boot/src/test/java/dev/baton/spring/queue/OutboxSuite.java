@@ -31,6 +31,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -463,6 +464,39 @@ abstract class OutboxSuite {
         closeAfterTest(outbox.startRelay()); // with the default limit
         awaitRows(2);
         assertThat(WorkQueue.on(client, full, DataCodec.utf8()).size()).isEqualTo(130);
+    }
+
+    @Test
+    void theRowsOfAFullQueueArePostponedTogetherAndEachByItsAge() throws Exception {
+        WorkQueue.on(client, queue, DataCodec.utf8()).put("fills the queue");
+        commit(outbox, queue, Collections.nCopies(40, "item"));
+        long first = database.queryForObject("select min(id) from baton_outbox", long.class);
+        long start = System.currentTimeMillis();
+        database.update("update baton_outbox set created_at = 0");
+        database.update("update baton_outbox set created_at = ? where id = ?", start + 3_600_000, first);
+        database.update("update baton_outbox set created_at = ? where id = ?", start - 20_000, first + 1);
+
+        // The relay must wait neither for a row that another relay has locked, nor for an uncommitted one.
+        Connection other = closeAfterTest(source.getConnection());
+        other.setAutoCommit(false);
+        closeAfterTest(other::rollback);
+        closeAfterTest(other.createStatement()).execute("delete from baton_outbox where id = " + (first + 20));
+        outbox.put(other, queue, new byte[0]);
+
+        CrashingDataSource counting = new CrashingDataSource(url);
+        try (OutboxRelay relay = JdbcOutbox.on(client, counting)
+                .withPollInterval(NEVER)
+                .withQueueOptions(path -> WorkQueueOptions.DEFAULT.withMaxItems(1))
+                .startRelay()) {
+            awaitFast().until(() -> relay.lastKnownStatus().isPresent());
+        }
+
+        assertThat(counting.executions()).isLessThan(20);
+        List<Long> retries = database.queryForList("select retry_at from baton_outbox order by id", Long.class);
+        long elapsed = System.currentTimeMillis() - start;
+        assertThat(retries.get(0) - start).isBetween(500L, 500 + elapsed);
+        assertThat(retries.get(1) - start).isBetween(10_000L, 10_000 + 2 * elapsed);
+        assertThat(retries.get(39) - start).isBetween(30_000L, 30_000 + elapsed);
     }
 
     @Test
