@@ -5,6 +5,7 @@ import dev.baton.client.internal.CallbackFuture;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.statemachine.NodeFailure;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -243,7 +244,16 @@ final class WaitingLine {
         if (current && index.get().isYielding() && firstFree == null) {
             letOthersPass();
         }
-        List<Ticket> idle = tickets.values().stream().filter(Ticket::isIdle).toList();
+        // One pass without streams, because this runs for every watch event: about ten times for each item.
+        List<Ticket> idle = new ArrayList<>();
+        Ticket firstRival = null;
+        for (Ticket ticket : tickets.values()) {
+            if (ticket.isIdle()) {
+                idle.add(ticket);
+            } else if (firstRival == null && ticket.isRival()) {
+                firstRival = ticket;
+            }
+        }
         deleteSurplus(idle.subList(Math.min(calls, idle.size()), idle.size()));
         if (calls == 0 || !current) {
             awaited = null;
@@ -259,7 +269,7 @@ final class WaitingLine {
         if (isInFuture(claimEventsUntil)) {
             wakeAt.accept(claimEventsUntil);
         } else {
-            watchTurn(firstFree);
+            watchTurn(firstRival, firstFree);
         }
     }
 
@@ -284,10 +294,8 @@ final class WaitingLine {
         }
     }
 
-    private void watchTurn(@Nullable String firstFree) {
-        Ticket first = firstFree == null
-                ? null
-                : tickets.values().stream().filter(Ticket::isRival).findFirst().orElse(null);
+    private void watchTurn(@Nullable Ticket firstRival, @Nullable String firstFree) {
+        Ticket first = firstFree == null ? null : firstRival;
         if (first != awaited || (firstFree != null && !firstFree.equals(awaitedItem))) {
             awaited = first;
             awaitedItem = firstFree;

@@ -103,16 +103,21 @@ public final class WorkQueueConsumer implements AutoCloseable {
     }
 
     private <T> void run(ItemDispatcher<T> source, ItemHandler<T> handler) {
+        CompletableFuture<Void> settled = CompletableFuture.completedFuture(null);
         try {
             while (!isClosed()) {
                 try {
-                    processNext(source, handler);
+                    WorkItem<T> item = takeAfter(settled, source);
+                    if (item != null) {
+                        settled = process(item, handler);
+                    }
                 } catch (InterruptedException e) {
                     // Only close() stops a consumer, so keep running. Any other interrupt was meant for a handler that
                     // has already returned.
                     LOG.debug("a consumer thread was interrupted path={} closed={}", path, isClosed());
                 }
             }
+            settled.join();
         } finally {
             running.countDown();
             if (running.getCount() == 0) {
@@ -121,25 +126,34 @@ public final class WorkQueueConsumer implements AutoCloseable {
         }
     }
 
-    private <T> void processNext(ItemDispatcher<T> source, ItemHandler<T> handler) throws InterruptedException {
-        WorkItem<T> item;
+    /** Takes an item once the previous one is settled. Returns null if that fails or the consumer is closed. */
+    private <T> @Nullable WorkItem<T> takeAfter(CompletableFuture<Void> settled, ItemDispatcher<T> source)
+            throws InterruptedException {
+        // The event loop goes from one step to the next, so that this thread is woken only once for each item.
+        // Cancelling the take cancels only the empty stage between them, and not the settlement.
         CompletableFuture<Optional<WorkItem<T>>> take = context.callNow(
-                () -> source.take(FOREVER, /* forHandler= */ true), late -> late.ifPresent(WorkItem::release));
+                () -> Futures.composed(
+                        settled.thenRunAsync(() -> {}, context::runOnLoop),
+                        done -> source.take(FOREVER, /* forHandler= */ true)),
+                late -> late.ifPresent(WorkItem::release));
         takes.add(take);
         try {
             if (isClosed()) {
                 take.cancel(false); // close() may have run before it could see and cancel this call
             }
-            item = Futures.await(take).orElseThrow();
+            return Futures.await(take).orElseThrow();
         } catch (RuntimeException e) {
             takeFailed(source, e);
-            return;
+            return null;
         } finally {
             takes.remove(take);
         }
+    }
+
+    /** Runs the handler. The future completes when the item is settled or released, and never fails. */
+    private <T> CompletableFuture<Void> process(WorkItem<T> item, ItemHandler<T> handler) {
         if (!awaitLease(item)) {
-            release(item);
-            return;
+            return release(item);
         }
         activeItems.add(item);
         if (aborted) {
@@ -161,10 +175,9 @@ public final class WorkQueueConsumer implements AutoCloseable {
                     "a handler was interrupted by the shutdown; its item will be redelivered, and the attempt does not count item={}",
                     item,
                     failure);
-            release(item);
-        } else {
-            settle(item, failure);
+            return release(item);
         }
+        return settle(item, failure);
     }
 
     /**
@@ -215,16 +228,17 @@ public final class WorkQueueConsumer implements AutoCloseable {
         boolean unused = closed.await(1, TimeUnit.SECONDS);
     }
 
-    /** Acknowledges or fails an item whose handler has run its course, and waits for the reply. */
-    private void settle(WorkItem<?> item, @Nullable Throwable failure) {
+    /** Acknowledges or fails an item whose handler has run its course. */
+    private CompletableFuture<Void> settle(WorkItem<?> item, @Nullable Throwable failure) {
         if (failure != null) {
             String attempt = RetryBackoff.describeAttempt(item.attempt(), options.maxAttempts());
             LOG.warn("a queue handler failed on {}; {} item={}", attempt, consequenceOfFailure(item), item, failure);
         }
         if (item.hasEnded()) {
-            return; // the handler has already acknowledged, failed, postponed or released the item
+            // The handler has already acknowledged, failed, postponed or released the item.
+            return CompletableFuture.completedFuture(null);
         }
-        CallbackFuture.awaited(failure == null ? item.ackAsync(!isClosed()) : item.failAsync(failure))
+        return CallbackFuture.awaited(failure == null ? item.ackAsync(!isClosed()) : item.failAsync(failure))
                 .exceptionally(error -> {
                     LOG.warn(
                             failure == null
@@ -233,8 +247,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
                             item,
                             error);
                     return null;
-                })
-                .join();
+                });
     }
 
     private String consequenceOfFailure(WorkItem<?> item) {
@@ -247,14 +260,14 @@ public final class WorkQueueConsumer implements AutoCloseable {
     }
 
     /**
-     * Releases an item, and waits for the release if the client is connected. If the session were closed first, the
-     * attempt would count as a crash.
+     * Releases an item. The future waits for the release if the client is connected. If the session were closed first,
+     * the attempt would count as a crash.
      */
-    private void release(WorkItem<?> item) {
+    private CompletableFuture<Void> release(WorkItem<?> item) {
         CompletableFuture<Void> released = new CompletableFuture<>();
         Futures.forward(CallbackFuture.awaited(item.releaseAsync()), released);
         context.onTimeout(released, OpenClaims.releaseTimeout(client), () -> released.complete(null));
-        released.join();
+        return released;
     }
 
     /** Returns the path of the queue. */

@@ -210,6 +210,24 @@ class WorkQueueConsumerIT extends RecipeSuite {
 
     @ParameterizedTest
     @OnBackEnds
+    void closeWaitsForAnAcknowledgementInFlight(BackEnd kind) throws Exception {
+        FaultProxy link = link(kind);
+        WorkQueue<byte[]> producer = WorkQueue.on(observer(kind), path, DataCodec.bytes());
+        producer.put(bytes("only"));
+        CompletableFuture<WorkItem<byte[]>> handled = new CompletableFuture<>();
+        WorkQueueConsumer consumer = closing(WorkQueue.on(client(link, LONG_SESSION), path, DataCodec.bytes()))
+                .consume(item -> {
+                    link.delay(Direction.TO_SERVER, Duration.ofMillis(200));
+                    handled.complete(item);
+                });
+        await().atMost(LIMIT).until(get(handled)::hasEnded);
+        consumer.close();
+        assertThat(producer.size()).isZero();
+        link.heal();
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
     void closeInterruptsAHandlerAfterTheTimeoutAndReleasesItsItem(BackEnd kind) throws Exception {
         WorkQueue<byte[]> queue = closing(WorkQueue.on(client(kind), path, DataCodec.bytes()));
         queue.put(bytes("long"));
