@@ -17,6 +17,7 @@ import org.HdrHistogram.Histogram;
 public final class LockRun {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int DIGITS = 3;
+    private static final long COLD_START_GAP_MILLIS = 15;
 
     private final List<BenchClient.Lock> locks;
     private final Histogram latencies = new Histogram(DIGITS);
@@ -41,8 +42,15 @@ public final class LockRun {
      * to complete anything within it.
      */
     public LockRun run(double windowSeconds) throws Exception {
+        return run(windowSeconds, /* cold= */ false);
+    }
+
+    /** Runs like {@link #run(double)}. A cold run has no warm-up, and also measures while its threads start. */
+    public LockRun run(double windowSeconds, boolean cold) throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(locks.size());
         try {
+            long start = System.nanoTime();
+            measuring = cold;
             List<Future<?>> running = new ArrayList<>();
             for (int i = 0; i < locks.size(); i++) {
                 int self = i;
@@ -50,10 +58,17 @@ public final class LockRun {
                     contend(self, locks.get(self));
                     return null;
                 }));
+                if (cold) {
+                    // Threads that start together would line up client by client while classes load, and keep that
+                    // order. Most hand-overs would then stay within a client, which flatters Baton.
+                    TimeUnit.MILLISECONDS.sleep(COLD_START_GAP_MILLIS);
+                }
             }
-            TimeUnit.NANOSECONDS.sleep(Clocks.settleNanos(windowSeconds));
-            long start = System.nanoTime();
-            measuring = true;
+            if (!cold) {
+                TimeUnit.NANOSECONDS.sleep(Clocks.settleNanos(windowSeconds));
+                start = System.nanoTime();
+                measuring = true;
+            }
             do {
                 TimeUnit.NANOSECONDS.sleep(Clocks.nanos(windowSeconds));
                 failIfEnded(running);

@@ -44,6 +44,18 @@ enum RecipeBench {
             return rate(RecipeBenchmarks.cohorts(kind, port, path, seconds, 4, 8));
         }
     },
+    LOCK_1_COLD("lock in a new JVM, 1 thread", Unit.PER_SECOND) {
+        @Override
+        Measurement run(ClientKind kind, int port, String path, double seconds) throws Exception {
+            return ColdLockRun.run(kind, port, path, seconds, 1, 1);
+        }
+    },
+    LOCK_32_COLD("lock in a new JVM, 4 clients of 8 threads", Unit.PER_SECOND) {
+        @Override
+        Measurement run(ClientKind kind, int port, String path, double seconds) throws Exception {
+            return ColdLockRun.run(kind, port, path, seconds, 4, 8);
+        }
+    },
     LATCH("leader latch: hand-over p50", Unit.MICROS) {
         @Override
         Measurement run(ClientKind kind, int port, String path, double seconds) throws Exception {
@@ -176,8 +188,8 @@ enum RecipeBench {
     }
 
     /**
-     * Runs for a warm-up period and then for one measurement window. Returns a value in the unit of the benchmark. The
-     * path must not have been used before.
+     * Runs one measurement window, after any warm-up period. Returns a value in the unit of the benchmark. The path
+     * must not have been used before.
      */
     abstract Measurement run(ClientKind kind, int port, String path, double seconds) throws Exception;
 

@@ -21,6 +21,7 @@ class RecipesCommandTest {
             RecipeBench.LOCK_1,
             RecipeBench.LOCK_KEYED,
             RecipeBench.LOCK_32_COHORT,
+            RecipeBench.LOCK_1_COLD,
             RecipeBench.LATCH,
             RecipeBench.COUNTER_4,
             RecipeBench.BARRIER_8,
