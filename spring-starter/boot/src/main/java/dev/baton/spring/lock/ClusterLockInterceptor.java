@@ -12,7 +12,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -39,7 +38,7 @@ final class ClusterLockInterceptor extends CachedExpressionEvaluator implements 
     private final ConfigurableBeanFactory beans;
     private final BatonLockProperties properties;
     private final LockedCalls locks;
-    private final Set<Method> methods = ConcurrentHashMap.newKeySet();
+    private final Map<Method, ClusterLock> annotations = new ConcurrentHashMap<>();
     private final Map<ExpressionKey, Expression> expressions = new ConcurrentHashMap<>();
 
     /** Caches the resolved lock names. If a refresh changed a name, new callers would not wait for the current holder. */
@@ -60,7 +59,6 @@ final class ClusterLockInterceptor extends CachedExpressionEvaluator implements 
     void check(Class<?> type, Method method) {
         ClusterLock lock = annotationOf(method);
         name(lock, method);
-        methods.add(method);
         timeout(method, beans::resolveEmbeddedValue);
         if (!lock.key().isEmpty() && lock.keys().length > 0) {
             throw Annotated.refusal(
@@ -104,8 +102,11 @@ final class ClusterLockInterceptor extends CachedExpressionEvaluator implements 
         }
     }
 
-    private static ClusterLock annotationOf(Method method) {
-        return Objects.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, ClusterLock.class));
+    private ClusterLock annotationOf(Method method) {
+        return annotations.computeIfAbsent(
+                method,
+                absent ->
+                        Objects.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, ClusterLock.class)));
     }
 
     private String name(ClusterLock lock, Method method) {
@@ -115,10 +116,10 @@ final class ClusterLockInterceptor extends CachedExpressionEvaluator implements 
 
     @Override
     public void checkAttributes(StringValueResolver resolver) {
-        methods.forEach(method -> timeout(method, resolver));
+        annotations.keySet().forEach(method -> timeout(method, resolver));
     }
 
-    private static Duration timeout(Method method, StringValueResolver resolver) {
+    private Duration timeout(Method method, StringValueResolver resolver) {
         String text = annotationOf(method).timeout();
         try {
             Duration timeout =
@@ -142,15 +143,17 @@ final class ClusterLockInterceptor extends CachedExpressionEvaluator implements 
         ClusterLock lock = annotationOf(call.method());
         Object target = Objects.requireNonNull(invocation.getThis());
         String name = name(lock, call.method());
-        List<String> keys = expressionsOf(lock).isEmpty()
-                ? List.of(name)
-                : keysOf(lock, call, target).stream()
-                        .map(key -> name + ":" + key)
-                        .toList();
-        List<String> paths = keys.stream()
-                .map(key -> properties.keyMapping().pathOf(properties.root(), key))
-                .toList();
+        List<String> paths = new ArrayList<>();
+        if (expressionsOf(lock).isEmpty()) {
+            paths.add(pathOf(name));
+        } else {
+            keysOf(lock, call, target).forEach(key -> paths.add(pathOf(name + ":" + key)));
+        }
         return locks.invoke(call, paths, timeout(call.method(), beans::resolveEmbeddedValue), properties.layout());
+    }
+
+    private String pathOf(String key) {
+        return properties.keyMapping().pathOf(properties.root(), key);
     }
 
     private List<String> keysOf(ClusterLock lock, GuardedCall call, Object target) {

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -42,7 +43,11 @@ final class LockedCalls implements CallLocks, RecipeSource {
     /** Released locks whose znodes are still being deleted, by path. */
     private final Map<String, CompletableFuture<Void>> deletions = new ConcurrentHashMap<>();
 
-    /** Looks up the beans only when a method is called, because post-processors depend on this one. */
+    private record Beans(BatonClient client, LockOptions options) {}
+
+    private volatile @Nullable Beans beans;
+
+    /** Looks up the beans only when a method is first called, because post-processors depend on this one. */
     LockedCalls(
             ObjectProvider<BatonClient> clients,
             ObjectProvider<LockListener> listener,
@@ -58,18 +63,15 @@ final class LockedCalls implements CallLocks, RecipeSource {
         if (paths.isEmpty()) {
             return call.proceed();
         }
-        BatonClient client = clients.getIfAvailable();
-        if (client == null) {
-            throw new IllegalStateException(
-                    "there is no BatonClient, so methods with @ClusterLock cannot run. Set baton.enabled=true, or"
-                            + " define a BatonClient bean.");
+        Beans found = beans;
+        if (found == null) {
+            found = findBeans(); // without a lock, which could deadlock with the bean factory's during startup
+            beans = found;
         }
-        LockOptions options = LockOptions.DEFAULT.withLayout(layout);
-        LockListener unique = listener.getIfUnique();
         // All callers acquire in the same order, so they cannot deadlock.
-        List<String> ordered = paths.stream().distinct().sorted().toList();
+        List<String> ordered = List.copyOf(new TreeSet<>(paths));
         LockRequest request = new LockRequest(
-                call, client, ordered, timeout, unique == null ? options : options.withListener(unique));
+                call, found.client(), ordered, timeout, found.options().withLayout(layout));
         if (!call.isReactive()) {
             return invokeOnThisThread(request);
         }
@@ -77,6 +79,17 @@ final class LockedCalls implements CallLocks, RecipeSource {
             request.requireOwnTransaction(ordered.get(0));
         }
         return new ReactiveLock(this, request, observations).call();
+    }
+
+    private Beans findBeans() {
+        BatonClient client = clients.getIfAvailable();
+        if (client == null) {
+            throw new IllegalStateException(
+                    "there is no BatonClient, so methods with @ClusterLock cannot run. Set baton.enabled=true, or"
+                            + " define a BatonClient bean.");
+        }
+        LockListener unique = listener.getIfUnique();
+        return new Beans(client, unique == null ? LockOptions.DEFAULT : LockOptions.DEFAULT.withListener(unique));
     }
 
     private @Nullable Object invokeOnThisThread(LockRequest request) throws Throwable {
