@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class StateListeners {
     private static final SafeLogger LOG = SafeLogger.of(StateListeners.class);
 
-    /** A linked set for constant-time adds and removes, because every lock object in use registers a listener. */
+    /** A linked set for constant-time adds and removes, because a client may have thousands of recipes that listen. */
     private final Set<Entry> entries = Collections.synchronizedSet(new LinkedHashSet<>());
 
     /** The last change delivered to the listeners. Confined to the thread that calls them. */

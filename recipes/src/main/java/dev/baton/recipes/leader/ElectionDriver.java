@@ -21,7 +21,6 @@ import dev.baton.recipes.internal.contention.ContentionSpec;
 import dev.baton.recipes.internal.contention.HealthChecker;
 import dev.baton.recipes.internal.contention.HeldNode;
 import dev.baton.recipes.internal.contention.ParticipantLayout;
-import dev.baton.recipes.internal.contention.SessionMonitor;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
@@ -48,7 +47,6 @@ final class ElectionDriver implements ElectionMachine.Commands {
     private final BatonClient client;
     private final String path;
     private final LeaderOptions options;
-    private final SessionMonitor monitor;
     private final ElectionMachine machine;
     private final FailureLog failures;
     private final EventFutures<Leadership> electionFutures = new EventFutures<>(this::observeElection);
@@ -77,7 +75,6 @@ final class ElectionDriver implements ElectionMachine.Commands {
         this.path = path;
         this.options = options;
         this.failures = new FailureLog(LOG, path);
-        this.monitor = new SessionMonitor(context);
         this.machine = new ElectionMachine(this);
     }
 
@@ -209,7 +206,6 @@ final class ElectionDriver implements ElectionMachine.Commands {
             }
             if (machine.isStopped() && (run == null || run.releasedDuringTask)) {
                 cooldownTimer.cancel();
-                monitor.close();
                 gone.complete(null);
                 nextLeadership.completeExceptionally(
                         new ClientClosedException(new ErrorContext("lead", path, client.lastZxid()), Applied.NO));
@@ -221,7 +217,7 @@ final class ElectionDriver implements ElectionMachine.Commands {
     public void contend() {
         Run next = new Run();
         run = next;
-        next.driver = ContentionDriver.start(monitor, spec(), next);
+        next.driver = ContentionDriver.start(context, spec(), next);
         next.driver.finished().thenRun(() -> next.postIfCurrent(next::finish));
     }
 

@@ -8,7 +8,6 @@ import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.internal.contention.ContentionSpec;
-import dev.baton.recipes.internal.contention.SessionMonitor;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
 import dev.baton.wire.path.ZnodePath;
 import java.util.List;
@@ -40,13 +39,13 @@ public final class DistributedReadWriteLock {
     private final QueueLock readers;
     private final QueueLock writers;
 
-    private DistributedReadWriteLock(String path, LockOptions options, SessionMonitor monitor) {
-        this.client = monitor.client();
-        this.context = monitor.context();
+    private DistributedReadWriteLock(String path, LockOptions options, RecipeContext context) {
+        this.client = context.client();
+        this.context = context;
         this.path = Arguments.path(path);
         options.requireCuratorLayout("a read-write lock");
-        this.readers = new QueueLock(monitor, path, AdmissionRule.READER_LABEL, AdmissionRule.READER, options);
-        this.writers = new QueueLock(monitor, path, AdmissionRule.WRITER_LABEL, AdmissionRule.WRITER, options);
+        this.readers = new QueueLock(context, path, AdmissionRule.READER_LABEL, AdmissionRule.READER, options);
+        this.writers = new QueueLock(context, path, AdmissionRule.WRITER_LABEL, AdmissionRule.WRITER, options);
     }
 
     /**
@@ -60,7 +59,7 @@ public final class DistributedReadWriteLock {
 
     /** Returns the lock at a path, with options. Sends no request. */
     public static DistributedReadWriteLock on(BatonClient client, String path, LockOptions options) {
-        return new DistributedReadWriteLock(path, options, new SessionMonitor(RecipeContext.of(client)));
+        return new DistributedReadWriteLock(path, options, RecipeContext.of(client));
     }
 
     /** Returns the path of the lock. */

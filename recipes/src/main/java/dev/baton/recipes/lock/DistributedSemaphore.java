@@ -9,7 +9,6 @@ import dev.baton.recipes.internal.contention.ContentionDriver;
 import dev.baton.recipes.internal.contention.ContentionSpec;
 import dev.baton.recipes.internal.contention.LocalParticipants;
 import dev.baton.recipes.internal.contention.ParentPath;
-import dev.baton.recipes.internal.contention.SessionMonitor;
 import dev.baton.recipes.internal.node.Waits;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
 import dev.baton.wire.path.ZnodePath;
@@ -58,8 +57,6 @@ public final class DistributedSemaphore implements AutoCloseable {
     private final LockOptions options;
     private final Mutex queue;
 
-    private final SessionMonitor monitor;
-
     private final @Nullable LimitNode limitNode;
     private final Set<PermitAcquisition> acquisitions = new LinkedHashSet<>();
     private volatile boolean closed;
@@ -80,7 +77,6 @@ public final class DistributedSemaphore implements AutoCloseable {
                         () -> acquisitions.forEach(PermitAcquisition::limitChanged));
         this.options = options;
         this.queue = Mutex.on(this.client, ZnodePath.child(path, "locks"));
-        this.monitor = new SessionMonitor(context);
     }
 
     /**
@@ -376,8 +372,8 @@ public final class DistributedSemaphore implements AutoCloseable {
         return ParentPath.isNew(context, queue.path());
     }
 
-    SessionMonitor monitor() {
-        return monitor;
+    RecipeContext context() {
+        return context;
     }
 
     LockOptions options() {

@@ -133,13 +133,14 @@ public final class LockOwner {
     private static String escaped(String text) {
         String bounded = text.length() <= CHARS_MAX ? text : text.substring(0, CHARS_MAX);
         StringBuilder out = new StringBuilder(bounded.length());
-        bounded.codePoints().forEach(c -> {
+        for (int i = 0; i < bounded.length(); i++) {
+            char c = bounded.charAt(i);
             if (c <= ' ' || c == '%' || c == 127) {
-                out.append(String.format("%%%02X", c));
+                out.append(String.format("%%%02X", (int) c));
             } else {
-                out.appendCodePoint(c);
+                out.append(c);
             }
-        });
+        }
         return out.toString();
     }
 

@@ -4,7 +4,6 @@ import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.recipe.RecipeContext;
-import dev.baton.recipes.internal.contention.SessionMonitor;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
 import java.util.List;
 import java.util.Optional;
@@ -57,8 +56,8 @@ import java.util.concurrent.CompletableFuture;
  * behind. {@link LockOptions.Layout#KAZOO} shares the lock with kazoo clients instead, and keeps the path.
  */
 public final class Mutex extends QueueLock {
-    private Mutex(SessionMonitor monitor, String path, LockOptions options) {
-        super(monitor, path, options.layout().label(), AdmissionRule.MUTEX, options);
+    private Mutex(RecipeContext context, String path, LockOptions options) {
+        super(context, path, options.layout().label(), AdmissionRule.MUTEX, options);
     }
 
     /**
@@ -72,7 +71,7 @@ public final class Mutex extends QueueLock {
 
     /** Returns the mutex at a path, with options. Sends no request. */
     public static Mutex on(BatonClient client, String path, LockOptions options) {
-        return new Mutex(new SessionMonitor(RecipeContext.of(client)), Arguments.path(path), options);
+        return new Mutex(RecipeContext.of(client), Arguments.path(path), options);
     }
 
     /** Returns the holder followed by the waiting participants in order, as seen by the connected server. */

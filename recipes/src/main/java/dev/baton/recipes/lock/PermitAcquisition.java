@@ -75,7 +75,6 @@ final class PermitAcquisition {
         waiting = known;
         if (!known.isDone()) {
             semaphore
-                    .monitor()
                     .context()
                     .onTimeout(
                             known,
@@ -101,7 +100,7 @@ final class PermitAcquisition {
     Optional<LockHandle> foundNoRoom() {
         if (failsAfterTimeout) {
             throw new LockTimeoutException(
-                    context(), timeout, semaphore.monitor().context().describeBacklog(), /* busy= */ false);
+                    context(), timeout, semaphore.context().describeBacklog(), /* busy= */ false);
         }
         return Optional.empty();
     }
@@ -161,7 +160,7 @@ final class PermitAcquisition {
         turn = next;
         for (int i = 0; i < count; i++) {
             ContentionDriver driver =
-                    ContentionDriver.start(semaphore.monitor(), semaphore.contest(place != null, left(), owner), next);
+                    ContentionDriver.start(semaphore.context(), semaphore.contest(place != null, left(), owner), next);
             driver.requestedBy(caller);
             next.drivers.add(driver);
         }
@@ -204,7 +203,6 @@ final class PermitAcquisition {
         // Build the timeout report only after the tasks queued by leave() have run, so that the report does not count
         // this acquisition as a holder.
         semaphore
-                .monitor()
                 .context()
                 .scheduleNanos(
                         0,

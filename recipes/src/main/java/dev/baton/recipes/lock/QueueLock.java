@@ -11,7 +11,6 @@ import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.contention.ContentionDriver;
 import dev.baton.recipes.internal.contention.ContentionSpec;
 import dev.baton.recipes.internal.contention.HeldNode;
-import dev.baton.recipes.internal.contention.SessionMonitor;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.Waits;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
@@ -33,7 +32,6 @@ import org.jspecify.annotations.Nullable;
 sealed class QueueLock implements FencedLock permits Mutex {
     final RecipeContext context;
     final LockOptions options;
-    private final SessionMonitor monitor;
     private final String path;
     private final String label;
     private final AdmissionRule rule;
@@ -43,9 +41,8 @@ sealed class QueueLock implements FencedLock permits Mutex {
      *
      * @param label the part of a znode's name before the sequence number
      */
-    QueueLock(SessionMonitor monitor, String path, String label, AdmissionRule rule, LockOptions options) {
-        this.context = monitor.context();
-        this.monitor = monitor;
+    QueueLock(RecipeContext context, String path, String label, AdmissionRule rule, LockOptions options) {
+        this.context = context;
         this.path = path;
         this.label = label;
         this.rule = rule;
@@ -103,7 +100,7 @@ sealed class QueueLock implements FencedLock permits Mutex {
     public CompletableFuture<Optional<LockHandle>> tryAcquireAsync(Duration timeout) {
         boolean waits = !timeout.isZero();
         LockOptions own = options.forCaller();
-        ContentionSpec spec = spec(waits, waits ? timeout : monitor.client().operationTimeout(), own);
+        ContentionSpec spec = spec(waits, waits ? timeout : context.client().operationTimeout(), own);
         // If the call does not wait for other participants, a timeout means that no server has replied.
         Acquisition acquisition = new Acquisition(spec, own, /* failsAfterTimeout= */ !waits);
         return context.callNow(acquisition::start, taken -> taken.ifPresent(LockHandle::release));
@@ -159,7 +156,7 @@ sealed class QueueLock implements FencedLock permits Mutex {
         }
 
         private CompletableFuture<Optional<LockHandle>> joinQueue(Duration left) {
-            ContentionDriver started = ContentionDriver.start(monitor, spec.withTimeout(left), this);
+            ContentionDriver started = ContentionDriver.start(context, spec.withTimeout(left), this);
             started.requestedBy(own.thread());
             driver = started;
             result.whenComplete((handle, error) -> {
@@ -231,7 +228,7 @@ sealed class QueueLock implements FencedLock permits Mutex {
 
     /** Returns a copy of this lock with different options. */
     QueueLock with(LockOptions newOptions) {
-        return new QueueLock(monitor, path, label, rule, newOptions);
+        return new QueueLock(context, path, label, rule, newOptions);
     }
 
     /**

@@ -122,10 +122,10 @@ public final class ContentionDriver {
     private boolean watchesOwnNode;
     private boolean deleteSent;
 
-    private ContentionDriver(SessionMonitor monitor, ContentionSpec spec, Listener listener) {
-        this.client = monitor.client();
-        this.monitor = monitor;
-        this.context = monitor.context();
+    private ContentionDriver(RecipeContext context, ContentionSpec spec, Listener listener) {
+        this.client = context.client();
+        this.monitor = SessionMonitor.of(context);
+        this.context = context;
         this.participants = LocalParticipants.join(context, spec.parent(), this);
         this.listings = participants.listings();
         this.parents = new ParentPath(context, spec.parent(), spec.persistentParent());
@@ -145,14 +145,14 @@ public final class ContentionDriver {
     }
 
     /** Starts a new participant. The listener is called asynchronously, in a later task. */
-    public static ContentionDriver start(SessionMonitor monitor, ContentionSpec spec, Listener listener) {
-        ContentionDriver driver = new ContentionDriver(monitor, spec, listener);
-        monitor.add(driver);
+    public static ContentionDriver start(RecipeContext context, ContentionSpec spec, Listener listener) {
+        ContentionDriver driver = new ContentionDriver(context, spec, listener);
+        driver.monitor.add(driver);
         // The monitor may still deliver older session changes afterwards, but the state machine recognizes those by
         // their session id.
-        driver.enqueue(driver.context.isClosing() ? SessionEvents::clientClosed : Sessions.firstEventOf(driver.client));
+        driver.enqueue(context.isClosing() ? SessionEvents::clientClosed : Sessions.firstEventOf(driver.client));
         driver.enqueue(ContentionMachine::start);
-        monitor.tickBy(driver.startNanos + Math.min(RecipeContext.nanos(spec.timeout()), OWN_WATCH_DELAY_NANOS));
+        driver.monitor.tickBy(driver.startNanos + Math.min(RecipeContext.nanos(spec.timeout()), OWN_WATCH_DELAY_NANOS));
         return driver;
     }
 

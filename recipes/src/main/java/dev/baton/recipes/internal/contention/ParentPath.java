@@ -326,7 +326,8 @@ public final class ParentPath {
         // Count the request as a user of the znode, because the participant may give up before the reply arrives.
         node.users++;
         CompletableFuture<CreateResult> request = client.createAsync(paths.get(level), NO_DATA, options);
-        request.whenComplete((created, wrapped) -> {
+        // Unlike whenComplete, handle does not wrap the routine NodeExistsException in one with a stack trace.
+        var unused = request.handle((created, wrapped) -> {
             Throwable error = wrapped == null ? null : CallbackFuture.unwrapped(wrapped);
             if (error == null) {
                 node.timesFound = 0;
@@ -346,6 +347,7 @@ public final class ParentPath {
                 node.claim = Fingerprint.UNCERTAIN;
             }
             release(node);
+            return node;
         });
         return request;
     }

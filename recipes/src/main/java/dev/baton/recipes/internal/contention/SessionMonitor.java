@@ -1,7 +1,6 @@
 package dev.baton.recipes.internal.contention;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.client.internal.recipe.RecipeContext.Timer;
 import dev.baton.recipes.internal.node.Sessions;
@@ -10,67 +9,52 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Serves all participants of one recipe object: reports session changes and timeouts to them, and renews the session
+ * Serves all participants of one client: reports session changes and timeouts to them, and renews the session
  * lease while there are any. Confined to the event loop.
  *
  * <p>One timer serves all participants, so a short acquisition needs no timer of its own. It stops one tick after the
  * last participant has left.
  */
-public final class SessionMonitor {
+final class SessionMonitor {
     private static final long TICK_GAP_NANOS_PER_PARTICIPANT = 10_000;
     private static final long TICK_GAP_NANOS_MAX = 50_000_000;
 
     private final RecipeContext context;
     private final BatonClient client;
     private final Set<ContentionDriver> drivers = new LinkedHashSet<>();
-    private @Nullable ListenerRegistration states;
-    private @Nullable ListenerRegistration closeStep;
     private Timer tick = Timer.NONE;
     private long tickAtNanos;
 
-    /** Creates a monitor for one recipe object. May be called from any thread. */
-    public SessionMonitor(RecipeContext context) {
-        this.context = context;
-        this.client = context.client();
+    private SessionMonitor(RecipeContext root) {
+        this.context = root;
+        this.client = root.client();
+        var unusedListener = root.addStateListener(change -> {
+            tellAll(Sessions.eventOf(change));
+            stopIfClientEnded();
+        });
+        var unusedStep = root.beforeClose(this::stopParticipants);
     }
 
-    /** Returns the context of the recipe. */
-    public RecipeContext context() {
-        return context;
-    }
-
-    /** Returns the client for the recipe's requests. */
-    public BatonClient client() {
-        return client;
+    /** Returns the monitor of a recipe's client. */
+    static SessionMonitor of(RecipeContext context) {
+        return context.shared(SessionMonitor.class, () -> new SessionMonitor(context.root()));
     }
 
     /** Reports each later session change and each tick to a participant. */
     void add(ContentionDriver driver) {
         drivers.add(driver);
-        if (states == null) {
-            states = context.addStateListener(change -> tellAll(Sessions.eventOf(change)));
-            closeStep = context.beforeClose(this::stopParticipants);
-        }
     }
 
     void remove(ContentionDriver driver) {
         drivers.remove(driver);
-        if (client.state().isFinal() || context.isClosing()) {
-            close(); // do not let a timer outlive the client
-        }
+        stopIfClientEnded();
     }
 
-    /** Stops the timer and the listeners now, rather than one period later, if there are no participants. */
-    public void close() {
-        if (drivers.isEmpty() && states != null && closeStep != null) {
-            states.close();
-            closeStep.close();
-            states = null;
-            closeStep = null;
-            tick.cancel();
+    private void stopIfClientEnded() {
+        if (drivers.isEmpty() && client.state().isFinal()) {
+            tick.cancel(); // do not let the timer outlive the client
             tick = Timer.NONE;
         }
     }
@@ -113,7 +97,6 @@ public final class SessionMonitor {
     private void onTick() {
         tick = Timer.NONE;
         if (drivers.isEmpty()) {
-            close();
             return;
         }
         context.renewLease();

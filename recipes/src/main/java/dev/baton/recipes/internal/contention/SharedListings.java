@@ -40,7 +40,8 @@ final class SharedListings {
      * @param names the participants, in any order
      * @param foreign the children that {@link ParticipantLayout#check} needs
      * @param queue the participants in order, minus those known to have left since; empty unless shared
-     * @param shared whether there were other local participants, without which sorting the names does not pay
+     * @param shared whether the local participants were a crowd or the majority. Otherwise a listing is rarely reused,
+     *     and sorting its names does not pay
      */
     private record Listing(List<String> names, List<String> foreign, ParticipantQueue queue, boolean shared) {
         Listing() {
@@ -195,7 +196,8 @@ final class SharedListings {
                 .thenApply(children -> {
                     List<String> names = AdmissionRule.participants(children.names());
                     ParticipantQueue queue = new ParticipantQueue();
-                    boolean shared = participantCount.getAsInt() > 1;
+                    int locals = participantCount.getAsInt();
+                    boolean shared = isCrowded() || (locals > 1 && locals > names.size() / 2);
                     if (shared) {
                         names.forEach(queue::add);
                     }

@@ -1,7 +1,7 @@
 /**
  * The drivers for locks, semaphores and elections. {@link dev.baton.recipes.internal.contention.ContentionDriver} runs
  * one participant's state machine and sends its requests. {@link dev.baton.recipes.internal.contention.SessionMonitor}
- * delivers session changes and timer events to all participants of one recipe object.
+ * delivers session changes and timer events to all participants of one client.
  * {@link dev.baton.recipes.internal.contention.HeldNode} is the znode of an admitted participant.
  *
  * <p>The code follows the threading rule of {@link dev.baton.client.internal.recipe.RecipeContext}.

@@ -1,5 +1,6 @@
 package dev.baton.recipes.internal.statemachine;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -86,7 +87,9 @@ public interface AdmissionRule {
      * never go away.
      */
     static List<String> participants(List<String> names) {
-        return names.stream().filter(name -> labelOf(name) != null).toList();
+        List<String> participants = new ArrayList<>(names);
+        participants.removeIf(name -> labelOf(name) == null);
+        return participants;
     }
 
     /** Returns the label in a participant's name, or null if the name is not a participant's. */

@@ -1,5 +1,6 @@
 package dev.baton.recipes.internal.statemachine;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
@@ -55,7 +56,7 @@ public final class ParticipantQueue {
 
     /** Returns the participants that one must wait for, nearest first: all before it, or for a reader the writers. */
     public Stream<String> obstaclesOf(String own) {
-        NavigableSet<Entry> kind = AdmissionRule.isWriter(own) ? all : writers;
+        NavigableSet<Entry> kind = obstacleKindOf(own);
         // Unlike the stream of a subset, this one never counts the elements.
         return Stream.iterate(kind.lower(new Entry(own)), entry -> entry != null, kind::lower)
                 .map(Entry::name);
@@ -66,8 +67,18 @@ public final class ParticipantQueue {
      * {@linkplain AdmissionRule rules} of mutexes, readers and writers decide the same for these as for the whole queue.
      */
     public List<String> excerptFor(String own) {
-        return contains(own)
-                ? Stream.concat(Stream.of(own), obstaclesOf(own).limit(2)).toList()
-                : List.of();
+        List<String> excerpt = new ArrayList<>(3);
+        NavigableSet<Entry> kind = obstacleKindOf(own);
+        Entry entry = new Entry(own);
+        if (all.contains(entry)) {
+            for (; entry != null && excerpt.size() < 3; entry = kind.lower(entry)) {
+                excerpt.add(entry.name());
+            }
+        }
+        return excerpt;
+    }
+
+    private NavigableSet<Entry> obstacleKindOf(String own) {
+        return AdmissionRule.isWriter(own) ? all : writers;
     }
 }

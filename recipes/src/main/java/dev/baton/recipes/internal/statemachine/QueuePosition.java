@@ -93,7 +93,7 @@ public final class QueuePosition {
     public int aheadCount(Predicate<String> kind) {
         int count = 0;
         for (String name : names) {
-            if (isParticipantBefore(name, own) && kind.test(name)) {
+            if (isBefore(name, sequenceOf(name), own, sequence) && kind.test(name)) {
                 count++;
             }
         }
@@ -107,22 +107,27 @@ public final class QueuePosition {
 
     /** Returns the nearest participant of the given kind before another one; null if there is none. */
     public @Nullable String nearestBefore(String other, Predicate<String> kind) {
+        long otherNumber = sequenceOf(other);
         String nearest = null;
+        long nearestNumber = NO_SEQUENCE;
         for (String name : names) {
-            if (isParticipantBefore(name, other) && kind.test(name) && (nearest == null || isBefore(nearest, name))) {
+            long number = sequenceOf(name);
+            if (isBefore(name, number, other, otherNumber)
+                    && kind.test(name)
+                    && (nearest == null || isBefore(nearest, nearestNumber, name, number))) {
                 nearest = name;
+                nearestNumber = number;
             }
         }
         return nearest;
     }
 
-    private static boolean isParticipantBefore(String name, String other) {
-        return !name.equals(other) && sequenceOf(name) != NO_SEQUENCE && isBefore(name, other);
-    }
-
-    /** Compares two participants. If their numbers are equal, the names break the tie. */
-    private static boolean isBefore(String left, String right) {
-        int distance = distance(sequenceOf(left), sequenceOf(right));
+    /** Returns whether a child is a participant ahead of another. If their numbers are equal, the names break the tie. */
+    private static boolean isBefore(String left, long leftNumber, String right, long rightNumber) {
+        if (leftNumber == NO_SEQUENCE) {
+            return false;
+        }
+        int distance = distance(leftNumber, rightNumber);
         return distance > 0 || (distance == 0 && left.compareTo(right) < 0);
     }
 
@@ -130,8 +135,10 @@ public final class QueuePosition {
     static long sequenceOf(String name) {
         int end = name.length();
         int start = end;
-        while (start > 0 && end - start < DIGITS && isDigit(name.charAt(start - 1))) {
+        long value = 0;
+        for (long unit = 1; start > 0 && end - start < DIGITS && isDigit(name.charAt(start - 1)); unit *= 10) {
             start--;
+            value += unit * (name.charAt(start) - '0');
         }
         int digits = end - start;
         boolean minus = start > 0 && name.charAt(start - 1) == '-';
@@ -139,7 +146,6 @@ public final class QueuePosition {
         if (digits < DIGITS - 1 || (digits == DIGITS - 1 && !minus)) {
             return NO_SEQUENCE;
         }
-        long value = Long.parseLong(name, start, end, 10);
         boolean negative = minus
                 && (digits == DIGITS - 1
                         || value > Integer.MAX_VALUE

@@ -25,7 +25,7 @@ public final class ModuleProbe {
         }
         for (String hidden : new String[] {
             "dev.baton.client.transport.SessionDriver",
-            "dev.baton.recipes.internal.contention.SessionMonitor",
+            "dev.baton.recipes.internal.contention.ContentionDriver",
             "dev.baton.wire.session.ConnectRequest"
         }) {
             Method called = Arrays.stream(Class.forName(hidden).getDeclaredMethods())
