@@ -53,8 +53,8 @@ import javax.sql.DataSource;
  * <ul>
  *   <li>Every fenced transaction locks a row, one for each level of nesting. The takeover waits for each of these rows
  *       and commits the new token there, so a former holder's transaction has either finished or finds that token.
- *   <li>A row that the takeover did not see was inserted after this holder was admitted. A new row has no token, and
- *       only a holder that the ensemble confirms after it has locked the row may store one.
+ *   <li>That leaves the rows that are inserted after this holder was admitted, even by the takeover itself. A new row
+ *       has no token, and lets a transaction pass only if the ensemble confirms its holder after it has locked the row.
  * </ul>
  *
  * <p>The takeover cannot share the commit of the holder's first transaction. If that transaction reads and then rolls
@@ -67,6 +67,8 @@ public final class JdbcFence {
     private static final int PATH_COLUMN_LENGTH = 500;
     private static final int DELETE_BATCH = 500;
     private static final String ROW = " WHERE id = ? AND nesting = ?";
+    private static final String COLUMNS = " (id, nesting, recipe_path, used_at, token)";
+    private static final String ON_CONFLICT = " ON CONFLICT (id, nesting) DO UPDATE SET used_at = EXCLUDED.used_at";
     private static final long MINUTE_MILLIS = 60_000;
 
     /** How much longer than the timeout a row is kept at least, for the transaction itself and for clock skew. */
@@ -142,8 +144,8 @@ public final class JdbcFence {
     /**
      * Fences a transaction that may run while its thread has suspended others under the same lease. This is for
      * frameworks that support nested transactions. Each level locks its own row, so it does not wait for the outer
-     * levels and stays fenced if the database aborts them. Every holder of the recipe must call
-     * {@link #prepareNested} before each nested transaction, and all but the first must begin with {@link #takeOver}.
+     * levels and stays fenced if the database aborts them. Every holder of the recipe must call {@link #takeOver} or
+     * {@link #prepareFirst} before its first transaction, and {@link #prepareNested} before each nested one.
      *
      * @param nesting the number of suspended transactions under this lease
      * @see #raise(Connection, DistributedLease)
@@ -177,23 +179,27 @@ public final class JdbcFence {
      */
     public void takeOver(DataSource database, DistributedLease lease) throws SQLException {
         for (ExclusiveHold hold : lease.exclusiveHolds()) {
-            Table.inTransaction(database, connection -> {
-                Outermost row = lockOutermost(connection, hold);
-                admit(connection, lease, hold, 0, row.token());
-                if (!row.mayHaveNestedRows()) {
-                    return;
-                }
-                // Lock the rows of nested transactions too. A former holder's nested transaction can still be running
-                // if the database has aborted its outer transaction.
-                for (int nesting : nestedRows(connection, hold)) {
-                    long stored = lockIfPresent(connection, hold, nesting);
-                    if (stored != NO_ROW) {
-                        admit(connection, lease, hold, nesting, stored);
-                    }
-                }
-            });
+            Table.inTransaction(database, connection -> takeOverRows(connection, lease, hold));
         }
         lease.requireHeld();
+    }
+
+    /**
+     * A cheaper {@link #takeOver} for a caller that {@linkplain #raise raises} the fence next. It fences off former
+     * holders just the same, but may leave it to {@code raise} to find out that this lease is itself stale. It usually
+     * takes one round trip on PostgreSQL, and none for a {@linkplain ExclusiveHold#isFirstHolder() first holder}.
+     */
+    public void prepareFirst(DataSource database, DistributedLease lease) throws SQLException {
+        for (ExclusiveHold hold : lease.exclusiveHolds()) {
+            if (hold.isFirstHolder()) {
+                continue;
+            }
+            try (Connection connection = database.getConnection()) {
+                if (!tryTakeOverInOneStatement(connection, hold)) {
+                    Table.inTransaction(connection, same -> takeOverRows(same, lease, hold));
+                }
+            }
+        }
     }
 
     /** Commits the rows that {@link #raise(Connection, DistributedLease, int)} needs for a nested transaction. */
@@ -245,20 +251,42 @@ public final class JdbcFence {
         table.create(database);
     }
 
-    /** The row of a recipe's outermost transactions. */
-    private record Outermost(long token, boolean mayHaveNestedRows) {}
+    private void takeOverRows(Connection connection, DistributedLease lease, ExclusiveHold hold) throws SQLException {
+        admit(connection, lease, hold, 0, lockOrInsert(connection, hold, 0));
+        // Lock the rows of nested transactions too. A former holder's nested transaction can still be running if the
+        // database has aborted its outer transaction.
+        for (int nesting : nestedRows(connection, hold)) {
+            long stored = lockIfPresent(connection, hold, nesting);
+            if (stored != NO_ROW) {
+                admit(connection, lease, hold, nesting, stored);
+            }
+        }
+    }
 
-    /** Like {@link #lockOrInsert}. PostgreSQL can also rule out nested rows in the same round trip. */
-    private Outermost lockOutermost(Connection connection, ExclusiveHold hold) throws SQLException {
-        if (Dialect.of(connection) != Dialect.POSTGRESQL) {
-            return new Outermost(lockOrInsert(connection, hold, 0), /* mayHaveNestedRows= */ true);
+    /**
+     * Replaces an older token or inserts a row without one, unless there are nested rows. In any other case, changes
+     * nothing and returns false.
+     */
+    private boolean tryTakeOverInOneStatement(Connection connection, ExclusiveHold hold) throws SQLException {
+        // Do not turn auto-commit on: that would end a transaction in which the data source has run SET LOCAL.
+        if (Dialect.of(connection) != Dialect.POSTGRESQL || !connection.getAutoCommit()) {
+            return false;
         }
         // The subquery misses the rows that are inserted while the statement waits, but those have no token.
-        String sql = upsert(Dialect.POSTGRESQL, newerToken()) + " RETURNING token, EXISTS (SELECT 1 FROM " + table
-                + " nested_row WHERE nested_row.id = " + table + ".id AND nested_row.nesting > 0)";
-        Object[] parameters = upsertParameters(Dialect.POSTGRESQL, hold, 0);
-        return table.query(connection, sql, row -> new Outermost(row.getLong(1), row.getBoolean(2)), parameters)
-                .get(0);
+        String sql = "INSERT INTO " + table + COLUMNS + " SELECT ?, 0, ?, ?, " + UNKNOWN
+                + " WHERE NOT EXISTS (SELECT 1 FROM " + table + " WHERE id = ? AND nesting > 0)"
+                + ON_CONFLICT + ", token = ? WHERE " + table + ".token BETWEEN 1 AND ? RETURNING token";
+        String id = idOf(hold);
+        long token = hold.fencingToken();
+        try {
+            return queryToken(connection, sql, id, shortPath(hold), usedAt(Dialect.POSTGRESQL), id, token, token)
+                    != NO_ROW;
+        } catch (SQLException e) {
+            if (Table.isConflict(e)) {
+                return false; // the statement had to wait, and the pool's isolation level is REPEATABLE READ or above
+            }
+            throw e;
+        }
     }
 
     /** Like {@link #lockIfPresent}, but inserts a missing row. */
@@ -278,7 +306,7 @@ public final class JdbcFence {
                 return stored;
             }
             try {
-                table.execute(connection, insert(), idOf(hold), nesting, shortPath(hold), System.currentTimeMillis());
+                table.execute(connection, insert(), idOf(hold), nesting, shortPath(hold), usedAt(dialect));
                 return UNKNOWN;
             } catch (SQLException e) {
                 // Another transaction has inserted the row first. In H2, that does not abort this transaction.
@@ -303,8 +331,7 @@ public final class JdbcFence {
     }
 
     private String insert() {
-        return "INSERT INTO " + table + " (id, nesting, recipe_path, used_at, token) VALUES (?, ?, ?, ?, " + UNKNOWN
-                + ")";
+        return "INSERT INTO " + table + COLUMNS + " VALUES (?, ?, ?, ?, " + UNKNOWN + ")";
     }
 
     /**
@@ -315,17 +342,19 @@ public final class JdbcFence {
      * @param token an expression with one parameter, for the holder's token
      */
     private String upsert(Dialect dialect, String token) {
-        String onConflict = dialect == Dialect.POSTGRESQL
-                ? " ON CONFLICT (id, nesting) DO UPDATE SET used_at = EXCLUDED.used_at"
-                : " ON DUPLICATE KEY UPDATE used_at = VALUES(used_at)";
+        String onConflict =
+                dialect == Dialect.POSTGRESQL ? ON_CONFLICT : " ON DUPLICATE KEY UPDATE used_at = VALUES(used_at)";
         return insert() + onConflict + ", token = " + token;
     }
 
     private static Object[] upsertParameters(Dialect dialect, ExclusiveHold hold, int nesting) {
+        return new Object[] {idOf(hold), nesting, shortPath(hold), usedAt(dialect), hold.fencingToken()};
+    }
+
+    private static long usedAt(Dialect dialect) {
         long now = System.currentTimeMillis();
         // Round up, because PostgreSQL adds no index entries for an update that changes no indexed column (HOT).
-        long usedAt = dialect == Dialect.POSTGRESQL ? (now / MINUTE_MILLIS + 1) * MINUTE_MILLIS : now;
-        return new Object[] {idOf(hold), nesting, shortPath(hold), usedAt, hold.fencingToken()};
+        return dialect == Dialect.POSTGRESQL ? (now / MINUTE_MILLIS + 1) * MINUTE_MILLIS : now;
     }
 
     /**

@@ -155,7 +155,7 @@ record Table(String kind, String name, int timeoutSeconds) {
     }
 
     /** Recognizes deadlocks and serialization failures (SQLSTATE class 40), and a race to create the table. */
-    private static boolean isConflict(Throwable failure) {
+    static boolean isConflict(Throwable failure) {
         // MySQL's driver also reports a lock timeout with SQLSTATE class 40. Do not treat that as a conflict, since
         // retrying would multiply the wait for a paused holder.
         String state =

@@ -1,7 +1,6 @@
 package dev.baton.spring.fence;
 
 import dev.baton.bindings.jdbc.JdbcFence;
-import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.FencedLease;
 import dev.baton.spring.autoconfigure.SchemaInitialization;
 import dev.baton.spring.jdbc.RequiredTable;
@@ -69,12 +68,14 @@ final class FenceTable {
         // Identify the database for each lease, because a routing data source can point to different databases over
         // time.
         Object database = all.size() == 1 ? source : locate(connections);
-        // A first holder has nobody to fence off, but something must still check that it has no successor.
-        boolean needed = readOnly || !lease.exclusiveHolds().stream().allMatch(ExclusiveHold::isFirstHolder);
         // Skip the takeover if it has already been done through another connection pool for the same database. A second
         // takeover would wait for this lease's own open transaction.
-        if (needed && all.stream().noneMatch(table -> database.equals(table.takenOver.get(lease)))) {
-            fence.takeOver(connections, lease);
+        if (all.stream().noneMatch(table -> database.equals(table.takenOver.get(lease)))) {
+            if (readOnly) {
+                fence.takeOver(connections, lease);
+            } else {
+                fence.prepareFirst(connections, lease);
+            }
         }
         takenOver.put(lease, database);
     }

@@ -205,10 +205,10 @@ abstract class FenceSuite {
         assertThat(pointsThatLoseAnUpdate(first, second, style, false)).isEmpty();
     }
 
-    @Test
-    void noUpdateIsLostIfTheTableIsCleanedUpAllTheTime() throws Exception {
-        assertThat(pointsThatLoseAnUpdate(first, second, Style.READ_ONLY_THEN_WRITE, true))
-                .isEmpty();
+    @ParameterizedTest
+    @EnumSource(names = {"JDBC", "READ_ONLY_THEN_WRITE"})
+    void noUpdateIsLostIfTheTableIsCleanedUpAllTheTime(Style style) throws Exception {
+        assertThat(pointsThatLoseAnUpdate(first, second, style, true)).isEmpty();
     }
 
     @Test
@@ -501,14 +501,16 @@ abstract class FenceSuite {
     }
 
     @ParameterizedTest
-    @CsvSource({"LOCK, jdbc", "LOCK, jpa", "QUEUE_ITEM, jdbc"})
-    void aFormerHolderStaysFencedOffIfTheFirstTransactionRollsBack(Recipe recipe, String manager) {
+    @CsvSource({"LOCK, jdbc, false", "LOCK, jdbc, true", "LOCK, jpa, false", "QUEUE_ITEM, jdbc, false"})
+    void aFormerHolderStaysFencedOffIfTheFirstTransactionRollsBack(Recipe recipe, String manager, boolean cleanUp)
+            throws SQLException {
         TransactionTemplate transactions = first.transactions(manager);
         Supplier<FencedLease> holders = holdersOf(recipe);
         FencedLease former = holders.get();
         under(former, transactions, status -> quantity());
         FencedLease idle = holders.get(); // its token is newer than the table's, too
         FencedLease current = holders.get();
+        removeRowsIf(cleanUp);
 
         int read = under(current, transactions, status -> {
             status.setRollbackOnly();

@@ -1,8 +1,10 @@
 package dev.baton.spring.fence;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.baton.bindings.jdbc.JdbcFence;
 import dev.baton.client.DataCodec;
 import dev.baton.recipes.FencedLease;
 import dev.baton.recipes.queue.WorkQueue;
@@ -26,6 +28,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
@@ -35,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.transaction.annotation.Transactional;
 
@@ -59,13 +63,36 @@ class PostgresFenceTest extends ServerFenceSuite {
     @Test
     void theFenceCostsTheDocumentedRoundTrips() {
         Supplier<FencedLease> holders = holdersOf(Recipe.LOCK);
-        assertThat(extraRoundTrips(holders.get())).as("a new lock").isEqualTo(4);
+        assertThat(extraRoundTrips(holders.get())).as("a new lock").isEqualTo(3);
         FencedLease successor = holders.get();
-        assertThat(extraRoundTrips(successor)).as("a known lock").isEqualTo(3);
+        assertThat(extraRoundTrips(successor)).as("a known lock").isEqualTo(2);
         assertThat(extraRoundTrips(successor)).as("a second transaction").isEqualTo(1);
         assertThat(extraRoundTrips(holdersOf(Recipe.QUEUE_ITEM).get()))
                 .as("a first delivery")
                 .isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aTakeoverThatHasToWaitSucceedsInASerializablePool(boolean autoCommit) throws Exception {
+        Supplier<FencedLease> holders = holdersOf(Recipe.LOCK);
+        FencedLease former = holders.get();
+        try (Connection connection = database.getDataSource().getConnection()) {
+            connection.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
+            connection.setAutoCommit(autoCommit);
+            FutureTask<Void> takeover = new FutureTask<>(() -> {
+                JdbcFence.DEFAULT.prepareFirst(new SingleConnectionDataSource(connection, true), holders.get());
+                return null;
+            });
+            under(former, first.transactions("jdbc"), status -> {
+                new Thread(takeover).start();
+                await().atMost(LIMIT).until(this::hasWaiter);
+                return null;
+            });
+            takeover.get();
+        }
+        assertThatThrownBy(() -> under(former, first.transactions("jdbc"), status -> null))
+                .hasMessageContaining("has the newer token");
     }
 
     /** Counts the statements and commits of an empty transaction, apart from its own commit. */

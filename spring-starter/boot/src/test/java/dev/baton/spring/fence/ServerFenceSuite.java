@@ -69,7 +69,7 @@ abstract class ServerFenceSuite extends FenceSuite {
         fence.takeOver(source, former);
         fence.prepareNested(source, former, 1);
 
-        fence.takeOver(source, holders.get());
+        fence.prepareFirst(source, holders.get());
 
         assertThatThrownBy(() -> fence.takeOver(source, former)).hasMessageContaining("has the newer token");
     }
