@@ -17,12 +17,6 @@ public interface ExclusiveHold {
     long fencingToken();
 
     /**
-     * Returns true if there is known to be no earlier holder to fence off. This is so for the first delivery of a queue
-     * item, according to the queue's metadata. Locks and elections keep no record of their holders, and return false.
-     */
-    boolean isFirstHolder();
-
-    /**
      * Asks the ensemble whether the holder's znode still exists. A result of true proves that no later holder had been
      * admitted when the call began. Unlike {@link DistributedLease#isHeld()}, this does not depend on clocks or watch
      * events. It costs as much as one write.

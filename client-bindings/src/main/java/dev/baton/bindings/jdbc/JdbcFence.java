@@ -53,22 +53,20 @@ import javax.sql.DataSource;
  * <ul>
  *   <li>Every fenced transaction locks a row, one for each level of nesting. The takeover waits for each of these rows
  *       and commits the new token there, so a former holder's transaction has either finished or finds that token.
- *   <li>That leaves the rows that are inserted after this holder was admitted, even by the takeover itself. A new row
- *       has no token, and lets a transaction pass only if the ensemble confirms its holder after it has locked the row.
+ *   <li>A row that the takeover did not see was inserted after this holder was admitted. A new row has no token, and
+ *       lets a transaction pass only if the ensemble confirms its holder after it has locked the row.
  * </ul>
  *
  * <p>The takeover cannot share the commit of the holder's first transaction. If that transaction reads and then rolls
  * back or loses its connection, the table is as if the holder had never existed. A former holder whose clock has
  * stopped cannot tell the difference, and would commit. Also, a transaction that waits for a former holder fails at
  * PostgreSQL's {@code REPEATABLE READ}; the takeover is simply retried, but the application's transaction cannot be.
- * Only a {@linkplain ExclusiveHold#isFirstHolder() first holder} can skip the takeover, as it has nobody to fence off.
+ * Finally, the takeover confirms the holder of a new row, so that its transactions need not wait for the ensemble.
  */
 public final class JdbcFence {
     private static final int PATH_COLUMN_LENGTH = 500;
     private static final int DELETE_BATCH = 500;
     private static final String ROW = " WHERE id = ? AND nesting = ?";
-    private static final String COLUMNS = " (id, nesting, recipe_path, used_at, token)";
-    private static final String ON_CONFLICT = " ON CONFLICT (id, nesting) DO UPDATE SET used_at = EXCLUDED.used_at";
     private static final long MINUTE_MILLIS = 60_000;
 
     /** How much longer than the timeout a row is kept at least, for the transaction itself and for clock skew. */
@@ -144,8 +142,8 @@ public final class JdbcFence {
     /**
      * Fences a transaction that may run while its thread has suspended others under the same lease. This is for
      * frameworks that support nested transactions. Each level locks its own row, so it does not wait for the outer
-     * levels and stays fenced if the database aborts them. Every holder of the recipe must call {@link #takeOver} or
-     * {@link #prepareFirst} before its first transaction, and {@link #prepareNested} before each nested one.
+     * levels and stays fenced if the database aborts them. Every holder of the recipe must call {@link #takeOver}
+     * before its first transaction, and {@link #prepareNested} before each nested one.
      *
      * @param nesting the number of suspended transactions under this lease
      * @see #raise(Connection, DistributedLease)
@@ -179,27 +177,20 @@ public final class JdbcFence {
      */
     public void takeOver(DataSource database, DistributedLease lease) throws SQLException {
         for (ExclusiveHold hold : lease.exclusiveHolds()) {
-            Table.inTransaction(database, connection -> takeOverRows(connection, lease, hold));
+            try (Connection connection = database.getConnection()) {
+                Shortcut shortcut = tryTakeOverInOneStatement(connection, hold);
+                if (shortcut == Shortcut.DONE) {
+                    continue;
+                }
+                Table.inTransaction(connection, transaction -> {
+                    admit(transaction, lease, hold, 0, lockOrInsert(transaction, hold, 0));
+                    if (shortcut != Shortcut.NO_NESTED_ROWS) {
+                        takeOverNestedRows(transaction, lease, hold);
+                    }
+                });
+            }
         }
         lease.requireHeld();
-    }
-
-    /**
-     * A cheaper {@link #takeOver} for a caller that {@linkplain #raise raises} the fence next. It fences off former
-     * holders just the same, but may leave it to {@code raise} to find out that this lease is itself stale. It usually
-     * takes one round trip on PostgreSQL, and none for a {@linkplain ExclusiveHold#isFirstHolder() first holder}.
-     */
-    public void prepareFirst(DataSource database, DistributedLease lease) throws SQLException {
-        for (ExclusiveHold hold : lease.exclusiveHolds()) {
-            if (hold.isFirstHolder()) {
-                continue;
-            }
-            try (Connection connection = database.getConnection()) {
-                if (!tryTakeOverInOneStatement(connection, hold)) {
-                    Table.inTransaction(connection, same -> takeOverRows(same, lease, hold));
-                }
-            }
-        }
     }
 
     /** Commits the rows that {@link #raise(Connection, DistributedLease, int)} needs for a nested transaction. */
@@ -251,10 +242,9 @@ public final class JdbcFence {
         table.create(database);
     }
 
-    private void takeOverRows(Connection connection, DistributedLease lease, ExclusiveHold hold) throws SQLException {
-        admit(connection, lease, hold, 0, lockOrInsert(connection, hold, 0));
-        // Lock the rows of nested transactions too. A former holder's nested transaction can still be running if the
-        // database has aborted its outer transaction.
+    /** A former holder's nested transaction can still be running if the database has aborted its outer transaction. */
+    private void takeOverNestedRows(Connection connection, DistributedLease lease, ExclusiveHold hold)
+            throws SQLException {
         for (int nesting : nestedRows(connection, hold)) {
             long stored = lockIfPresent(connection, hold, nesting);
             if (stored != NO_ROW) {
@@ -263,27 +253,34 @@ public final class JdbcFence {
         }
     }
 
-    /**
-     * Replaces an older token or inserts a row without one, unless there are nested rows. In any other case, changes
-     * nothing and returns false.
-     */
-    private boolean tryTakeOverInOneStatement(Connection connection, ExclusiveHold hold) throws SQLException {
+    /** What an attempt to take over in one statement has achieved. */
+    private enum Shortcut {
+        DONE,
+        /** Changed nothing, but found that the recipe has no rows for nested transactions. */
+        NO_NESTED_ROWS,
+        NOTHING
+    }
+
+    /** Handles the usual takeover on PostgreSQL in one round trip: the recipe has a single row, with an older token. */
+    private Shortcut tryTakeOverInOneStatement(Connection connection, ExclusiveHold hold) throws SQLException {
         // Do not turn auto-commit on: that would end a transaction in which the data source has run SET LOCAL.
         if (Dialect.of(connection) != Dialect.POSTGRESQL || !connection.getAutoCommit()) {
-            return false;
+            return Shortcut.NOTHING;
         }
-        // The subquery misses the rows that are inserted while the statement waits, but those have no token.
-        String sql = "INSERT INTO " + table + COLUMNS + " SELECT ?, 0, ?, ?, " + UNKNOWN
-                + " WHERE NOT EXISTS (SELECT 1 FROM " + table + " WHERE id = ? AND nesting > 0)"
-                + ON_CONFLICT + ", token = ? WHERE " + table + ".token BETWEEN 1 AND ? RETURNING token";
+        // The search for nested rows misses those that are inserted later, but they have no token.
+        String sql = "WITH nested_rows AS (SELECT 1 FROM " + table + " WHERE id = ? AND nesting > 0),"
+                + " updated AS (UPDATE " + table + " SET token = ?, used_at = ? WHERE id = ? AND nesting = 0"
+                + " AND token BETWEEN 1 AND ? AND NOT EXISTS (TABLE nested_rows) RETURNING 1)"
+                + " SELECT CASE WHEN EXISTS (TABLE updated) THEN 'DONE'"
+                + " WHEN EXISTS (TABLE nested_rows) THEN 'NOTHING' ELSE 'NO_NESTED_ROWS' END";
         String id = idOf(hold);
-        long token = hold.fencingToken();
+        Object[] parameters = {id, hold.fencingToken(), usedAt(Dialect.POSTGRESQL), id, hold.fencingToken()};
         try {
-            return queryToken(connection, sql, id, shortPath(hold), usedAt(Dialect.POSTGRESQL), id, token, token)
-                    != NO_ROW;
+            return table.query(connection, sql, row -> Shortcut.valueOf(row.getString(1)), parameters)
+                    .get(0);
         } catch (SQLException e) {
             if (Table.isConflict(e)) {
-                return false; // the statement had to wait, and the pool's isolation level is REPEATABLE READ or above
+                return Shortcut.NOTHING; // it had to wait, and the pool's isolation level is REPEATABLE READ or above
             }
             throw e;
         }
@@ -320,7 +317,7 @@ public final class JdbcFence {
     /** Locks a row and gives it the {@linkplain #newerToken() newer token}. Returns that token, or {@link #NO_ROW}. */
     private long lockIfPresent(Connection connection, ExclusiveHold hold, int nesting) throws SQLException {
         String update = "UPDATE " + table + " SET used_at = ?, token = " + newerToken() + ROW;
-        table.execute(connection, update, System.currentTimeMillis(), hold.fencingToken(), idOf(hold), nesting);
+        table.execute(connection, update, usedAt(Dialect.of(connection)), hold.fencingToken(), idOf(hold), nesting);
         return storedToken(connection, hold, nesting);
     }
 
@@ -331,7 +328,8 @@ public final class JdbcFence {
     }
 
     private String insert() {
-        return "INSERT INTO " + table + COLUMNS + " VALUES (?, ?, ?, ?, " + UNKNOWN + ")";
+        return "INSERT INTO " + table + " (id, nesting, recipe_path, used_at, token) VALUES (?, ?, ?, ?, " + UNKNOWN
+                + ")";
     }
 
     /**
@@ -342,8 +340,9 @@ public final class JdbcFence {
      * @param token an expression with one parameter, for the holder's token
      */
     private String upsert(Dialect dialect, String token) {
-        String onConflict =
-                dialect == Dialect.POSTGRESQL ? ON_CONFLICT : " ON DUPLICATE KEY UPDATE used_at = VALUES(used_at)";
+        String onConflict = dialect == Dialect.POSTGRESQL
+                ? " ON CONFLICT (id, nesting) DO UPDATE SET used_at = EXCLUDED.used_at"
+                : " ON DUPLICATE KEY UPDATE used_at = VALUES(used_at)";
         return insert() + onConflict + ", token = " + token;
     }
 

@@ -116,11 +116,6 @@ final class ItemClaim {
         return isExhausted() ? before : before.begin();
     }
 
-    /** Returns whether the item was never claimed before. Even a released claim leaves the attempts znode behind. */
-    boolean isFirst() {
-        return attemptsStat == null;
-    }
-
     /** Returns whether the item has no attempts left, so that it is claimed only to be dead-lettered. */
     boolean isExhausted() {
         return before.isExhausted(maxAttempts);

@@ -119,7 +119,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
 
     @Override
     public List<ExclusiveHold> exclusiveHolds() {
-        return List.of(new ZnodeHold(client, path, claim.holderPath, claim.token(), claim.session(), claim.isFirst()));
+        return List.of(new ZnodeHold(client, path, claim.holderPath, claim.token(), claim.session()));
     }
 
     /**

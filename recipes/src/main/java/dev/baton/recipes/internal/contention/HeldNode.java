@@ -73,7 +73,7 @@ public final class HeldNode {
             throw new IllegalStateException("cannot fence " + path + ": it is a read lock or a semaphore permit, whose"
                     + " holders run at the same time with different tokens. Use a mutex or the write lock");
         }
-        return new ZnodeHold(client, ZnodePath.parent(path), path, fencingToken, sessionId, /* isFirstHolder= */ false);
+        return new ZnodeHold(client, ZnodePath.parent(path), path, fencingToken, sessionId);
     }
 
     /** Returns the path of the znode. */

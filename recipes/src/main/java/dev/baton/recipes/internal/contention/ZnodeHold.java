@@ -18,13 +18,7 @@ import java.util.concurrent.CompletableFuture;
  * @param holderPath the holder's znode, whose name is never reused
  * @param sessionId the session that owns the holder's znode
  */
-public record ZnodeHold(
-        BatonClient client,
-        String recipePath,
-        String holderPath,
-        long fencingToken,
-        long sessionId,
-        boolean isFirstHolder)
+public record ZnodeHold(BatonClient client, String recipePath, String holderPath, long fencingToken, long sessionId)
         implements ExclusiveHold {
     @Override
     public String serverPath() {

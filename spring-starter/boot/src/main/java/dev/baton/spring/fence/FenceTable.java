@@ -58,9 +58,8 @@ final class FenceTable {
      * Locks earlier holders of a lease out of the database. This is done only once per lease and database.
      *
      * @param connections provides connections of this table's data source
-     * @param readOnly whether the transaction that follows is read-only, and so does not raise the fence itself
      */
-    void takeOver(FencedLease lease, DataSource connections, boolean readOnly) throws SQLException {
+    void takeOver(FencedLease lease, DataSource connections) throws SQLException {
         if (takenOver.containsKey(lease)) {
             return;
         }
@@ -71,11 +70,7 @@ final class FenceTable {
         // Skip the takeover if it has already been done through another connection pool for the same database. A second
         // takeover would wait for this lease's own open transaction.
         if (all.stream().noneMatch(table -> database.equals(table.takenOver.get(lease)))) {
-            if (readOnly) {
-                fence.takeOver(connections, lease);
-            } else {
-                fence.prepareFirst(connections, lease);
-            }
+            fence.takeOver(connections, lease);
         }
         takenOver.put(lease, database);
     }

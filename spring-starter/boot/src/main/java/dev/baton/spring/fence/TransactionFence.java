@@ -46,7 +46,7 @@ final class TransactionFence implements TransactionExecutionListener {
         try {
             forEachLease(leases, lease -> {
                 DataSource connections = open == null ? table.source : open.connectionOr(table.source);
-                table.takeOver(lease, connections, transaction.isReadOnly());
+                table.takeOver(lease, connections);
                 int nesting = transactions.count(table, lease);
                 if (nesting > 0 && !transaction.isReadOnly()) {
                     table.fence.prepareNested(connections, lease, nesting);

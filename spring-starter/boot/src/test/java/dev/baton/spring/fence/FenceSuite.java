@@ -521,7 +521,11 @@ abstract class FenceSuite {
             assertThatThrownBy(() -> under(stale, transactions, status -> sellOne()))
                     .isInstanceOf(LockLostException.class);
         }
-        under(current, transactions, status -> write(read - 1));
+        // The rollback must not make the holder depend on the ensemble again.
+        ClientPause pause = ClientPause.of(first.client());
+        try (pause) {
+            under(current, transactions, status -> write(read - 1));
+        }
         assertThat(quantity()).isEqualTo(INITIAL_STOCK - 1);
     }
 
@@ -584,28 +588,19 @@ abstract class FenceSuite {
         return sale;
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void theFirstDeliveryOfAnItemIsRejectedAfterARedelivery(boolean readOnly) {
-        TransactionTemplate transactions = first.transactions("jdbc");
-        transactions.setReadOnly(readOnly);
-        Supplier<FencedLease> deliveries = holdersOf(Recipe.QUEUE_ITEM);
-        FencedLease former = deliveries.get();
-        deliveries.get();
-
-        assertThatThrownBy(() -> under(former, transactions, status -> quantity()))
-                .isInstanceOf(LockLostException.class);
-    }
-
     @Test
-    void serializableTransactionsOfDifferentItemsDoNotConflict() {
-        TransactionTemplate transactions = first.transactions("jdbc");
-        transactions.setIsolationLevel(TransactionDefinition.ISOLATION_SERIALIZABLE);
-        under(holdersOf(Recipe.QUEUE_ITEM).get(), transactions, one -> {
-            inAnotherThread(() -> under(holdersOf(Recipe.QUEUE_ITEM).get(), transactions, other -> quantity()));
-            return write(1);
-        });
-        assertThat(quantity()).isEqualTo(1);
+    void serializableTransactionsThatRaiseNewFencesDoNotConflict() throws SQLException {
+        try (Connection one = source.getConnection();
+                Connection other = source.getConnection()) {
+            for (Connection connection : List.of(one, other)) {
+                connection.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
+                connection.setAutoCommit(false);
+                JdbcFence.DEFAULT.raise(connection, holdersOf(Recipe.LOCK).get());
+            }
+            other.commit();
+            one.commit();
+        }
+        assertThat(rows()).isEqualTo(2);
     }
 
     @ParameterizedTest

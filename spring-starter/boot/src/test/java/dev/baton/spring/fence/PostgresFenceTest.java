@@ -61,15 +61,12 @@ class PostgresFenceTest extends ServerFenceSuite {
     }
 
     @Test
-    void theFenceCostsTheDocumentedRoundTrips() {
+    void aKnownLockCostsTwoExtraRoundTrips() {
         Supplier<FencedLease> holders = holdersOf(Recipe.LOCK);
-        assertThat(extraRoundTrips(holders.get())).as("a new lock").isEqualTo(3);
+        assertThat(extraRoundTrips(holders.get())).as("a new lock").isEqualTo(5);
         FencedLease successor = holders.get();
         assertThat(extraRoundTrips(successor)).as("a known lock").isEqualTo(2);
         assertThat(extraRoundTrips(successor)).as("a second transaction").isEqualTo(1);
-        assertThat(extraRoundTrips(holdersOf(Recipe.QUEUE_ITEM).get()))
-                .as("a first delivery")
-                .isEqualTo(2);
     }
 
     @ParameterizedTest
@@ -81,7 +78,7 @@ class PostgresFenceTest extends ServerFenceSuite {
             connection.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
             connection.setAutoCommit(autoCommit);
             FutureTask<Void> takeover = new FutureTask<>(() -> {
-                JdbcFence.DEFAULT.prepareFirst(new SingleConnectionDataSource(connection, true), holders.get());
+                JdbcFence.DEFAULT.takeOver(new SingleConnectionDataSource(connection, true), holders.get());
                 return null;
             });
             under(former, first.transactions("jdbc"), status -> {

@@ -69,7 +69,7 @@ abstract class ServerFenceSuite extends FenceSuite {
         fence.takeOver(source, former);
         fence.prepareNested(source, former, 1);
 
-        fence.prepareFirst(source, holders.get());
+        fence.takeOver(source, holders.get());
 
         assertThatThrownBy(() -> fence.takeOver(source, former)).hasMessageContaining("has the newer token");
     }
@@ -77,12 +77,10 @@ abstract class ServerFenceSuite extends FenceSuite {
     @Test
     void theCleanUpFailsNoTransaction() throws Exception {
         TransactionTemplate transactions = first.transactions("jdbc");
-        concurrently(7, thread -> {
+        concurrently(6, thread -> {
             for (int i = 0; i < 300; i++) {
                 if (thread < 2) {
                     removeAllUnusedRows();
-                } else if (thread == 6) {
-                    under(holdersOf(Recipe.QUEUE_ITEM).get(), transactions, status -> quantity());
                 } else {
                     first.stock()
                             .withItem("item" + (thread * i) % 20, () -> transactions.execute(status -> quantity()));
