@@ -23,8 +23,11 @@ jobs:
         uses: actions/upload-artifact@v7
         with: { name: reports, path: "**/target/*-reports/" }
 
-  oldest-zookeeper:
-    name: Recipes on the oldest supported ZooKeeper
+  zookeeper:
+    name: ZooKeeper ${{ matrix.version }}
+    strategy:
+      fail-fast: false
+      matrix: { version: [3.6.4, 3.10.0] } # the oldest and the newest supported release
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
@@ -32,7 +35,7 @@ jobs:
         with: { persist-credentials: false }
       - uses: actions/setup-java@v5
         with: { distribution: temurin, java-version: 17, cache: maven }
-      - run: .ci/test-zookeeper
+      - run: .ci/test-zookeeper ${{ matrix.version }}
 
   simulate:
     name: 10,000 new seeds in each mode

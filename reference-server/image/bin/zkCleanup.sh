@@ -6,10 +6,11 @@ ZOOBINDIR=$(dirname "$(readlink -f "$0")")
 . "$ZOOBINDIR/zkEnv.sh"
 
 [ -r "$ZOOCFG" ] || fail "Cannot read $ZOOCFG."
-hours=$(config_value 'autopurge\.purgeInterval')
-if ! [ "${hours:-0}" -gt 0 ] 2>/dev/null; then
+interval=$(config_value 'autopurge\.purgeInterval')
+case $interval in *[0-9]) interval=${interval}h ;; esac
+if ! [ "${interval%%[a-zA-Z]*}" -gt 0 ] 2>/dev/null; then
     fail "Nothing was deleted: only the server deletes old snapshots and logs. Set autopurge.purgeInterval=1 and" \
         "autopurge.snapRetainCount in $ZOOCFG, and restart the server."
 fi
-echo "Nothing was deleted: the server deletes old snapshots and logs every $hours h, and keeps" \
+echo "Nothing was deleted: the server deletes old snapshots and logs every $interval, and keeps" \
     "autopurge.snapRetainCount snapshots. You can remove this job." >&2

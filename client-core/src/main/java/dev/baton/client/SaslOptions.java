@@ -49,7 +49,7 @@ public final class SaslOptions {
     }
 
     /**
-     * Uses DIGEST-MD5 with a user name and a password. Recent releases of Apache ZooKeeper 3.9 refuse this mechanism
+     * Uses DIGEST-MD5 with a user name and a password. Recent releases of Apache ZooKeeper refuse this mechanism
      * unless the server runs with {@code -Dzookeeper.fips-mode=false}.
      */
     public static SaslOptions digestMd5(String user, String password) {

@@ -9,7 +9,9 @@ import dev.baton.data.ErrorCode;
 import dev.baton.server.ServerStatus.Role;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
+import dev.baton.server.file.ConfigFiles;
 import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.SecurityOptions;
 import dev.baton.server.options.ServerOptions;
 import dev.baton.wire.op.Auth;
 import dev.baton.wire.op.Create;
@@ -89,11 +91,13 @@ class ReconfigTest {
     }
 
     private void start(long id, EnsembleConfig told) {
+        start(id, told, ServerOptions.DEFAULT.withClientPort(told.member(id).clientPort()));
+    }
+
+    private void start(long id, EnsembleConfig told, ServerOptions base) {
         running.put(
                 id,
-                BatonServer.start(ServerOptions.DEFAULT
-                        .withDataDir(dir.resolve(Long.toString(id)))
-                        .withClientPort(told.member(id).clientPort())
+                BatonServer.start(base.withDataDir(dir.resolve(Long.toString(id)))
                         .with(OptionTable.CLIENT_PORT_ADDRESS, "127.0.0.1")
                         .withTickTime(Duration.ofMillis(500))
                         .with(OptionTable.INIT_LIMIT, 20)
@@ -481,5 +485,39 @@ class ReconfigTest {
                 .until(() -> LongStream.rangeClosed(1, 3)
                         .allMatch(id -> running.get(id).status().isServing()));
         assertThat(leader()).isIn(1L, 2L);
+    }
+
+    @Test
+    void aMemberSwitchesFromPlaintextToTls() throws Exception {
+        ServerOptions withKey = ServerOptions.DEFAULT
+                .with(SecurityOptions.KEY_STORE, "src/test/resources/tls/member.pem")
+                .with(SecurityOptions.CLIENT_AUTH, "none");
+        EnsembleConfig first = EnsembleConfig.of(List.of(member(1), member(2).asObserver()));
+        String entry = "server.2=" + member(2).addresses().get(0).text() + ":observer;";
+        int plain = member(2).clientPort();
+        int secure = somewhere(2).clientPort();
+        int moved = somewhere(2).clientPort();
+        start(1, first, ServerOptions.DEFAULT.with(OptionTable.STANDALONE_ENABLED, false));
+        start(2, first, withKey);
+        connect(2).close();
+
+        reconfigure(1, new Reconfig.Request(entry + plain + ";" + secure, null, null, -1), 1);
+        await().atMost(LIMIT)
+                .ignoreExceptions()
+                .until(() -> new ConfigFiles(null, dir.resolve("2"))
+                        .newest()
+                        .member(2)
+                        .secureClient()
+                        .isPresent());
+        kill(2);
+        start(2, first, withKey);
+        assertThat(running.get(2L).secureClientPort()).isEqualTo(secure);
+
+        try (RawClient connected = connect(2)) {
+            reconfigure(1, new Reconfig.Request(entry + ";" + moved, null, null, -1), 1);
+            await().atMost(LIMIT).until(() -> running.get(2L).secureClientPort() == moved);
+            assertThatThrownBy(() -> connected.call(new Sync.Request("/"))).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> RawClient.session(plain)).isInstanceOf(IOException.class);
+        }
     }
 }

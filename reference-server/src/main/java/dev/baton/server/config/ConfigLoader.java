@@ -2,6 +2,7 @@ package dev.baton.server.config;
 
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
+import dev.baton.server.ensemble.EnsembleMember.ClientAddress;
 import dev.baton.server.file.ConfigFiles;
 import dev.baton.server.file.ConfigText;
 import dev.baton.server.options.AdminOptions;
@@ -114,9 +115,10 @@ public final class ConfigLoader {
         }
         OptionTable.rows().forEach(option -> property(option, system));
         propertiesWithoutEffect(system);
-        judgeUnusable();
         readDynamicFile();
         useMembers();
+        // This comes after the members, because the own entry can turn on TLS.
+        judgeUnusable();
         if (options.ensembleConfig().isEmpty() && problems.isEmpty()) {
             myId(false);
         }
@@ -356,7 +358,7 @@ public final class ConfigLoader {
             EnsembleMember only = all.member(all.members().firstKey());
             warnings.add(
                     "Option server." + only.serverId() + ": there is no other entry, so this is a standalone server.");
-            if (fitsClientPort(only, warnings)) {
+            if (fitsClientPorts(only, warnings)) {
                 options = options.withClientAddressOf(only);
             }
             return;
@@ -371,7 +373,7 @@ public final class ConfigLoader {
             problems.add(e.getMessage());
             return;
         }
-        if (fitsClientPort(all.member(self), problems)) {
+        if (fitsClientPorts(all.member(self), problems)) {
             warnOf(all, self);
         }
     }
@@ -388,25 +390,42 @@ public final class ConfigLoader {
             warnings.add("Option peerType: the entry server." + self
                     + " specifies a different role, which takes precedence.");
         }
-        String host = options.get(OptionTable.CLIENT_PORT_ADDRESS);
-        if (options.isSet(OptionTable.CLIENT_PORT_ADDRESS)
-                && !options.clientHost().equals(host)) {
-            warnings.add("Option clientPortAddress: the entry server." + self
-                    + " specifies a different address, which takes precedence.");
-        }
     }
 
-    /** Returns false only if the server entry and {@code clientPort} specify different ports, and reports that. */
-    private boolean fitsClientPort(EnsembleMember self, List<String> report) {
-        int port = self.clientPort();
-        if (port == EnsembleMember.NO_PORT
-                || !options.isSet(OptionTable.CLIENT_PORT)
-                || options.get(OptionTable.CLIENT_PORT) == port) {
-            return true;
+    /** Returns false only if the server entry and an option specify different ports, and reports that. */
+    private boolean fitsClientPorts(EnsembleMember self, List<String> report) {
+        String entry = "server." + self.serverId();
+        if (self.secureClient().isPresent()
+                && options.get(SecurityOptions.KEY_STORE).isEmpty()) {
+            warnings.add("Option " + entry + ": the TLS port has no effect without " + SecurityOptions.KEY_STORE + ".");
         }
-        report.add("Options clientPort and server." + self.serverId() + ": they have different client ports, "
-                + options.get(OptionTable.CLIENT_PORT) + " and " + port + ". Remove one.");
-        return false;
+        return fits(entry, self.client(), OptionTable.CLIENT_PORT, OptionTable.CLIENT_PORT_ADDRESS, report)
+                && fits(
+                        entry,
+                        self.secureClient(),
+                        SecurityOptions.SECURE_CLIENT_PORT,
+                        SecurityOptions.SECURE_CLIENT_PORT_ADDRESS,
+                        report);
+    }
+
+    private boolean fits(
+            String entry,
+            ClientAddress listed,
+            ServerOption<Integer> port,
+            ServerOption<String> host,
+            List<String> report) {
+        if (listed.isPresent() && options.isSet(port) && options.get(port) != listed.port()) {
+            report.add("Options " + port + " and " + entry + ": they have different client ports, " + options.get(port)
+                    + " and " + listed.port() + ". Remove one.");
+            return false;
+        }
+        if (!listed.host().isEmpty()
+                && options.isSet(host)
+                && !options.get(host).equals(listed.host())) {
+            warnings.add("Option " + host + ": the entry " + entry
+                    + " specifies a different address, which takes precedence.");
+        }
+        return true;
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.baton.server.file;
 
 import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.ensemble.EnsembleMember;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -120,13 +121,12 @@ public final class ConfigFiles {
     /**
      * Writes the active configuration.
      *
-     * @param ownClientPort whether the configuration contains this server's client port, in which case the main
-     *     configuration file need not specify it
+     * @param own this server's entry. The main file loses the options for the client addresses that it contains
      */
-    public void activate(EnsembleConfig active, boolean ownClientPort) throws IOException {
+    public void activate(EnsembleConfig active, EnsembleMember own) throws IOException {
         Path dynamic = path(Long.toHexString(active.version()));
         replace(dynamic, sorted(active, false));
-        pointTo(dynamic, ownClientPort);
+        pointTo(dynamic, own);
         EnsembleConfig proposed = next();
         if (proposed != null && proposed.version() <= active.version()) {
             withdraw();
@@ -151,7 +151,7 @@ public final class ConfigFiles {
     }
 
     /** Replaces the member entries in the main file with a reference to the dynamic file, keeping everything else. */
-    private void pointTo(Path dynamic, boolean ownClientPort) throws IOException {
+    private void pointTo(Path dynamic, EnsembleMember own) throws IOException {
         Path main = mainFile;
         if (main == null || !Files.isRegularFile(main)) {
             return;
@@ -166,7 +166,7 @@ public final class ConfigFiles {
             while (ConfigText.isContinued(option + "\n")) {
                 option.append('\n').append(lines.hasNext() ? lines.next() : "");
             }
-            if (!isOfMembers(option.toString(), ownClientPort)) {
+            if (!isOfMembers(option.toString(), own)) {
                 kept.add(option.toString());
             }
         }
@@ -186,7 +186,7 @@ public final class ConfigFiles {
                 : new FileAttribute<?>[0];
     }
 
-    private static boolean isOfMembers(String line, boolean ownClientPort) {
+    private static boolean isOfMembers(String line, EnsembleMember own) {
         String key = line.trim().split("[=:\\s]", 2)[0].toLowerCase(Locale.ROOT);
         if (key.startsWith("zookeeper.")) {
             key = key.substring("zookeeper.".length());
@@ -196,7 +196,8 @@ public final class ConfigFiles {
                 || key.startsWith("weight.")
                 || key.equals("dynamicconfigfile")
                 || key.equals("peertype")
-                || ownClientPort && (key.equals("clientport") || key.equals("clientportaddress"));
+                || own.client().isPresent() && key.matches("clientport(address)?")
+                || own.secureClient().isPresent() && key.matches("secureclientport(address)?");
     }
 
     private void replace(Path file, String text) throws IOException {

@@ -62,9 +62,7 @@ public final class HealthProbe {
             ServerOptions options = ConfigLoader.load(config, false).options();
             boolean secure = !options.hasPlainPort();
             InetSocketAddress address = secure
-                    ? address(
-                            options.get(SecurityOptions.SECURE_CLIENT_PORT_ADDRESS),
-                            options.get(SecurityOptions.SECURE_CLIENT_PORT))
+                    ? address(options.secureClientHost(), options.secureClientPort())
                     : address(options.clientHost(), options.clientPort());
             progress.accept("Client port found: " + address.getPort() + ". Client address: " + address.getHostString()
                     + ". Client SSL: " + secure + ".");

@@ -47,7 +47,7 @@ public final class ListeningSocket {
 
     private boolean busy;
     private boolean warned;
-    private boolean closed;
+    private volatile boolean closed;
 
     /**
      * @param name what the socket is used for, as shown in the log
@@ -143,6 +143,11 @@ public final class ListeningSocket {
     /** Returns the current address, or the last one if the socket is not listening. Thread-safe. */
     public InetSocketAddress address() {
         return address;
+    }
+
+    /** Returns the port of {@link #address()}, or -1 if the socket has never been bound or is closed. Thread-safe. */
+    public int port() {
+        return closed || address.equals(NOWHERE) ? -1 : address.getPort();
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.baton.server.options;
 
 import dev.baton.server.statemachine.MemoryBudget;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -393,10 +394,10 @@ public final class OptionTable {
             OptionType.ints(3, Integer.MAX_VALUE, "snapshots"),
             3,
             "Number of snapshots that a purge keeps, together with the later transaction logs.");
-    public static final ServerOption<Integer> PURGE_INTERVAL = row(
+    public static final ServerOption<Duration> PURGE_INTERVAL = row(
             "autopurge.purgeInterval",
-            OptionType.ints(0, 100_000, "hours"),
-            0,
+            OptionType.intervals(100_000),
+            Duration.ZERO,
             "Interval between two purges of old snapshots and logs. The first purge runs at startup."
                     + " 0 disables purging.");
 

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -116,6 +117,44 @@ record OptionType<T>(
 
     private static String wholeNumber(long min, long max, String unit) {
         return "an integer from " + min + " to " + max + (unit.isEmpty() ? "" : " (" + unit + ")");
+    }
+
+    /**
+     * Accepts a number of hours or, as Apache ZooKeeper does since 3.10, a number with a unit in any case. The result is
+     * clamped to the range from zero to the maximum.
+     */
+    static OptionType<Duration> intervals(int hoursMax) {
+        Duration max = Duration.ofHours(hoursMax);
+        return new OptionType<>(
+                OptionType::parseInterval,
+                OptionType::printInterval,
+                value -> !value.isNegative() && value.compareTo(max) <= 0,
+                wholeNumber(0, hoursMax, "hours") + ", or one with the unit ms, s, m, h or d",
+                (parsed, standard) -> parsed == null ? null : parsed.isNegative() ? Duration.ZERO : max);
+    }
+
+    private static Duration parseInterval(String text) {
+        String number = text.replaceFirst("\\D+$", "");
+        int amount = Integer.parseInt(number);
+        return switch (text.substring(number.length()).toLowerCase(Locale.ROOT)) {
+            case "ms" -> Duration.ofMillis(amount);
+            case "s" -> Duration.ofSeconds(amount);
+            case "m" -> Duration.ofMinutes(amount);
+            case "h", "" -> Duration.ofHours(amount);
+            case "d" -> Duration.ofDays(amount);
+            default -> throw new IllegalArgumentException(text);
+        };
+    }
+
+    /** Prints whole hours without a unit, which every ZooKeeper release can read. */
+    private static String printInterval(Duration value) {
+        if (value.toMillisPart() != 0) {
+            return value.toMillis() + "ms";
+        }
+        if (value.toSecondsPart() != 0) {
+            return value.toSeconds() + "s";
+        }
+        return value.toMinutesPart() != 0 ? value.toMinutes() + "m" : Long.toString(value.toHours());
     }
 
     /** Accepts true, false, yes and no, ignoring case. */

@@ -2,6 +2,7 @@ package dev.baton.server.options;
 
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
+import dev.baton.server.ensemble.EnsembleMember.ClientAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -157,19 +158,27 @@ public final class ServerOptions {
         return withOwnEntry().get(OptionTable.CLIENT_PORT_ADDRESS);
     }
 
+    /** Like {@link #clientPort()}, for TLS clients. Returns {@link SecurityOptions#NO_PORT} if there is no such port. */
+    public int secureClientPort() {
+        return withOwnEntry().get(SecurityOptions.SECURE_CLIENT_PORT);
+    }
+
+    /** Like {@link #clientHost()}, for TLS clients. */
+    public String secureClientHost() {
+        return withOwnEntry().get(SecurityOptions.SECURE_CLIENT_PORT_ADDRESS);
+    }
+
     /**
-     * Returns whether the server has a plaintext client port. It has none if {@code secureClientPort} is set and
-     * neither {@code clientPort} nor the {@code server.N} entry names a port.
+     * Returns whether the server has a plaintext client port. It has none if it has a TLS port, and neither
+     * {@code clientPort} nor the {@code server.N} entry names a plaintext one.
      */
     public boolean hasPlainPort() {
-        return get(SecurityOptions.SECURE_CLIENT_PORT) == SecurityOptions.NO_PORT
-                || withOwnEntry().isSet(OptionTable.CLIENT_PORT);
+        return secureClientPort() == SecurityOptions.NO_PORT || withOwnEntry().isSet(OptionTable.CLIENT_PORT);
     }
 
     /** Returns whether the server accepts TLS on any port. */
     public boolean isTlsEnabled() {
-        return get(SecurityOptions.SECURE_CLIENT_PORT) != SecurityOptions.NO_PORT
-                || get(SecurityOptions.PORT_UNIFICATION);
+        return secureClientPort() != SecurityOptions.NO_PORT || get(SecurityOptions.PORT_UNIFICATION);
     }
 
     private ServerOptions withOwnEntry() {
@@ -177,15 +186,23 @@ public final class ServerOptions {
     }
 
     /**
-     * Returns a copy with the client address of a member's entry. The copy keeps {@code clientPort} if the entry has no
-     * port. It keeps {@code clientPortAddress} if the entry has no address.
+     * Returns a copy with the client addresses of a member's entry. The options keep their values for the ports and
+     * hosts that the entry leaves out.
      */
     public ServerOptions withClientAddressOf(EnsembleMember entry) {
-        if (entry.clientPort() == EnsembleMember.NO_PORT) {
-            return this;
+        ServerOptions plain = withAddress(entry.client(), OptionTable.CLIENT_PORT, OptionTable.CLIENT_PORT_ADDRESS);
+        // A reconfiguration can give a TLS port to a member that has no key. That must not prevent its next start.
+        if (plain.isSet(OptionTable.CLIENT_PORT)
+                && get(SecurityOptions.KEY_STORE).isEmpty()) {
+            return plain;
         }
-        ServerOptions moved = withClientPort(entry.clientPort());
-        return entry.clientHost().isEmpty() ? moved : moved.with(OptionTable.CLIENT_PORT_ADDRESS, entry.clientHost());
+        return plain.withAddress(
+                entry.secureClient(), SecurityOptions.SECURE_CLIENT_PORT, SecurityOptions.SECURE_CLIENT_PORT_ADDRESS);
+    }
+
+    private ServerOptions withAddress(ClientAddress address, ServerOption<Integer> port, ServerOption<String> host) {
+        ServerOptions moved = address.isPresent() ? with(port, address.port()) : this;
+        return address.host().isEmpty() ? moved : moved.with(host, address.host());
     }
 
     /** Returns the length of a tick. */

@@ -2,10 +2,14 @@ package dev.baton.server.start;
 
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
+import dev.baton.server.ensemble.EnsembleMember.ClientAddress;
 import dev.baton.server.net.Endpoint;
+import dev.baton.server.net.NameLookup;
 import dev.baton.server.net.ServerEventLoop;
 import dev.baton.server.net.client.ClientAcceptor;
 import dev.baton.server.net.peer.PeerNetwork;
+import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.SecurityOptions;
 import dev.baton.server.options.ServerOptions;
 import dev.baton.server.zab.EnsembleConfigChange;
 import java.util.List;
@@ -15,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rebinds this member's ports after a reconfiguration that changes its address. Existing connections stay open. Other
- * members make their next connections to the new address.
+ * Rebinds this member's ports after a reconfiguration that changes its address. Existing connections stay open,
+ * unless their port is removed. Other members make their next connections to the new address.
  *
  * <p>The first configuration of an ensemble does not change an address. It is taken from one member's file, which may
  * use a different name for the same host.
@@ -28,7 +32,6 @@ public final class AddressChangeHandler implements Consumer<EnsembleConfigChange
     private final ServerEventLoop eventLoop;
     private final ClientAcceptor clients;
     private EnsembleMember own;
-    private Endpoint forClients;
     private long version;
     private @Nullable PeerNetwork peers;
 
@@ -38,7 +41,6 @@ public final class AddressChangeHandler implements Consumer<EnsembleConfigChange
         this.eventLoop = eventLoop;
         this.clients = clients;
         this.own = started.member(options.serverId());
-        this.forClients = OptionMapper.clientEndpoint(options);
         this.version = started.version();
     }
 
@@ -59,16 +61,12 @@ public final class AddressChangeHandler implements Consumer<EnsembleConfigChange
         }
         EnsembleMember before = own;
         own = config.member(options.serverId());
-        Endpoint clientsBefore = forClients;
-        if (own.clientPort() != EnsembleMember.NO_PORT) {
-            forClients = OptionMapper.clientEndpoint(options.withEnsembleConfig(config, options.serverId()));
-        }
         if (config.isFromTransaction()) {
-            move(before, clientsBefore);
+            move(before);
         }
     }
 
-    private void move(EnsembleMember before, Endpoint clientsBefore) {
+    private void move(EnsembleMember before) {
         PeerNetwork network = peers;
         if (network == null) {
             return;
@@ -83,9 +81,29 @@ public final class AddressChangeHandler implements Consumer<EnsembleConfigChange
         if (!observers.isEmpty()) {
             eventLoop.executor().execute(() -> network.listenForObservers(observers));
         }
-        Endpoint where = forClients;
-        if (!where.equals(clientsBefore)) {
-            eventLoop.executor().execute(() -> clients.move(where, network.names()));
+        // A list without client addresses leaves the ports to the options.
+        if (own.anyClient().isPresent()) {
+            moveClientPort(/* secure= */ false, before.client(), own.client(), network.names());
+            moveClientPort(/* secure= */ true, before.secureClient(), own.secureClient(), network.names());
         }
+    }
+
+    private void moveClientPort(boolean secure, ClientAddress from, ClientAddress to, NameLookup names) {
+        if (to.equals(from)) {
+            return;
+        }
+        if (!to.isPresent()) {
+            LOG.info("closing a client port that the entry no longer has address={} tls={}", from.text(), secure);
+            eventLoop.executor().execute(() -> clients.closePort(secure));
+            return;
+        }
+        if (clients.port(secure) < 0) {
+            // The server chooses its keys and authentication schemes at startup, from the ports that it has then.
+            LOG.warn("restart this member to open its new client port address={} tls={}", to.text(), secure);
+        }
+        String host =
+                options.get(secure ? SecurityOptions.SECURE_CLIENT_PORT_ADDRESS : OptionTable.CLIENT_PORT_ADDRESS);
+        Endpoint where = new Endpoint(to.host().isEmpty() ? host : to.host(), to.port());
+        eventLoop.executor().execute(() -> clients.move(secure, where, names));
     }
 }

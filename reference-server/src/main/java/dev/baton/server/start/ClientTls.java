@@ -44,7 +44,7 @@ final class ClientTls {
      * @throws InvalidOptionException if options contradict each other; the message names them
      */
     static void check(ServerOptions options) {
-        int secure = options.get(SecurityOptions.SECURE_CLIENT_PORT);
+        int secure = options.secureClientPort();
         if (secure > 0 && options.hasPlainPort() && secure == options.clientPort()) {
             throw new InvalidOptionException("Options secureClientPort and clientPort: both have the value " + secure
                     + ". Use two different ports, only secureClientPort, or clientPort with"

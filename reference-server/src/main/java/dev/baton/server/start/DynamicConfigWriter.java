@@ -68,6 +68,6 @@ public final class DynamicConfigWriter implements Consumer<EnsembleConfigChange>
         if (own == null) {
             return;
         }
-        files.activate(active, own.clientPort() != EnsembleMember.NO_PORT);
+        files.activate(active, own);
     }
 }

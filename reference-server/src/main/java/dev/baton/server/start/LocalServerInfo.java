@@ -138,15 +138,12 @@ public final class LocalServerInfo implements ServerInfo {
             return SecurityOptions.NO_PORT;
         }
         ClientAcceptor clients = acceptor;
-        return clients == null ? options.clientPort() : clients.address().getPort();
+        return clients == null ? options.clientPort() : clients.port(/* secure= */ false);
     }
 
     private int secureClientPort() {
         ClientAcceptor clients = acceptor;
-        int wanted = options.get(SecurityOptions.SECURE_CLIENT_PORT);
-        return clients == null || wanted == SecurityOptions.NO_PORT
-                ? wanted
-                : clients.secureAddress().getPort();
+        return clients == null ? options.secureClientPort() : clients.port(/* secure= */ true);
     }
 
     /** Returns the version of this build, or "dev" if the classes do not come from a jar. */

@@ -138,7 +138,7 @@ public final class OptionMapper {
                         options.get(OptionTable.SNAP_COUNT),
                         options.get(OptionTable.SNAP_SIZE_LIMIT) * KIB,
                         options.get(OptionTable.PURGE_RETAIN_COUNT),
-                        TimeUnit.HOURS.toMillis(options.get(OptionTable.PURGE_INTERVAL))))
+                        options.get(OptionTable.PURGE_INTERVAL).toMillis()))
                 .withFeatures(new ServerConfig.Features(
                         options.get(OptionTable.EXTENDED_TYPES),
                         options.get(OptionTable.ENFORCE_QUOTA),
@@ -367,16 +367,14 @@ public final class OptionMapper {
         return new AuditLog(options.get(OptionTable.AUDIT_FORMAT).equals("json"));
     }
 
-    /** Returns the endpoint on which the server accepts clients, at startup and after a reconfiguration. */
+    /** Returns the endpoint on which the server accepts plaintext clients. */
     public static Endpoint clientEndpoint(ServerOptions options) {
         return new Endpoint(options.clientHost(), options.clientPort());
     }
 
     /** Returns the endpoint on which the server accepts TLS clients, or null if there is no separate port for them. */
     public static @Nullable Endpoint secureEndpoint(ServerOptions options) {
-        int port = options.get(SecurityOptions.SECURE_CLIENT_PORT);
-        return port == SecurityOptions.NO_PORT
-                ? null
-                : new Endpoint(options.get(SecurityOptions.SECURE_CLIENT_PORT_ADDRESS), port);
+        int port = options.secureClientPort();
+        return port == SecurityOptions.NO_PORT ? null : new Endpoint(options.secureClientHost(), port);
     }
 }

@@ -71,7 +71,7 @@ class ContainerEnvironmentTest {
         assertThat(options.get(OptionTable.TICK_TIME)).isEqualTo(700);
         assertThat(options.get(OptionTable.INIT_LIMIT)).isEqualTo(11);
         assertThat(options.get(OptionTable.SYNC_LIMIT)).isEqualTo(12);
-        assertThat(options.get(OptionTable.PURGE_INTERVAL)).isEqualTo(13);
+        assertThat(options.get(OptionTable.PURGE_INTERVAL)).hasHours(13);
         assertThat(options.get(OptionTable.PURGE_RETAIN_COUNT)).isEqualTo(14);
         assertThat(options.get(OptionTable.MAX_CLIENT_CNXNS)).isEqualTo(15);
         assertThat(options.get(OptionTable.FOUR_LETTER_WORDS)).containsExactly("srvr", "mntr");

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks the entries that describe an ensemble. */
 class MembersConfigTest {
     private static final String FORM =
-            "Expected host:quorumPort:electionPort[:participant|:observer][;[address:]clientPort]";
+            "Expected host:quorumPort:electionPort[:participant|:observer][;[[address:]clientPort][;[address:]secureClientPort]]";
 
     @TempDir
     Path dir;
@@ -231,6 +231,28 @@ class MembersConfigTest {
         }
     }
 
+    /** The second column is what Apache ZooKeeper 3.10 prints after the role. */
+    @ParameterizedTest
+    @CsvSource({
+        "b:1:2;3;4, ;0.0.0.0:3;0.0.0.0:4, true, ''",
+        "b:1:2;b1:3;b2:4, ;b1:3;b2:4, true, b2",
+        "b:1:2;;4, ;;0.0.0.0:4, false, ''",
+        "b:1:2;;[1:2:3:4:5:6:7:8]:4;, ;;[1:2:3:4:5:6:7:8]:4, false, 1:2:3:4:5:6:7:8"
+    })
+    void anEntryCanEndWithATlsAddress(String entry, String printed, boolean plain, String host) throws IOException {
+        LoadedConfig loaded = load(
+                "ssl.keyStore.location=key.pem",
+                "ssl.clientAuth=none",
+                "server.1=a:1:2",
+                "server.2=" + entry,
+                "server.3=c:1:2");
+        assertThat(loaded.warnings()).isEmpty();
+        assertThat(membersOf(loaded).member(2).text()).isEqualTo("b:1:2:participant" + printed);
+        assertThat(loaded.options().hasPlainPort()).isEqualTo(plain);
+        assertThat(loaded.options().secureClientHost()).isEqualTo(host);
+        assertThat(loaded.options().secureClientPort()).isEqualTo(4);
+    }
+
     @Test
     void severalAddressesNeedTheirOption() {
         assertRefused(
@@ -249,6 +271,7 @@ class MembersConfigTest {
                 "a:1:2;3|d:1:2~" + FORM,
                 "a:1:2:observer|d:1:2:participant~Give the member only one role",
                 "a:1~" + FORM,
+                "a:1:2;3;4;5~" + FORM,
                 ":1:2~" + FORM,
                 "a:1:2:leader~" + FORM,
                 "a:1:2:observer:3~" + FORM,

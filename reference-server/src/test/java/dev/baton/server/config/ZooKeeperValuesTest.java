@@ -46,6 +46,12 @@ class ZooKeeperValuesTest {
     @CsvSource({
         "jute.maxbuffer, 0x9fffff, 10485759",
         "snapCount, 0X10, 16",
+        "autopurge.purgeInterval, 3, 3",
+        "autopurge.purgeInterval, 2d, 48",
+        "autopurge.purgeInterval, 6H, 6",
+        "autopurge.purgeInterval, 90m, 90m",
+        "autopurge.purgeInterval, 45s, 45s",
+        "autopurge.purgeInterval, 1500MS, 1500ms",
         "tickTime, +2000, 2000",
         "peerType, OBSERVER, observer",
         "DigestAuthenticationProvider.digestAlg, SHA3-256, SHA3-256",
@@ -69,6 +75,7 @@ class ZooKeeperValuesTest {
     @CsvSource({
         "autopurge.snapRetainCount, 2, 3",
         "autopurge.purgeInterval, -1, 0",
+        "autopurge.purgeInterval, -5m, 0",
         "jute.maxbuffer, 0x7fffffff, 67108864",
         "jute.maxbuffer, 4m, 1048575",
         "snapCount, 1, 2",
@@ -172,6 +179,7 @@ class ZooKeeperValuesTest {
                 ssl.enabledProtocol=TLSv1.3 | Did you mean ssl.enabledProtocols |
                 CLIENT_TLS ssl.clientAuth=none ssl.quorum.enabledProtocol=TLSv1.3 | is not known |
                 clientPort=2181 secureClientPort=2281 | has no effect without ssl.keyStore.location |
+                server.1=a:1:2;3;4 server.2=b:1:2 server.3=c:1:2 | has no effect without ssl.keyStore.location |
                 MEMBERS portUnification=true | has no effect without ssl.quorum.keyStore.location |
                 CLIENT_TLS ssl.clientAuth=want | does not ask clients for certificates |
                 CLIENT_TLS ssl.clientAuth=none ssl.client.enable=true | ssl.client.enable is not known |
@@ -214,6 +222,9 @@ class ZooKeeperValuesTest {
                 CLIENT_TLS ssl.clientAuth=none ssl.enabledProtocol=TLSv1.3 | Did you mean ssl.enabledProtocols
                 CLIENT_TLS ssl.server.truststore.location=a.pem | Did you mean ssl.server.trustStore.location
                 MEMBER_TLS ssl.qourum.crl=true | Did you mean ssl.quorum.crl
+                server.1=a:1:2;;4 server.2=b:1:2 | ssl.keyStore.location: it is empty
+                server.1=a:1:2;3;4 server.2=b:1:2 ssl.keyStore.location=a.pem ssl.authProvider=other | does not support
+                server.1=a:1:2;3;4 server.2=b:1:2 secureClientPort=5 | different client ports
                 metricsProvider.httpsPort=4443 | does not support
                 CLIENT_TLS ssl.authProvider=other | does not support
                 CLIENT_TLS authProvider.x509=a.Provider | does not support

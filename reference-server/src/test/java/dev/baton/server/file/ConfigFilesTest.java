@@ -3,6 +3,7 @@ package dev.baton.server.file;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.ensemble.EnsembleMember;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +46,7 @@ class ConfigFilesTest {
                 dataDir=/data
                 """);
         ConfigFiles files = new ConfigFiles(main, dir.resolve("data"));
-        files.activate(FIRST, true);
+        files.activate(FIRST, FIRST.member(2));
         Path dynamic = dir.resolve("zoo.cfg.dynamic.100000000");
         assertThat(main).hasContent("# ours\ntickTime=500\ndataDir=/data\ndynamicConfigFile=" + dynamic);
         assertThat(dir.resolve("zoo.cfg.bak")).content().contains("server.2=b:1:2", "clientPort=3");
@@ -58,12 +59,12 @@ class ConfigFilesTest {
         ConfigFiles files = new ConfigFiles(null, dir);
         assertThat(files.newest()).isNull();
         assertThat(files.next()).isNull();
-        files.activate(FIRST, true);
+        files.activate(FIRST, FIRST.member(2));
         files.propose(SECOND);
         assertThat(files.newest()).isEqualTo(FIRST);
         assertThat(files.next()).isEqualTo(SECOND);
         assertThat(names()).containsExactly("zoo.cfg.dynamic.100000000", "zoo.cfg.dynamic.next");
-        files.activate(SECOND, true);
+        files.activate(SECOND, SECOND.member(2));
         assertThat(files.newest()).isEqualTo(SECOND);
         assertThat(files.next()).isNull();
         files.propose(SECOND.withVersion(0x200000001L));
@@ -76,7 +77,7 @@ class ConfigFilesTest {
     void aLaterProposalStays() throws IOException {
         ConfigFiles files = new ConfigFiles(null, dir);
         files.propose(SECOND);
-        files.activate(FIRST, true);
+        files.activate(FIRST, FIRST.member(2));
         assertThat(files.next()).isEqualTo(SECOND);
     }
 
@@ -87,8 +88,8 @@ class ConfigFilesTest {
         Files.setPosixFilePermissions(main, PosixFilePermissions.fromString("r--------"));
         Files.writeString(dir.resolve("zoo.cfg.tmp"), "left over from a crash");
         ConfigFiles files = new ConfigFiles(main, dir);
-        files.activate(FIRST, true);
-        files.activate(SECOND, true);
+        files.activate(FIRST, FIRST.member(2));
+        files.activate(SECOND, SECOND.member(2));
         for (Path file : List.of(main, dir.resolve("zoo.cfg.bak"))) {
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                     .isEqualTo("r--------");
@@ -105,7 +106,7 @@ class ConfigFilesTest {
                     1:2
                 tickTime=500\\
                 """);
-        new ConfigFiles(main, dir).activate(FIRST, true);
+        new ConfigFiles(main, dir).activate(FIRST, FIRST.member(2));
         assertThat(ConfigText.entries(main))
                 .extracting(entry -> entry.key() + "=" + entry.value())
                 .containsExactly(
@@ -113,5 +114,16 @@ class ConfigFilesTest {
                         "sslQuorum=true",
                         "tickTime=500",
                         "dynamicConfigFile=" + dir.resolve("zoo.cfg.dynamic.100000000"));
+    }
+
+    /** An option that stayed would contradict the entry after the port has moved, and the member would not start. */
+    @Test
+    void theMainFileKeepsItsTlsPortUntilTheEntryHasOne() throws IOException {
+        Path main = Files.writeString(dir.resolve("zoo.cfg"), "secureClientPort=4\nsecureClientPortAddress=b\n");
+        ConfigFiles files = new ConfigFiles(main, dir);
+        files.activate(FIRST, FIRST.member(2));
+        assertThat(main).content().contains("secureClientPort=4", "secureClientPortAddress=b");
+        files.activate(SECOND, EnsembleMember.parse(2, "b:1:2;3;5"));
+        assertThat(main).content().doesNotContain("secureClientPort");
     }
 }

@@ -382,7 +382,11 @@ class ScriptsTest {
     void cleanupFailsUnlessTheServerPurges() throws IOException, InterruptedException {
         assertThat(fail("zkCleanup.sh", "-n", "3")).contains("autopurge.purgeInterval=1");
         Files.writeString(conf.resolve("zoo.cfg"), "autopurge.purgeInterval=12\n");
-        assertThat(succeed("zkCleanup.sh", "-n", "3")).contains("every 12 h");
+        assertThat(succeed("zkCleanup.sh", "-n", "3")).contains("every 12h");
+        Files.writeString(conf.resolve("zoo.cfg"), "autopurge.purgeInterval=30m\n");
+        assertThat(succeed("zkCleanup.sh", "-n", "3")).contains("every 30m");
+        Files.writeString(conf.resolve("zoo.cfg"), "autopurge.purgeInterval=0ms\n");
+        assertThat(fail("zkCleanup.sh", "-n", "3")).contains("autopurge.purgeInterval=1");
     }
 
     @Test

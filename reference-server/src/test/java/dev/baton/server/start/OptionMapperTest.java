@@ -34,7 +34,7 @@ class OptionMapperTest {
 
     private void keep(String own) throws IOException {
         EnsembleConfig moved = members(own).withVersion(0x100000001L);
-        OptionMapper.configFiles(told(own)).activate(moved, true);
+        OptionMapper.configFiles(told(own)).activate(moved, moved.member(1));
     }
 
     private Endpoint servedAfterAStart(ServerOptions told) throws IOException {

@@ -14,12 +14,13 @@ import java.util.stream.Collectors;
  * @param serverId the N in {@code server.N}, which must not be negative or have a low byte of 255
  * @param addresses the addresses at which the other members reach it, one per network. The constructor sorts them
  * @param voter whether it votes
- * @param clientHost the address for clients, or empty for all addresses. The constructor replaces {@code 0.0.0.0} with
- *     an empty string
- * @param clientPort the client port, or {@link #NO_PORT} if the line has none
+ * @param client where it accepts plaintext clients, or {@link ClientAddress#NONE}
+ * @param secureClient where it accepts TLS clients, or {@link ClientAddress#NONE}. Apache ZooKeeper reads this part of
+ *     the line since 3.10
  * @protocol quorum-wire.md#9-config-text
  */
-public record EnsembleMember(long serverId, List<Address> addresses, boolean voter, String clientHost, int clientPort) {
+public record EnsembleMember(
+        long serverId, List<Address> addresses, boolean voter, ClientAddress client, ClientAddress secureClient) {
     /** The value of {@code clientPort} if the line has no client port. */
     public static final int NO_PORT = -1;
 
@@ -37,7 +38,8 @@ public record EnsembleMember(long serverId, List<Address> addresses, boolean vot
     private static final int PORT_MAX = 65_535;
     private static final int ADDRESS_PARTS = 3;
     private static final String ALL_ADDRESSES = "0.0.0.0";
-    private static final String FORM = "host:quorumPort:electionPort[:participant|:observer][;[address:]clientPort]";
+    private static final String FORM =
+            "host:quorumPort:electionPort[:participant|:observer][;[[address:]clientPort][;[address:]secureClientPort]]";
 
     /** Sorts addresses by host, as Apache ZooKeeper does when it writes a server entry. */
     private static final Comparator<Address> ORDER = Comparator.comparing(Address::host)
@@ -68,6 +70,31 @@ public record EnsembleMember(long serverId, List<Address> addresses, boolean vot
         }
     }
 
+    /**
+     * An address at which a member accepts clients.
+     *
+     * @param host the host name or IP address, or empty for all addresses
+     */
+    public record ClientAddress(String host, int port) {
+        /** Stands for an address that the line leaves out. */
+        public static final ClientAddress NONE = new ClientAddress("", NO_PORT);
+
+        /** Normalizes the host, so that members with the same {@code server.N} line are equal. */
+        public ClientAddress {
+            host = port == NO_PORT || host.equals(ALL_ADDRESSES) ? "" : host;
+        }
+
+        /** Returns whether the line has this address. */
+        public boolean isPresent() {
+            return port != NO_PORT;
+        }
+
+        /** Returns {@code host:port}, with an IPv6 address in brackets, or an empty string for {@link #NONE}. */
+        public String text() {
+            return isPresent() ? (host.isEmpty() ? ALL_ADDRESSES : bracketed(host)) + ":" + port : "";
+        }
+    }
+
     /** @throws IllegalArgumentException if the server ID or the number of addresses is invalid */
     public EnsembleMember {
         checkServerId(serverId);
@@ -76,8 +103,6 @@ public record EnsembleMember(long serverId, List<Address> addresses, boolean vot
                     + " addresses. Expected 1 to " + ADDRESSES_MAX + ".");
         }
         addresses = addresses.stream().sorted(ORDER).toList();
-        // Normalize the client address, so that members with the same server.N line are equal.
-        clientHost = clientPort == NO_PORT || clientHost.equals(ALL_ADDRESSES) ? "" : clientHost;
     }
 
     /**
@@ -86,7 +111,12 @@ public record EnsembleMember(long serverId, List<Address> addresses, boolean vot
      * @throws IllegalArgumentException if the server ID is invalid
      */
     public static EnsembleMember of(long serverId, String host, int quorumPort, int electionPort) {
-        return new EnsembleMember(serverId, List.of(new Address(host, quorumPort, electionPort)), true, "", NO_PORT);
+        return new EnsembleMember(
+                serverId,
+                List.of(new Address(host, quorumPort, electionPort)),
+                true,
+                ClientAddress.NONE,
+                ClientAddress.NONE);
     }
 
     /** Returns the host of this member's first address. */
@@ -104,6 +134,16 @@ public record EnsembleMember(long serverId, List<Address> addresses, boolean vot
         return addresses.get(0).electionPort();
     }
 
+    /** Returns the plaintext client port, or {@link #NO_PORT} if the line has none. */
+    public int clientPort() {
+        return client.port();
+    }
+
+    /** Returns the plaintext client address, or the secure one if the line has no other. */
+    public ClientAddress anyClient() {
+        return client.isPresent() ? client : secureClient;
+    }
+
     /** Returns the hosts of all of this member's addresses. */
     public List<String> hosts() {
         return addresses.stream().map(Address::host).toList();
@@ -111,12 +151,12 @@ public record EnsembleMember(long serverId, List<Address> addresses, boolean vot
 
     /** Returns a copy that is an observer. */
     public EnsembleMember asObserver() {
-        return new EnsembleMember(serverId, addresses, false, clientHost, clientPort);
+        return new EnsembleMember(serverId, addresses, false, client, secureClient);
     }
 
     /** Returns a copy that accepts clients on the given address and port. An empty address means all addresses. */
     public EnsembleMember withClientAddress(String address, int port) {
-        return new EnsembleMember(serverId, addresses, voter, address, port);
+        return new EnsembleMember(serverId, addresses, voter, new ClientAddress(address, port), secureClient);
     }
 
     /** Throws an IllegalArgumentException if the server ID is invalid. */
@@ -144,11 +184,14 @@ public record EnsembleMember(long serverId, List<Address> addresses, boolean vot
      * @throws IllegalArgumentException if the server ID or the value is invalid
      */
     public static EnsembleMember parse(long serverId, String value) {
-        int semicolon = value.indexOf(';');
-        String own = semicolon < 0 ? value : value.substring(0, semicolon);
+        // The padding makes the client addresses empty if the line leaves them out.
+        String[] sections = (value + ";;;").split(";", 4);
+        if (!sections[3].replace(";", "").isBlank()) {
+            throw refused(serverId, value, "Expected " + FORM);
+        }
         List<Address> addresses = new ArrayList<>();
         Set<Boolean> votes = new TreeSet<>();
-        for (String address : own.split("\\|", -1)) {
+        for (String address : sections[0].split("\\|", -1)) {
             List<String> parts = split(address.trim());
             if (parts.size() < ADDRESS_PARTS
                     || parts.size() > ADDRESS_PARTS + 1
@@ -164,17 +207,23 @@ public record EnsembleMember(long serverId, List<Address> addresses, boolean vot
         if (votes.size() > 1) {
             throw refused(serverId, value, "Give the member only one role");
         }
-        String forClients = semicolon < 0 ? "" : value.substring(semicolon + 1).trim();
-        List<String> client = forClients.isEmpty() ? List.of() : split(forClients);
-        if (client.size() > 2 || client.stream().anyMatch(part -> part.contains("|"))) {
-            throw refused(serverId, value, "Expected " + FORM);
-        }
         return new EnsembleMember(
                 serverId,
                 addresses,
                 !votes.contains(false),
-                client.size() == 2 ? client.get(0) : "",
-                client.isEmpty() ? NO_PORT : port(serverId, value, client.get(client.size() - 1)));
+                parseClient(serverId, value, sections[1]),
+                parseClient(serverId, value, sections[2]));
+    }
+
+    private static ClientAddress parseClient(long serverId, String value, String text) {
+        List<String> parts = text.isBlank() ? List.of() : split(text.trim());
+        if (parts.size() > 2 || text.contains("|")) {
+            throw refused(serverId, value, "Expected " + FORM);
+        }
+        return parts.isEmpty()
+                ? ClientAddress.NONE
+                : new ClientAddress(
+                        parts.size() == 2 ? parts.get(0) : "", port(serverId, value, parts.get(parts.size() - 1)));
     }
 
     /** Splits text at its colons, except for colons in brackets, which belong to an address. */
@@ -224,14 +273,13 @@ public record EnsembleMember(long serverId, List<Address> addresses, boolean vot
 
     /**
      * Returns the value of the {@code server.N} line as members send it to each other. It always includes the role, and
-     * includes the client address if there is a client port.
+     * includes the client addresses that are present.
      */
     public String text() {
-        String client = clientPort == NO_PORT
-                ? ""
-                : ";" + (clientHost.isEmpty() ? ALL_ADDRESSES : bracketed(clientHost)) + ":" + clientPort;
+        String clients = client.text() + (secureClient.isPresent() ? ";" + secureClient.text() : "");
         String role = voter ? "participant" : "observer";
-        return addresses.stream().map(Address::text).collect(Collectors.joining("|")) + ":" + role + client;
+        return addresses.stream().map(Address::text).collect(Collectors.joining("|")) + ":" + role
+                + (clients.isEmpty() ? "" : ";" + clients);
     }
 
     private static String bracketed(String address) {

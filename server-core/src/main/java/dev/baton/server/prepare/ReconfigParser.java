@@ -49,7 +49,7 @@ final class ReconfigParser {
      * and a joining member replaces the one with the same ID. The low byte of a new member's ID must differ from those
      * of all current members.
      *
-     * @param joining {@code server.N=...} entries with all three ports, separated by commas
+     * @param joining {@code server.N=...} entries with a client port, separated by commas
      * @param leaving server IDs, separated by commas
      * @throws NumberFormatException if a server ID in {@code joining} or {@code leaving} is not a number
      * @throws IllegalArgumentException if the current list has groups, an entry is malformed, or two members would
@@ -88,8 +88,10 @@ final class ReconfigParser {
                 }
             }
         }
-        if (member.clientPort() > 0 && !member.clientHost().isEmpty()) {
-            all.add(member.clientHost() + " " + member.clientPort());
+        for (EnsembleMember.ClientAddress client : List.of(member.client(), member.secureClient())) {
+            if (client.port() > 0 && !client.host().isEmpty()) {
+                all.add(client.host() + " " + client.port());
+            }
         }
         return all;
     }
@@ -113,7 +115,7 @@ final class ReconfigParser {
         long id = Long.parseLong(key.substring(SERVER.length()));
         EnsembleMember joiner =
                 EnsembleMember.parse(id, entry.substring(equals + 1).trim());
-        if (joiner.clientPort() == EnsembleMember.NO_PORT) {
+        if (!joiner.anyClient().isPresent()) {
             throw new IllegalArgumentException(entry + " has no client port");
         }
         return joiner;

@@ -3,6 +3,7 @@ package dev.baton.server.net.admin;
 import dev.baton.data.Perms;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
+import dev.baton.server.ensemble.EnsembleMember.ClientAddress;
 import dev.baton.wire.host.LocalHost;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,14 +22,15 @@ final class AboutCommand {
         List<String> hosts = config == null
                 ? List.of(LocalHost.hostName())
                 : config.members().values().stream().map(EnsembleMember::host).toList();
-        String port = firstValue(
-                context, List.of(context.info().clientAddress().isEmpty() ? "secureClientPort" : "clientPort"));
+        boolean secure = context.info().clientAddress().isEmpty();
+        String port = firstValue(context, List.of(secure ? "secureClientPort" : "clientPort"));
         String connect = config == null
                 ? address(LocalHost.hostName(), port)
                 : config.members().values().stream()
-                        .map(member -> address(
-                                member.host(),
-                                member.clientPort() == EnsembleMember.NO_PORT ? port : member.clientPort()))
+                        .map(member -> {
+                            ClientAddress listed = secure ? member.secureClient() : member.client();
+                            return address(member.host(), listed.isPresent() ? listed.port() : port);
+                        })
                         .distinct()
                         .collect(Collectors.joining(","));
         // Only 'baton console' has a client, which it takes to show recipes and to change znodes.

@@ -94,12 +94,9 @@ final class EnsembleCommands {
     }
 
     private static String clientAddress(Ensemble ensemble, EnsembleMember member) {
-        if (member.serverId() == ensemble.self()) {
-            return ensemble.clientAddress();
-        }
-        return member.clientPort() == EnsembleMember.NO_PORT
-                ? ""
-                : address(member.clientHost().isEmpty() ? "0.0.0.0" : member.clientHost(), member.clientPort());
+        return member.serverId() == ensemble.self()
+                ? ensemble.clientAddress()
+                : member.client().text();
     }
 
     static JsonObject zabState(Ensemble ensemble) {

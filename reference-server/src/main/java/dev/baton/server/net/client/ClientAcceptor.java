@@ -26,6 +26,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.util.AttributeKey;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
@@ -56,6 +57,7 @@ public final class ClientAcceptor {
      */
     private static final int PROBES_MAX = 8;
 
+    private static final AttributeKey<Boolean> ON_SECURE_PORT = AttributeKey.valueOf(ClientAcceptor.class, "secure");
     private static final int PERCENT = 100;
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(64 << 10, 256 << 10);
 
@@ -112,6 +114,7 @@ public final class ClientAcceptor {
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
+                .childAttr(ON_SECURE_PORT, secure)
                 .childHandler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
@@ -147,9 +150,28 @@ public final class ClientAcceptor {
         return secureSocket.address();
     }
 
-    /** Moves the port to another address, keeping existing connections. The TLS port does not move. */
-    public void move(Endpoint where, NameLookup names) {
-        socket.move(where, names);
+    /** Returns the number of the plaintext or TLS port, or -1 if it is not open. Any thread can call this method. */
+    public int port(boolean secure) {
+        return socket(secure).port();
+    }
+
+    /** Moves an open port to another address, keeping existing connections. */
+    public void move(boolean secure, Endpoint where, NameLookup names) {
+        socket(secure).move(where, names);
+    }
+
+    /** Closes a port and the connections that it has accepted. The sessions stay open. */
+    public void closePort(boolean secure) {
+        socket(secure).close();
+        for (SocketChannel channel : List.copyOf(channels)) {
+            if (channel.attr(ON_SECURE_PORT).get() == secure) {
+                channel.close();
+            }
+        }
+    }
+
+    private ListeningSocket socket(boolean secure) {
+        return secure ? secureSocket : socket;
     }
 
     private void accept(SocketChannel channel, boolean secure) {

@@ -73,7 +73,7 @@ public record PeerSettings(
     PeerSettings withVotersOf(SortedMap<Long, EnsembleMember> others) {
         SortedMap<Long, EnsembleMember> all = new TreeMap<>(members);
         all.replaceAll((id, member) -> others.getOrDefault(id, member).voter()
-                ? new EnsembleMember(id, member.addresses(), true, member.clientHost(), member.clientPort())
+                ? new EnsembleMember(id, member.addresses(), true, member.client(), member.secureClient())
                 : member);
         return with(all);
     }

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import dev.baton.server.PortReservation;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.ensemble.EnsembleMember.Address;
+import dev.baton.server.ensemble.EnsembleMember.ClientAddress;
 import dev.baton.server.net.Endpoint;
 import dev.baton.server.zab.PeerCommand;
 import dev.baton.server.zab.PeerConnectionType;
@@ -28,7 +29,7 @@ class SeveralAddressesTest extends PeerSuite {
     private TestPeer start(long self, Address... ofLeader) throws IOException {
         SortedMap<Long, EnsembleMember> list = new TreeMap<>(members);
         if (ofLeader.length > 0) {
-            list.put(3L, new EnsembleMember(3, List.of(ofLeader), true, "", EnsembleMember.NO_PORT));
+            list.put(3L, new EnsembleMember(3, List.of(ofLeader), true, ClientAddress.NONE, ClientAddress.NONE));
         }
         return kept(new TestPeer(new PeerSettings(
                         self,

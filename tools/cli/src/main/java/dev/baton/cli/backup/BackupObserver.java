@@ -30,7 +30,7 @@ final class BackupObserver implements AutoCloseable {
     static final String AFTER_RESTORE = "If the ensemble was restored or rebuilt, it no longer accepts the observer's"
             + " data: restart this command with a new --data-dir.";
 
-    private static final int PURGE_HOURS = 1;
+    private static final Duration PURGE_INTERVAL = Duration.ofHours(1);
     private static final int LAST_BYTE = 254;
     private static final int BYTE_VALUES = 256;
     private static final Duration POLL = Duration.ofMillis(20);
@@ -84,7 +84,7 @@ final class BackupObserver implements AutoCloseable {
             ServerOptions options = ConfigLoader.load(config, MemberSettings.forObserver(memberConfig), false)
                     .options()
                     .with(OptionTable.CLIENT_PORT_ADDRESS, "127.0.0.1")
-                    .with(OptionTable.PURGE_INTERVAL, PURGE_HOURS)
+                    .with(OptionTable.PURGE_INTERVAL, PURGE_INTERVAL)
                     .withClientPort(0);
             return new BackupObserver(BatonServer.start(options));
         }

@@ -22,6 +22,7 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -94,7 +95,9 @@ final class ConfigCheck {
         } else {
             checkData(loaded);
         }
-        checkPurge();
+        if (loaded != null) {
+            checkPurge(loaded.get(OptionTable.PURGE_INTERVAL));
+        }
         checkLimits();
         if (loaded != null) {
             findings.addAll(Certificates.findings(loaded));
@@ -253,15 +256,14 @@ final class ConfigCheck {
         }
     }
 
-    private void checkPurge() {
-        String interval = options.get("autopurge.purgeInterval");
+    private void checkPurge(Duration interval) {
+        String text = OptionTable.PURGE_INTERVAL.format(interval);
         findings.add(
-                interval == null || interval.equals("0")
+                interval.isZero()
                         ? Finding.warn(
                                 "purge",
-                                "autopurge.purgeInterval is " + (interval == null ? "not set" : "0")
-                                        + ", so old snapshots accumulate until the disk is full.")
-                        : Finding.ok("purge", "every " + interval + " h"));
+                                "autopurge.purgeInterval is 0 or not set, so old snapshots accumulate until the disk is full.")
+                        : Finding.ok("purge", "every " + text + (text.matches("\\d+") ? "h" : "")));
     }
 
     private void checkLimits() {

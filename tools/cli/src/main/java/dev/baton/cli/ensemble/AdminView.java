@@ -109,7 +109,7 @@ record AdminView(AdminClient admin, Map<String, @Nullable Object> summary) {
                 .filter(server -> member.equals(Member.at(server, list, tls, -1)))
                 .findFirst()
                 .orElse(Objects.requireNonNullElse(
-                        member.client(), new ServerAddress(member.entry().host(), ServerAddress.NO_PORT)));
+                        member.clientFor(tls), new ServerAddress(member.entry().host(), ServerAddress.NO_PORT)));
     }
 
     private int clientPort(boolean tls) {

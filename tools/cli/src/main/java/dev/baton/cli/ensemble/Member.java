@@ -2,6 +2,7 @@ package dev.baton.cli.ensemble;
 
 import dev.baton.cli.ServerAddress;
 import dev.baton.server.ensemble.EnsembleMember;
+import dev.baton.server.ensemble.EnsembleMember.ClientAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -29,9 +30,19 @@ public record Member(EnsembleMember entry, @Nullable ServerAddress client) {
                     + "': expected server.N=host:quorumPort:electionPort[:participant|:observer];clientPort.");
         }
         EnsembleMember entry = EnsembleMember.parse(Long.parseLong(parts.group(1)), parts.group(2));
-        String host = WILDCARDS.contains(entry.clientHost()) ? entry.host() : entry.clientHost();
-        int port = entry.clientPort();
-        return new Member(entry, port == EnsembleMember.NO_PORT ? null : new ServerAddress(host, port));
+        return new Member(entry, resolve(entry, entry.anyClient()));
+    }
+
+    private static @Nullable ServerAddress resolve(EnsembleMember entry, ClientAddress listed) {
+        String host = WILDCARDS.contains(listed.host()) ? entry.host() : listed.host();
+        return listed.isPresent() ? new ServerAddress(host, listed.port()) : null;
+    }
+
+    /** Returns the TLS address if it is wanted and the configuration contains it, and otherwise {@link #client()}. */
+    public @Nullable ServerAddress clientFor(boolean tls) {
+        return tls && entry.secureClient().isPresent() && !hasWildcardHost()
+                ? resolve(entry, entry.secureClient())
+                : client;
     }
 
     public long id() {
@@ -49,18 +60,19 @@ public record Member(EnsembleMember entry, @Nullable ServerAddress client) {
 
     /**
      * Returns the member that accepts clients at an address, or null if the list does not tell. The host alone decides if
-     * the port is not listed, as is always the case with TLS.
+     * the port is not listed, as is usual with TLS.
      *
      * @param reportedId the ID that the server reports, which decides among the members on one machine, or -1
      */
     static @Nullable Member at(ServerAddress server, List<Member> list, boolean tls, long reportedId) {
         List<Member> candidates = new ArrayList<>();
         for (Member member : list) {
-            ServerAddress client = member.client;
+            ServerAddress client = member.clientFor(tls);
+            boolean lacksTlsPort = tls && !member.entry.secureClient().isPresent();
             if (server.equals(client)) {
                 return member;
             }
-            if ((client == null || tls || client.port() == server.port())
+            if ((client == null || lacksTlsPort || client.port() == server.port())
                     && server.sharesMachineWith(new ServerAddress(member.hostForClients(), server.port()))) {
                 candidates.add(member);
             }

@@ -88,7 +88,7 @@ final class SrvrView {
             throws InterruptedException {
         List<ServerAddress> listed = new ArrayList<>();
         for (Member member : list) {
-            ServerAddress client = member.client();
+            ServerAddress client = member.clientFor(queries.usesTls());
             if (client != null && !member.hasWildcardHost() && !given.contains(client)) {
                 listed.add(client);
             }
@@ -102,8 +102,11 @@ final class SrvrView {
                 .sorted(Comparator.comparing((MemberState state) -> !state.isAnswering())
                         .thenComparing(state -> state.address().host().equals("localhost")))
                 .toList();
-        // Silence at a listed address means nothing with TLS, whose ports are not listed, or from behind a tunnel.
-        boolean listApplies = !queries.usesTls()
+        // Silence at a listed address means nothing if TLS needs another port, or from behind a tunnel.
+        boolean listApplies = (!queries.usesTls()
+                        || list.stream()
+                                .allMatch(
+                                        member -> member.entry().secureClient().isPresent()))
                 && answers.stream()
                         .anyMatch(state -> state.id() >= 0 && (state.isAnswering() || given.contains(state.address())));
         List<MemberState> states = new ArrayList<>();

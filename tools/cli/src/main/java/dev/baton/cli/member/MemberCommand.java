@@ -176,15 +176,17 @@ public final class MemberCommand implements Callable<Integer> {
     }
 
     /**
-     * Returns a new member with an address at which this command can query it. Its configuration line has the plaintext
-     * port; with TLS, assume the same port as the first known server.
+     * Returns a new member with an address at which this command can query it. If TLS is needed and its line has
+     * only a plaintext port, assume the same port as the first known server.
      */
     private Member atReachablePort(Member joining) {
-        ServerAddress client = joining.client();
+        ServerAddress client = joining.clientFor(/* tls= */ true);
         if (client == null || baton.tls() == null) {
             return joining;
         }
-        int port = ServerAddress.parse(baton.servers()).get(0).port();
+        int port = joining.entry().secureClient().isPresent()
+                ? client.port()
+                : ServerAddress.parse(baton.servers()).get(0).port();
         return joining.withClient(new ServerAddress(client.host(), port));
     }
 

@@ -4,6 +4,7 @@ import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.Version;
+import dev.baton.cli.ensemble.Member;
 import dev.baton.client.AuthInfo;
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
@@ -63,11 +64,10 @@ public final class Ensemble {
             String version = "";
             List<String> addresses = new ArrayList<>();
             for (String line : config.split("\n", -1)) {
-                int semicolon = line.indexOf(';');
                 if (line.startsWith("version=")) {
                     version = line.substring(line.indexOf('=') + 1);
-                } else if (semicolon > 0) {
-                    addresses.add(line.substring(semicolon + 1));
+                } else if (line.contains(";")) {
+                    addresses.add(Member.parse(line).entry().anyClient().text());
                 }
             }
             return version + " " + String.join(",", addresses);

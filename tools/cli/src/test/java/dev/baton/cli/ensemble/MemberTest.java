@@ -63,4 +63,14 @@ class MemberTest {
         assertThat(Member.at(new ServerAddress("localhost", 9), list, true, -1)).isNull();
         assertThat(Member.at(new ServerAddress("localhost", 9), list, true, 2)).isEqualTo(list.get(1));
     }
+
+    @Test
+    void aListedTlsPortIdentifiesItsMember() {
+        List<Member> list = Member.ofConfig("server.1=127.0.0.1:1:2;3;4\nserver.2=127.0.0.1:5:6;;8");
+
+        assertThat(Member.at(new ServerAddress("localhost", 3), list, false, -1))
+                .isEqualTo(list.get(0));
+        assertThat(Member.at(new ServerAddress("localhost", 4), list, true, -1)).isEqualTo(list.get(0));
+        assertThat(Member.at(new ServerAddress("localhost", 8), list, true, -1)).isEqualTo(list.get(1));
+    }
 }

@@ -89,7 +89,7 @@ class ShellIT {
                         "count=100",
                         "Node does not exist: " + root + "/missing",
                         "Node not empty: " + root,
-                        "ZooKeeper CLI version: 3.9.",
+                        "ZooKeeper CLI version: 3.",
                         "Node does not exist: " + root);
         assertThat(output).doesNotContain("KeeperErrorCode").doesNotContain("Command not found");
     }

@@ -11,6 +11,7 @@ import dev.baton.integration.harness.ClientKind;
 import dev.baton.integration.harness.ClientUnderTest;
 import dev.baton.testing.harness.EnsembleUnderTest;
 import dev.baton.testing.harness.EnsembleUnderTest.Part;
+import dev.baton.testing.harness.Ports;
 import dev.baton.testing.harness.ServerLogs;
 import dev.baton.testing.harness.ServerSettings;
 import dev.baton.testing.harness.ServerUnderTest;
@@ -29,6 +30,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.zookeeper.Version;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -140,6 +142,29 @@ class ReconfigIT {
                         .asString(StandardCharsets.UTF_8)
                         .contains(agreed);
             }
+            EnsembleChecks.equalTrees(ensemble);
+        }
+    }
+
+    /** Apache ZooKeeper joins in since 3.10, which introduced this form of entry. */
+    static Stream<List<Part>> kindsWithTlsEntries() {
+        return Version.getVersion().startsWith("3.9.")
+                ? Stream.of(List.of(BATON, BATON, BATON))
+                : Stream.of(List.of(BATON, BATON, APACHE), List.of(BATON, APACHE, BATON));
+    }
+
+    @ParameterizedTest
+    @MethodSource("kindsWithTlsEntries")
+    void aMemberGetsATlsAddress(List<Part> parts) {
+        try (EnsembleUnderTest ensemble =
+                EnsembleUnderTest.reconfigurable(parts).start()) {
+            String entry = ensemble.joining(1) + ";127.0.0.1:" + Ports.free();
+            assertThat(shell(ensemble, "reconfig -add " + entry)).contains("Committed new configuration:");
+            ensemble.awaitServing();
+            ensemble.kill(1);
+            ensemble.restart(1);
+            EnsembleChecks.writeThroughAll(ensemble, "after");
+            assertThat(shell(ensemble, "config")).contains(entry);
             EnsembleChecks.equalTrees(ensemble);
         }
     }

@@ -105,7 +105,7 @@ class TerminalSessionsIT {
             assertThat(lines.get(id))
                     .startsWith(id + " ")
                     .contains(" ok ")
-                    .contains(parts.get(id - 1) == APACHE ? "zookeeper 3.9." : "baton 0.1");
+                    .contains(parts.get(id - 1) == APACHE ? "zookeeper 3." : "baton 0.1");
         }
         assertThat(output).contains("leader").contains("tolerates one failure");
     }

@@ -2,6 +2,7 @@ package dev.baton.simulation.ensemble;
 
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
+import dev.baton.server.ensemble.EnsembleMember.ClientAddress;
 import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.session.SessionPasswords;
 import dev.baton.server.statemachine.CloseReason;
@@ -82,7 +83,7 @@ final class Ensemble implements SimCluster {
     static EnsembleMember entry(long id, boolean voter) {
         EnsembleMember.Address address =
                 new EnsembleMember.Address("host" + id, Network.QUORUM_PORT, Network.ELECTION_PORT);
-        return new EnsembleMember(id, List.of(address), voter, "", 2181);
+        return new EnsembleMember(id, List.of(address), voter, new ClientAddress("", 2181), ClientAddress.NONE);
     }
 
     /** Adds a member with the next free id, whose configuration lists the given members. */
