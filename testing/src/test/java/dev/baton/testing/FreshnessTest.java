@@ -160,8 +160,7 @@ class FreshnessTest {
                     while (level != Level.LIVE && !stopped.get()) {
                         level = freshness.get().level();
                         // Read the data after the freshness level, because the cache must show the change as soon as
-                        // the level
-                        // is LIVE.
+                        // the level is LIVE.
                         Look look = new Look(level, current.getAsBoolean());
                         if (looks.isEmpty() || !looks.get(looks.size() - 1).equals(look)) {
                             looks.add(look);

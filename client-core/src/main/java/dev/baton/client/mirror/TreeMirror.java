@@ -448,8 +448,7 @@ public final class TreeMirror {
         }
         TreeCopy.Node now = copy.get(path);
         // List the children unless the stat shows that they are the known ones. Each known child is read either way,
-        // because
-        // a change to a child's data does not show in the parent's stat.
+        // because a change to a child's data does not show in the parent's stat.
         if (now == null
                 || !isSameZnode(now.stat(), stat)
                 || stat.cversion() != now.childOps()

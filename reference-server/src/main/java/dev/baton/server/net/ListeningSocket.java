@@ -86,6 +86,9 @@ public final class ListeningSocket {
                     if (made.isSuccess()) {
                         started = true;
                         outcome.complete(listening(where, made.channel()));
+                        if (closed) { // by a reconfiguration that the server applied while it started
+                            close();
+                        }
                         pursue();
                     } else {
                         outcome.completeExceptionally(cannotListen(where, made.cause()));

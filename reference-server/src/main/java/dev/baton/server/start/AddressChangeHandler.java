@@ -97,9 +97,12 @@ public final class AddressChangeHandler implements Consumer<EnsembleConfigChange
             eventLoop.executor().execute(() -> clients.closePort(secure));
             return;
         }
-        if (clients.port(secure) < 0) {
+        if (!from.isPresent() && clients.port(secure) < 0) {
             // The server chooses its keys and authentication schemes at startup, from the ports that it has then.
-            LOG.warn("restart this member to open its new client port address={} tls={}", to.text(), secure);
+            LOG.warn(
+                    "restart this member with its new entry to open the client port address={} tls={}",
+                    to.text(),
+                    secure);
         }
         String host =
                 options.get(secure ? SecurityOptions.SECURE_CLIENT_PORT_ADDRESS : OptionTable.CLIENT_PORT_ADDRESS);

@@ -81,6 +81,7 @@ final class ClientTls {
         if (!options.isTlsEnabled()) {
             return null;
         }
+        check(options); // The TLS port may come from a stored entry, which the first check did not see.
         ClientAuth auth = GROUP.clientAuth(options);
         if (auth == ClientAuth.WANT && GROUP.acceptingTrust(options) == null) {
             warnings.accept("Option " + SecurityOptions.CLIENT_AUTH + ": without " + SecurityOptions.TRUST_STORE
@@ -90,10 +91,10 @@ final class ClientTls {
     }
 
     /** Returns whether a client on another machine can connect only with a trusted certificate. */
-    static boolean requiresCertificates(ServerOptions options) {
+    static boolean requiresCertificates(ServerOptions options, boolean plainPortOpen) {
         // A plaintext port on one address, usually the loopback, may be out of reach for callers of the admin port.
         boolean plainForAll =
-                options.hasPlainPort() && OptionMapper.clientEndpoint(options).isEverywhere();
+                plainPortOpen && OptionMapper.clientEndpoint(options).isEverywhere();
         return options.isTlsEnabled() && GROUP.clientAuth(options) == ClientAuth.NEED && !plainForAll;
     }
 

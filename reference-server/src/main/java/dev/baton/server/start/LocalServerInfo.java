@@ -215,7 +215,7 @@ public final class LocalServerInfo implements ServerInfo {
 
     @Override
     public boolean requiresClientCertificates() {
-        return ClientTls.requiresCertificates(options);
+        return ClientTls.requiresCertificates(options, clientPort() != SecurityOptions.NO_PORT);
     }
 
     @Override

@@ -252,8 +252,7 @@ final class SessionManager {
         ClientConnection here = session.connection();
         if (here != null && context.isLeading() && here.queue.isEmpty()) {
             // Leave an idle connection open until it writes, as a follower does. Its client may be another handle of
-            // the
-            // session, which would otherwise reconnect at once and take the session back.
+            // the session, which would otherwise reconnect at once and take the session back.
             here.supersededUntilNanos = context.nowNanos + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
         } else if (here != null) {
             context.connections.closeNow(here, CloseReason.SESSION_MOVED);
