@@ -9,11 +9,8 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -21,60 +18,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Checks how a client reconnects: quickly, to a host name's new addresses, despite hosts that drop packets, and to
+ * Checks how a client reconnects: to a host name's new addresses, despite hosts that drop packets, and to
  * servers discovered at run time.
  */
 @Timeout(120)
 class ReconnectTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
-    /**
-     * The maximum acceptable median reconnection time. On an idle host the median is below 150 ms. The default allows
-     * for a loaded host, and is still half of the 2.1 s that other ZooKeeper clients need.
-     */
-    private static final long MEDIAN_MILLIS_MAX = Long.getLong("baton.reconnect.median.millis", 1_000);
 
     private static InetAddress address(String literal) throws UnknownHostException {
         return InetAddress.getByName(literal);
-    }
-
-    @Test
-    void isBackSoonAfterACut() throws InterruptedException {
-        BlockingQueue<FakeServer.Connection> connections = new LinkedBlockingQueue<>();
-        FakeServer.Script noting = connection -> {
-            connection.handshake();
-            connections.add(connection);
-            connection.serveReads();
-        };
-        try (FakeServer fake = new FakeServer(noting);
-                BatonClient client = BatonClient.connect(fake.address())) {
-            client.getData("/x");
-            BlockingQueue<Long> back = new LinkedBlockingQueue<>();
-            client.addConnectionStateListener(change -> {
-                if (change.state() == ConnectionState.CONNECTED && !change.isInitial()) {
-                    back.add(System.nanoTime());
-                }
-            });
-            List<Long> millis = new ArrayList<>();
-            for (int i = 0; i < 21; i++) {
-                FakeServer.Connection current = connections.poll(30, TimeUnit.SECONDS);
-                long cut = System.nanoTime();
-                closeQuietly(current);
-                Long at = back.poll(30, TimeUnit.SECONDS);
-                millis.add(TimeUnit.NANOSECONDS.toMillis(at - cut));
-                client.getData("/x");
-            }
-            millis.sort(null);
-            System.out.println("back after a cut: median " + millis.get(10) + " ms, worst " + millis.get(20) + " ms");
-            assertThat(millis.get(10)).isLessThan(MEDIAN_MILLIS_MAX);
-        }
-    }
-
-    private static void closeQuietly(FakeServer.Connection connection) {
-        try {
-            connection.socket.close();
-        } catch (java.io.IOException e) {
-            throw new java.io.UncheckedIOException(e);
-        }
     }
 
     @Test

@@ -43,6 +43,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -263,17 +264,20 @@ class ThreadingIT extends RecipeSuite {
         SharedThreads.separate(); // measure only this client's work
         BatonClient client = client(on);
         WorkQueue<String> queue = closing(WorkQueue.on(client, path + "/queue", DataCodec.utf8()));
-        long before = loopCpuNanos(client);
+        assertLinear(30_000, count -> cpuNanosToStartAndCancel(client, queue, count));
+    }
 
+    private static long cpuNanosToStartAndCancel(BatonClient client, WorkQueue<String> queue, int count)
+            throws Exception {
+        long before = loopCpuNanos(client);
         List<CompletableFuture<?>> calls = new ArrayList<>();
-        for (int i = 0; i < 30_000; i++) {
+        for (int i = 0; i < count; i++) {
             calls.add(queue.takeAsync(LIMIT));
         }
         loopCpuNanos(client); // waits until the event loop has started the calls
         calls.forEach(call -> call.cancel(false));
 
-        // The limit detects work that is quadratic in the number of calls, which would take half a minute.
-        assertThat(Duration.ofNanos(loopCpuNanos(client) - before)).isLessThan(Duration.ofSeconds(8));
+        return loopCpuNanos(client) - before;
     }
 
     @ParameterizedTest
@@ -282,21 +286,41 @@ class ThreadingIT extends RecipeSuite {
     void thousandsOfWatchesOnOneZnodeLeaveTheEventLoopTimeForPings(BackEnd on) throws Exception {
         SharedThreads.separate();
         BatonClient client = client(on);
-        DistributedCountDownLatch latch = DistributedCountDownLatch.on(client, path, 1);
+        BatonClient other = client(on);
+        assertLinear(2_000, count -> cpuNanosToWake(client, other, count));
+    }
+
+    private long cpuNanosToWake(BatonClient client, BatonClient other, int count) throws Exception {
+        String latchPath = path + "/" + UUID.randomUUID();
+        DistributedCountDownLatch latch = DistributedCountDownLatch.on(client, latchPath, 1);
         List<CompletableFuture<Boolean>> waits =
-                Stream.generate(() -> latch.awaitAsync(LIMIT)).limit(2_000).toList();
+                Stream.generate(() -> latch.awaitAsync(LIMIT)).limit(count).toList();
         for (int i = 0; i < 5; i++) { // give the waiting calls time to set their watches
             client.sync("/");
         }
         long before = loopCpuNanos(client);
 
-        DistributedCountDownLatch.on(client(on), path, 1).countDown();
+        DistributedCountDownLatch.on(other, latchPath, 1).countDown();
 
         for (CompletableFuture<Boolean> wait : waits) {
             assertThat(get(wait)).isTrue();
         }
         client.sync("/");
-        assertThat(Duration.ofNanos(loopCpuNanos(client) - before)).isLessThan(Duration.ofSeconds(3));
+        return loopCpuNanos(client) - before;
+    }
+
+    private interface Cost {
+        long of(int calls) throws Exception;
+    }
+
+    /** Compares one batch with the same calls in 40 batches. If the work is quadratic, it costs 40 times as much. */
+    private static void assertLinear(int calls, Cost cost) throws Exception {
+        int batches = 40;
+        long inBatches = 0;
+        for (int i = 0; i < batches; i++) {
+            inBatches += cost.of(calls / batches);
+        }
+        assertThat(cost.of(calls)).isLessThan(8 * inBatches);
     }
 
     @ParameterizedTest

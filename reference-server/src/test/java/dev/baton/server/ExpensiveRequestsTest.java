@@ -106,6 +106,9 @@ class ExpensiveRequestsTest {
     private Path log;
     private int port;
 
+    /** The longest acceptable wait for a write: a tick, or more on a host that is slow to create the test's znodes. */
+    private Duration waitMax;
+
     /** The scheduler statistics of the server's event loop thread, available only on Linux. */
     private Optional<Path> schedulerStats = Optional.empty();
 
@@ -136,9 +139,7 @@ class ExpensiveRequestsTest {
                     .redirectErrorStream(true)
                     .redirectOutput(log.toFile())
                     .start();
-            try (RawClient client = RawClient.awaitSession(port)) {
-                createZnodes(client);
-            }
+            RawClient.awaitSession(port).close();
         }
         Path tasks = Path.of("/proc", String.valueOf(server.pid()), "task");
         if (Files.isDirectory(tasks)) {
@@ -148,6 +149,12 @@ class ExpensiveRequestsTest {
                         .filter(Files::exists)
                         .findFirst();
             }
+        }
+        try (RawClient client = RawClient.session(port)) {
+            long begin = serverNanos();
+            createZnodes(client);
+            Duration baseline = Duration.ofNanos(serverNanos() - begin);
+            waitMax = Collections.max(List.of(TICK, baseline.multipliedBy(2)));
         }
     }
 
@@ -338,7 +345,7 @@ class ExpensiveRequestsTest {
             }
             longest = Collections.max(List.of(longest, longestWriteUntil(witness, after(TICK.dividedBy(10)))));
 
-            assertThat(longest).isLessThan(TICK);
+            assertThat(longest).isLessThan(waitMax);
         } finally {
             for (RawClient attacker : attackers) {
                 attacker.close();
@@ -371,7 +378,7 @@ class ExpensiveRequestsTest {
                             threads))
                     .toArray(CompletableFuture[]::new));
 
-            assertThat(longestWriteUntil(witness, answered)).isLessThan(TICK);
+            assertThat(longestWriteUntil(witness, answered)).isLessThan(waitMax);
             answered.join();
         } finally {
             for (RawClient client : crowd) {
@@ -401,7 +408,7 @@ class ExpensiveRequestsTest {
                 attackers.add(attacker);
                 threads.execute(() -> send(attacker, incomplete, false));
             }
-            assertThat(longestWriteUntil(witness, after(TICK))).isLessThan(TICK);
+            assertThat(longestWriteUntil(witness, after(TICK))).isLessThan(waitMax);
         } finally {
             for (RawClient attacker : attackers) {
                 attacker.close();

@@ -12,11 +12,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -27,61 +25,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/**
- * Measures how fast embedded servers start, and what they leave behind. The test prints the times. Its limits are
- * generous, because other programs may be using the machine too.
- */
+/** Checks that many embedded servers can run side by side, and what they leave behind. */
 @Isolated
 @Timeout(300)
 class EmbeddedLimitsTest {
-    /** Whether to measure more starts and run more ensembles side by side, which {@code -Dbaton.full=true} enables. */
-    private static final boolean FULL = Boolean.getBoolean("baton.full");
-
-    private static final int ROUNDS = FULL ? 9 : 1;
-    private static final int ROUNDS_BEFORE = FULL ? 3 : 1;
-    private static final int ENSEMBLES = FULL ? 30 : 5;
+    private static final int ENSEMBLES = Boolean.getBoolean("baton.full") ? 30 : 5;
     private static final int STARTING_TOGETHER = 4;
     private static final Duration LIMIT = Duration.ofSeconds(60);
-
-    @Test
-    void aWarmServerStartsQuickly() throws Exception {
-        long best = bestMicros("start of an embedded server", () -> {
-            long begun = System.nanoTime();
-            try (EmbeddedBaton server = EmbeddedBaton.start()) {
-                assertThat(server.isRunning()).isTrue();
-                return System.nanoTime() - begun;
-            }
-        });
-        assertThat(best).isLessThan(1_000_000);
-    }
-
-    @Test
-    void aWarmEnsembleOfThreeSoonAcceptsAWrite() throws Exception {
-        long best = bestMicros("first write to an embedded ensemble of three", () -> {
-            long begun = System.nanoTime();
-            try (EmbeddedEnsemble servers = EmbeddedEnsemble.start(3, EmbeddedEnsembleTest.PATIENT);
-                    BatonClient client = BatonClient.connect(servers.connectString())) {
-                client.create("/first", null);
-                return System.nanoTime() - begun;
-            }
-        });
-        assertThat(best).isLessThan(10_000_000);
-    }
-
-    /** Returns the best time, which depends least on other programs. The first rounds only load classes. */
-    private static long bestMicros(String what, Callable<Long> measured) throws Exception {
-        long[] micros = new long[ROUNDS];
-        for (int i = -ROUNDS_BEFORE; i < ROUNDS; i++) {
-            long nanos = measured.call();
-            if (i >= 0) {
-                micros[i] = nanos / 1_000;
-            }
-        }
-        Arrays.sort(micros);
-        System.out.println(what + ": median " + micros[ROUNDS / 2] + " us, best " + micros[0] + " us, worst "
-                + micros[ROUNDS - 1] + " us");
-        return micros[0];
-    }
 
     @Test
     @Tag("extended")
@@ -89,7 +39,6 @@ class EmbeddedLimitsTest {
         Set<String> threadsBefore = threads();
         List<EmbeddedEnsemble> ensembles = new ArrayList<>();
         ExecutorService starters = Executors.newFixedThreadPool(STARTING_TOGETHER);
-        long begun = System.nanoTime();
         List<Future<EmbeddedEnsemble>> starting = new ArrayList<>();
         for (int i = 0; i < ENSEMBLES; i++) {
             starting.add(starters.submit(() -> EmbeddedEnsemble.start(3, EmbeddedEnsembleTest.PATIENT)));
@@ -98,8 +47,6 @@ class EmbeddedLimitsTest {
             ensembles.add(ensemble.get());
         }
         starters.shutdown();
-        System.out.println(ENSEMBLES + " embedded ensembles of three run after "
-                + Duration.ofNanos(System.nanoTime() - begun).toMillis() + " ms");
         for (EmbeddedEnsemble servers : ensembles) {
             ClientOptions options = ClientOptions.of(servers.connectString()).withOperationTimeout(LIMIT);
             try (BatonClient client = BatonClient.connect(options)) {

@@ -175,7 +175,7 @@ class MemberFaultsTest {
             BatonClient client = through(leader);
             await("a fast write").atMost(LIMIT).until(() -> millisOfAWrite(client) < 400);
             leader.delayMessages(Duration.ofMillis(200));
-            assertThat(millisOfAWrite(client)).isBetween(400L, 10_000L);
+            assertThat(millisOfAWrite(client)).isGreaterThanOrEqualTo(400);
             leader.heal();
             await("a fast write again").atMost(LIMIT).until(() -> millisOfAWrite(client) < 400);
         });

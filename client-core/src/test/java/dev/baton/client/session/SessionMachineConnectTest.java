@@ -55,6 +55,18 @@ class SessionMachineConnectTest {
     }
 
     @Test
+    void reconnectsSoonAfterEachCut() {
+        MachineRig rig = MachineRig.connected("a");
+        for (int cut = 0; cut < 10; cut++) {
+            rig.get("/x");
+            rig.reply(rig.nextSent(), 6, MachineRig.data());
+            long before = rig.now;
+            rig.reconnect();
+            assertThat(rig.now - before).isLessThanOrEqualTo(100 * MILLI);
+        }
+    }
+
+    @Test
     void pausesGrowToTheirLimitAndDependOnTheSeedOnly() {
         List<Long> pauses = pausesOf(new MachineRig("a"));
         assertThat(pausesOf(new MachineRig("a"))).isEqualTo(pauses);

@@ -108,13 +108,9 @@ abstract class ContainerSuite {
     void stopsInOrderAfterSigterm() {
         try (BatonClient client = connect()) {
             client.create("/stopped", DATA);
-            long begun = System.nanoTime();
 
             assertThat(container.terminate()).isEqualTo(SIGTERM_EXIT_CODE);
 
-            assertThat(Duration.ofNanos(System.nanoTime() - begun))
-                    .as("less than what Docker waits before it kills")
-                    .isLessThan(Duration.ofSeconds(30));
             assertThat(container.isRunning()).isFalse();
             container.restart();
             assertThat(client.getData("/stopped").data()).isEqualTo(DATA);

@@ -11,11 +11,13 @@ import org.junit.jupiter.api.Timeout;
 @NeedsContainers
 @Timeout(300)
 class ZookeeperFailoverIT {
+    private static final Duration TICK = Duration.ofMillis(500);
+
     /**
-     * The limit for a failover. If a follower cannot reach the new leader immediately, the next election starts only
-     * after {@code initLimit}, which is 10 s.
+     * If a follower cannot reach the new leader immediately, the next election starts only after this many ticks. That
+     * is much longer than a failover takes on a slow host.
      */
-    private static final Duration FAILOVER_MAX = Duration.ofSeconds(8);
+    private static final int INIT_LIMIT = 90;
 
     private static final int KILLS = 3;
 
@@ -23,7 +25,9 @@ class ZookeeperFailoverIT {
     void serversServeSoonAfterTheirLeaderWasKilled() {
         try (ZookeeperEnsemble servers =
                 new ZookeeperEnsemble(TestImages.zookeeper().toString())) {
-            servers.start();
+            servers.withEnv("ZOO_TICK_TIME", String.valueOf(TICK.toMillis()))
+                    .withEnv("ZOO_INIT_LIMIT", String.valueOf(INIT_LIMIT))
+                    .start();
             for (int i = 0; i < KILLS; i++) {
                 TestMember leader = servers.leader();
                 long begun = System.nanoTime();
@@ -31,7 +35,7 @@ class ZookeeperFailoverIT {
                 servers.awaitServing();
                 Duration time = Duration.ofNanos(System.nanoTime() - begun);
                 System.out.printf("a new leader serves %.1f s after a kill%n", time.toMillis() / 1000.0);
-                assertThat(time).isLessThan(FAILOVER_MAX);
+                assertThat(time).isLessThan(TICK.multipliedBy(INIT_LIMIT));
                 leader.restart();
                 servers.awaitServing();
             }

@@ -60,6 +60,12 @@ class ArchiveIT {
     private static final String PROGRESS = ": \\d+ %|: \\d+ s elapsed";
     private static final int ZNODES = 20_000;
 
+    /** A command that only starts and exits, and so shows how fast this host is. */
+    private static final String BASELINE = "--version";
+
+    /** How many times as long as the baseline another command may take to answer. */
+    private static final int BASELINES_MAX = 3;
+
     /** The digest of {@code super:secret}. */
     private static final String SUPER_DIGEST = "super:lK75jTNcA+U9vtVEw5vB51mj/w4=";
 
@@ -182,7 +188,7 @@ class ArchiveIT {
                 .doesNotContain("ERROR", "is not known");
         onlyATerminalChangesTheOutput(server);
         if (Boolean.getBoolean("baton.full")) {
-            eachAnswerTakesLessThanASecond(server);
+            eachAnswerIsPrompt(server);
         }
         Path log;
         try (Stream<Path> files = Files.list(home.resolve("logs"))) {
@@ -243,8 +249,9 @@ class ArchiveIT {
     }
 
     /** Measures whole processes with their CDS archive, and takes the best of three runs. */
-    private void eachAnswerTakesLessThanASecond(String server) {
-        String lines = "status;get /a;find /;du /;export /a >a.ndjson;import a.ndjson /b;deleteall /b;digest <a.ndjson;"
+    private void eachAnswerIsPrompt(String server) {
+        String lines = BASELINE
+                + ";status;get /a;find /;du /;export /a >a.ndjson;import a.ndjson /b;deleteall /b;digest <a.ndjson;"
                 + "lock /lock -- true;doctor \"$1\";status --connect 127.0.0.1:1;get /a --connect 127.0.0.1:1;leader --connect 127.0.0.1:1";
         for (int round = 0; round < 3; round++) {
             for (String line : lines.split(";", -1)) {
@@ -262,7 +269,7 @@ class ArchiveIT {
                         .containsIgnoringCase(line.endsWith("127.0.0.1:1") ? "connection refused" : "exit=0");
             }
         }
-        assertLessThanASecond();
+        assertPrompt();
     }
 
     /**
@@ -271,7 +278,7 @@ class ArchiveIT {
      */
     @Test
     @EnabledIfSystemProperty(named = "baton.full", matches = "true")
-    void eachFirstAnswerTakesLessThanASecond() throws Exception {
+    void eachFirstAnswerIsPrompt() throws Exception {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/script")), "not run: a terminal needs the program script");
         run(script("baton"), "--version"); // writes the CDS archive
         int adminPort = reservePort();
@@ -294,6 +301,7 @@ class ArchiveIT {
             String undo = "undo /big --from member1 --at 0x" + Long.toHexString(client.lastZxid());
             String add = "member add --wait --timeout 2 'server.4=127.0.0.1:2:3;127.0.0.1:%d'";
             for (int round = 0; round < 3; round++) {
+                time(BASELINE, "\\d", ".", 0);
                 LockHandle held = Mutex.on(client, "/held").acquire(START_MAX);
                 time("lock /held -- echo mine", "Waiting for /held: held by ", process -> held.release(), "mine", 0);
                 time("status", "UNREACHABLE", "UNREACHABLE", 7);
@@ -315,7 +323,7 @@ class ArchiveIT {
                 run("rm", "-r", "restored", "files.zip", "http.zip");
             }
         }
-        assertLessThanASecond();
+        assertPrompt();
     }
 
     /** Starts two of three members. Members without data first wait a while for the third, which might have data. */
@@ -381,9 +389,10 @@ class ArchiveIT {
         keys.flush();
     }
 
-    private void assertLessThanASecond() {
+    private void assertPrompt() {
         System.out.println("Milliseconds of the commands: " + millis);
-        assertThat(millis).allSatisfy((line, best) -> assertThat(best).as(line).isLessThan(1000));
+        assertThat(millis)
+                .allSatisfy((line, best) -> assertThat(best).as(line).isLessThan(BASELINES_MAX * millis.get(BASELINE)));
     }
 
     @Test

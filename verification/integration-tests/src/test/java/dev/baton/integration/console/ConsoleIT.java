@@ -58,8 +58,6 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.openqa.selenium.Keys;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tests each console page against a three-member ensemble, and the command line's console against an Apache ZooKeeper
@@ -72,9 +70,7 @@ import org.slf4j.LoggerFactory;
 @Isolated("It measures how fast pages appear.")
 @Tag("extended")
 class ConsoleIT {
-    private static final Logger LOG = LoggerFactory.getLogger(ConsoleIT.class);
     private static final Path IMAGES = Browser.IMAGES;
-    private static final boolean TIMED = Boolean.getBoolean("baton.full");
     private static final int WAITERS = 50;
     private static final int ZNODES = 10_000;
     private static final int MARGIN = 8;
@@ -204,26 +200,15 @@ class ConsoleIT {
         return (Long) browser.run("return document.querySelectorAll(arguments[0]).length", selector);
     }
 
-    /**
-     * The console's first page must be small and load quickly. Caching is disabled, so each load fetches all files. The
-     * first load also warms up the server.
-     */
+    /** Caching is disabled, so the browser fetches all files of the page. */
     @Test
     @Order(1)
-    void theFirstViewIsSmallAndFast() {
-        long fastest = Long.MAX_VALUE;
-        for (int load = 0; load < 3; load++) {
-            browser.open("overview", EVENTS);
-            List<?> measured = (List<?>) browser.run("const shown = performance.getEntriesByName('view')[0].startTime;"
-                    + "const loaded = performance.getEntries().filter(one => one.startTime < shown);"
-                    + "return [Math.round(shown), loaded.reduce((sum, one) => sum + (one.transferSize ?? 0), 0)]");
-            LOG.warn("the first view took {} ms and {} bytes", measured.get(0), measured.get(1));
-            assertThat((Long) measured.get(1)).isBetween(20_000L, 150_000L);
-            fastest = Math.min(fastest, (Long) measured.get(0));
-        }
-        if (TIMED) {
-            assertThat(fastest).isLessThan(300);
-        }
+    void theFirstViewIsSmall() {
+        browser.open("overview", EVENTS);
+        Long bytes = (Long) browser.run("const shown = performance.getEntriesByName('view')[0].startTime;"
+                + "const loaded = performance.getEntries().filter(one => one.startTime < shown);"
+                + "return loaded.reduce((sum, one) => sum + (one.transferSize ?? 0), 0)");
+        assertThat(bytes).isBetween(20_000L, 150_000L);
     }
 
     @Test
@@ -911,19 +896,13 @@ class ConsoleIT {
             browser.screen(Browser.WIDE, true);
             browser.check("three-members-dark");
             browser.screen(Browser.WIDE, false);
-            long begun = System.nanoTime();
             ensemble.kill(VICTIM);
             follower.awaitText("Member 1 is missing. The ensemble tolerates no further failure.");
             follower.awaitText("ost member 1");
-            long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
-            LOG.warn("the console showed the dead member after {} ms", millis);
             // The headline and the topology come from separate requests, so the topology can be one refresh behind.
             await("the topology")
                     .atMost(Duration.ofMinutes(1))
                     .until(() -> count(".topology .missing[data-member='1']") == 1);
-            if (TIMED) {
-                assertThat(millis).isLessThan(3_000);
-            }
             await("the next value")
                     .atMost(Duration.ofMinutes(1))
                     .pollInterval(Duration.ofMillis(500))

@@ -46,6 +46,9 @@ class SeveralNetworksIT {
     /** The tick of the shipped configuration. */
     private static final Duration TICK = Duration.ofSeconds(2);
 
+    /** A syncLimit so long that even a slow host can tell a failover from a wait for this timeout. */
+    private static final int LONG_SYNC_LIMIT = 30;
+
     private static final int WRITES_AT_A_TIME = 20;
 
     @TempDir
@@ -69,12 +72,13 @@ class SeveralNetworksIT {
             """);
     }
 
-    private static EnsembleUnderTest ensemble(List<Part> parts, Duration tick) {
+    private static EnsembleUnderTest ensemble(List<Part> parts, Duration tick, int syncLimit) {
         assumeTrue(TwoNetworks.arePossible(), "network namespaces need Linux, iproute2 and root privileges");
         return EnsembleUnderTest.inTwoNetworks(
                 parts,
                 settings -> secure(settings)
                         .withConfig("tickTime", Long.toString(tick.toMillis()))
+                        .withConfig("syncLimit", String.valueOf(syncLimit))
                         .withConfig("reconfigEnabled", "true"));
     }
 
@@ -93,7 +97,7 @@ class SeveralNetworksIT {
 
     @Test
     void aFailedNetworkCostsNoSessionAndNoLock() throws InterruptedException {
-        try (EnsembleUnderTest ensemble = ensemble(List.of(BATON, BATON, BATON), TICK)) {
+        try (EnsembleUnderTest ensemble = ensemble(List.of(BATON, BATON, BATON), TICK, LONG_SYNC_LIMIT)) {
             ensemble.start();
             List<BatonClient> holders = new ArrayList<>();
             List<LockHandle> locks = new ArrayList<>();
@@ -103,14 +107,17 @@ class SeveralNetworksIT {
                     ledgers.add(Ledger.open(ensemble.member(id).connectString(), id, WRITES_AT_A_TIME));
                     BatonClient holder = BatonClient.connect(ensemble.member(id).connectString());
                     holders.add(holder);
+                    // The lock would create a container, which could be deleted while the trees are compared.
+                    holder.create("/lock-" + id, null);
                     locks.add(Mutex.on(holder, "/lock-" + id).acquire(Duration.ofSeconds(30)));
                 }
                 // After network 1 has failed, all connections use network 2, so the second failure is certain to affect
                 // them.
                 for (int network : List.of(1, 2)) {
                     assertThat(longestWaitWhileFailing(ensemble, network, ledgers))
-                            .isLessThan(TICK.multipliedBy(4));
-                    await().until(() -> locks.stream().allMatch(LockHandle::isHeld));
+                            .isLessThan(TICK.multipliedBy(LONG_SYNC_LIMIT / 2));
+                    await().atMost(Duration.ofSeconds(60))
+                            .until(() -> locks.stream().allMatch(LockHandle::isHeld));
                 }
                 for (Ledger ledger : ledgers) {
                     ledger.stop();
@@ -147,7 +154,7 @@ class SeveralNetworksIT {
     @ParameterizedTest
     @MethodSource("mixed")
     void membersOfBothKindsFindEachOtherInTheRemainingNetwork(List<Part> parts) {
-        try (EnsembleUnderTest ensemble = ensemble(parts, Duration.ofMillis(500))) {
+        try (EnsembleUnderTest ensemble = ensemble(parts, Duration.ofMillis(500), 8)) {
             // Cut network 1 before starting, so that the members' first connections use network 2.
             ensemble.networks().cut(1);
             ensemble.start();

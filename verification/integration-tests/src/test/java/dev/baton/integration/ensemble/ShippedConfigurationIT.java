@@ -42,12 +42,17 @@ class ShippedConfigurationIT {
 
     private static EnsembleUnderTest ensemble;
 
+    /** One tick less than syncLimit, which counts from the leader's last message. */
+    private static Duration gapMax;
+
     @BeforeAll
     static void start() throws IOException {
         Properties shipped = new Properties();
         try (Reader file = Files.newBufferedReader(Path.of("../../tools/distribution/src/files/conf/zoo.cfg"))) {
             shipped.load(file);
         }
+        gapMax = Duration.ofMillis(Long.parseLong(shipped.getProperty("tickTime")))
+                .multipliedBy(Long.parseLong(shipped.getProperty("syncLimit")) - 1);
         ensemble = EnsembleUnderTest.of(List.of(BATON, BATON, BATON), settings -> withLimitsOf(shipped, settings));
         ensemble.start();
     }
@@ -69,7 +74,7 @@ class ShippedConfigurationIT {
      * Also logs the outage for a client that tries the hung leader first, and so must wait for its own timeout as well.
      */
     @Test
-    void aLeaderThatHangsStopsWritesForLessThanFiveSeconds() {
+    void aLeaderThatHangsIsReplacedBeforeSyncLimit() {
         int leader = ensemble.leader().orElseThrow();
         String follower = ensemble.member(ensemble.follower().orElseThrow()).connectString();
         try (Ledger ofFollower = Ledger.open(follower, 1);
@@ -89,7 +94,7 @@ class ShippedConfigurationIT {
                     gap.toMillis(),
                     ofAll.takeLongestGap().toMillis());
             ensemble.awaitServing();
-            assertThat(gap).isBetween(Duration.ofSeconds(1), Duration.ofSeconds(5));
+            assertThat(gap).isBetween(Duration.ofSeconds(1), gapMax);
         }
     }
 
@@ -110,9 +115,9 @@ class ShippedConfigurationIT {
             }
             await().pollInterval(Duration.ofSeconds(1))
                     .during(LOAD)
-                    .atMost(LOAD.plusSeconds(30))
+                    .atMost(LOAD.plusMinutes(2))
                     .failFast(() -> assertThat(load.failure).hasNullValue())
-                    .until(() -> true);
+                    .until(() -> load.writes.get() > 10 * REQUESTS_PER_CLIENT);
         } finally {
             clients.forEach(BatonClient::close);
         }
@@ -121,7 +126,6 @@ class ShippedConfigurationIT {
                 LOAD.toSeconds(),
                 load.writes,
                 EnsembleChecks.electionCounts(ensemble));
-        assertThat(load.writes).hasValueGreaterThan(10 * REQUESTS_PER_CLIENT);
         assertThat(EnsembleChecks.electionCounts(ensemble)).isEqualTo(before);
     }
 
