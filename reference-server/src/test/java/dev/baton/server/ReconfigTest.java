@@ -501,14 +501,26 @@ class ReconfigTest {
         start(2, first, withKey);
         connect(2).close();
 
+        try (RawClient operator = connect(1)) {
+            becomeSuper(operator);
+            assertThat(operator.call(new Reconfig.Request(entry + plain + ";" + plain, null, null, -1))
+                            .header()
+                            .err())
+                    .isEqualTo(ErrorCode.BAD_ARGUMENTS.code());
+        }
+
+        // The TLS port is not open before the restart, so the member must keep the only port that it has.
+        reconfigure(1, new Reconfig.Request(entry + ";" + moved, null, null, -1), 1);
         reconfigure(1, new Reconfig.Request(entry + plain + ";" + secure, null, null, -1), 1);
         await().atMost(LIMIT)
                 .ignoreExceptions()
                 .until(() -> new ConfigFiles(null, dir.resolve("2"))
-                        .newest()
-                        .member(2)
-                        .secureClient()
-                        .isPresent());
+                                .newest()
+                                .member(2)
+                                .secureClient()
+                                .port()
+                        == secure);
+        connect(2).close();
         kill(2);
         start(2, first, withKey);
         assertThat(running.get(2L).secureClientPort()).isEqualTo(secure);

@@ -191,7 +191,7 @@ public final class ServerOptions {
      */
     public ServerOptions withClientAddressOf(EnsembleMember entry) {
         ServerOptions plain = withAddress(entry.client(), OptionTable.CLIENT_PORT, OptionTable.CLIENT_PORT_ADDRESS);
-        // A reconfiguration can give a TLS port to a member that has no key. That must not prevent its next start.
+        // A reconfiguration can give a TLS port to a member that has no key. It can still serve plaintext.
         if (plain.isSet(OptionTable.CLIENT_PORT)
                 && get(SecurityOptions.KEY_STORE).isEmpty()) {
             return plain;

@@ -32,6 +32,8 @@ public final class AddressChangeHandler implements Consumer<EnsembleConfigChange
     private final ServerEventLoop eventLoop;
     private final ClientAcceptor clients;
     private EnsembleMember own;
+    private boolean plainOpen;
+    private boolean secureOpen;
     private long version;
     private @Nullable PeerNetwork peers;
 
@@ -41,6 +43,8 @@ public final class AddressChangeHandler implements Consumer<EnsembleConfigChange
         this.eventLoop = eventLoop;
         this.clients = clients;
         this.own = started.member(options.serverId());
+        this.plainOpen = options.hasPlainPort();
+        this.secureOpen = options.secureClientPort() != SecurityOptions.NO_PORT;
         this.version = started.version();
     }
 
@@ -89,24 +93,31 @@ public final class AddressChangeHandler implements Consumer<EnsembleConfigChange
     }
 
     private void moveClientPort(boolean secure, ClientAddress from, ClientAddress to, NameLookup names) {
-        if (to.equals(from)) {
+        boolean open = secure ? secureOpen : plainOpen;
+        if (to.equals(from) || !open && !to.isPresent()) {
             return;
         }
-        if (!to.isPresent()) {
-            LOG.info("closing a client port that the entry no longer has address={} tls={}", from.text(), secure);
-            eventLoop.executor().execute(() -> clients.closePort(secure));
-            return;
-        }
-        if (!from.isPresent() && clients.port(secure) < 0) {
+        if (!open) {
             // The server chooses its keys and authentication schemes at startup, from the ports that it has then.
             LOG.warn(
                     "restart this member with its new entry to open the client port address={} tls={}",
                     to.text(),
                     secure);
+        } else if (to.isPresent()) {
+            String host =
+                    options.get(secure ? SecurityOptions.SECURE_CLIENT_PORT_ADDRESS : OptionTable.CLIENT_PORT_ADDRESS);
+            Endpoint where = new Endpoint(to.host().isEmpty() ? host : to.host(), to.port());
+            eventLoop.executor().execute(() -> clients.move(secure, where, names));
+        } else if (plainOpen && secureOpen) {
+            LOG.info("closing a client port that the entry no longer has address={} tls={}", from.text(), secure);
+            plainOpen = secure;
+            secureOpen = !secure;
+            eventLoop.executor().execute(() -> clients.closePort(secure));
+        } else {
+            LOG.warn(
+                    "the last client port stays open until this member restarts address={} tls={}",
+                    from.text(),
+                    secure);
         }
-        String host =
-                options.get(secure ? SecurityOptions.SECURE_CLIENT_PORT_ADDRESS : OptionTable.CLIENT_PORT_ADDRESS);
-        Endpoint where = new Endpoint(to.host().isEmpty() ? host : to.host(), to.port());
-        eventLoop.executor().execute(() -> clients.move(secure, where, names));
     }
 }

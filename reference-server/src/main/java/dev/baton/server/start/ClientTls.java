@@ -54,8 +54,9 @@ final class ClientTls {
             return;
         }
         if (options.get(SecurityOptions.KEY_STORE).isEmpty()) {
-            throw new InvalidOptionException("Option ssl.keyStore.location: it is empty, but secureClientPort or"
-                    + " client.portUnification needs it. Expected a file with the server's key and certificates.");
+            throw new InvalidOptionException("Option ssl.keyStore.location: it is empty, but secureClientPort,"
+                    + " client.portUnification or a TLS port in this member's entry needs it. Expected a file with the"
+                    + " server's key and certificates.");
         }
         if (GROUP.clientAuth(options) == ClientAuth.NEED && GROUP.acceptingTrust(options) == null) {
             throw new InvalidOptionException("Option ssl.trustStore.location: it is empty, but ssl.clientAuth is '"

@@ -149,8 +149,9 @@ class SecurityConfigTest {
     @Test
     void rejectsOptionsThatContradictEachOther() {
         assertRefused(
-                "Option ssl.keyStore.location: it is empty, but secureClientPort or"
-                        + " client.portUnification needs it. Expected a file with the server's key and certificates.",
+                "Option ssl.keyStore.location: it is empty, but secureClientPort, client.portUnification or a TLS"
+                        + " port in this member's entry needs it."
+                        + " Expected a file with the server's key and certificates.",
                 "secureClientPort=2281");
         assertRefused(
                 "Option ssl.trustStore.location: it is empty, but ssl.clientAuth is 'need'. Expected a"

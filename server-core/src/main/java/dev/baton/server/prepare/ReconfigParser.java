@@ -38,6 +38,12 @@ final class ReconfigParser {
         SortedSet<Long> all = new TreeSet<>(present.members().keySet());
         all.addAll(next.members().keySet());
         EnsembleConfig.checkServerIds(all);
+        for (EnsembleMember member : next.members().values()) {
+            if (member.clientPort() > 0
+                    && member.clientPort() == member.secureClient().port()) {
+                throw new IllegalArgumentException(member + " has the same port for plaintext and TLS");
+            }
+        }
         if (!EnsembleConfig.parse(next.text()).equals(next)) {
             throw new IllegalArgumentException("a host name contains characters that are not valid in a configuration");
         }

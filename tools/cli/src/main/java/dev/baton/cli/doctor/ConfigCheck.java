@@ -257,13 +257,13 @@ final class ConfigCheck {
     }
 
     private void checkPurge(Duration interval) {
-        String text = OptionTable.PURGE_INTERVAL.format(interval);
         findings.add(
                 interval.isZero()
                         ? Finding.warn(
                                 "purge",
                                 "autopurge.purgeInterval is 0 or not set, so old snapshots accumulate until the disk is full.")
-                        : Finding.ok("purge", "every " + text + (text.matches("\\d+") ? "h" : "")));
+                        : Finding.ok(
+                                "purge", "autopurge.purgeInterval=" + OptionTable.PURGE_INTERVAL.format(interval)));
     }
 
     private void checkLimits() {

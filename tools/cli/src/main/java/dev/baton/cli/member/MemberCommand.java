@@ -71,7 +71,7 @@ public final class MemberCommand implements Callable<Integer> {
                                 + member.entry().electionPort())
                 .column("ROLE", "role", member -> member.voter() ? "voter" : "observer")
                 .column("CLIENTS", "clients", member -> {
-                    ServerAddress client = member.client();
+                    ServerAddress client = member.clientFor(baton.tls() != null);
                     return client == null ? null : client.toString();
                 });
         baton.printer().print(table, members);

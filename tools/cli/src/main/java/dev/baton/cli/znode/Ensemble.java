@@ -10,6 +10,7 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
 import dev.baton.client.Reconfiguration;
 import dev.baton.data.ClientInfo;
+import dev.baton.server.ensemble.EnsembleMember;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -51,7 +52,7 @@ public final class Ensemble {
         @Override
         void run(BatonClient client) {
             NodeData node = client.getConfig(watch ? baton.watcher() : null);
-            String text = clients ? addresses(node.text()) : node.text();
+            String text = clients ? addresses(node.text(), baton.tls() != null) : node.text();
             if (stat) {
                 print(text, "config", text, node.stat());
             } else {
@@ -60,16 +61,19 @@ public final class Ensemble {
         }
 
         /** Returns the configuration's version and client addresses, as {@code VERSION HOST:PORT,HOST:PORT}. */
-        private static String addresses(String config) {
+        private static String addresses(String config, boolean tls) {
             String version = "";
             List<String> addresses = new ArrayList<>();
             for (String line : config.split("\n", -1)) {
                 if (line.startsWith("version=")) {
                     version = line.substring(line.indexOf('=') + 1);
                 } else if (line.contains(";")) {
-                    addresses.add(Member.parse(line).entry().anyClient().text());
+                    EnsembleMember entry = Member.parse(line).entry();
+                    addresses.add(
+                            (tls && entry.secureClient().isPresent() ? entry.secureClient() : entry.client()).text());
                 }
             }
+            addresses.removeIf(String::isEmpty);
             return version + " " + String.join(",", addresses);
         }
     }
