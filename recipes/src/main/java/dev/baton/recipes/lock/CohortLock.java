@@ -7,6 +7,7 @@ import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.LockLostException;
+import dev.baton.recipes.internal.contention.SessionLease;
 import dev.baton.recipes.internal.node.Waits;
 import java.time.Duration;
 import java.util.Objects;
@@ -209,11 +210,12 @@ public final class CohortLock implements FencedLock {
     }
 
     /**
-     * Returns whether the process must release the lock instead of handing it over. This includes the case where it
-     * cannot prove that it holds the lock, because then only the ensemble can safely admit the next holder.
+     * Returns whether the process must release the lock instead of handing it over. Like any new holder, the next
+     * thread needs enough of the lease to start work. Without that, only the ensemble can admit it.
      */
     private boolean mustRelease(LockHandle handle) {
-        return System.nanoTime() - acquiredNanos >= handOverNanos || isRevoked(handle) || !handle.isHeld();
+        boolean usable = handle.isHeld() && new SessionLease(context, handle.sessionId()).isSufficient();
+        return System.nanoTime() - acquiredNanos >= handOverNanos || isRevoked(handle) || !usable;
     }
 
     /**

@@ -19,6 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
@@ -142,6 +143,25 @@ class LockSafetyIT extends RecipeSuite {
         first.release();
         link.heal();
         assertThat(get(heldWhenGiven)).isTrue();
+    }
+
+    /** The next member would be told to stop almost as soon as it had started. */
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    @Tag("extended")
+    void aCohortDoesNotPassOnALockWhoseLeaseIsAboutToEnd(BackEnd kind) throws Exception {
+        FaultProxy link = link(kind);
+        BatonClient client = client(link, SESSION_TO_SUSPEND);
+        CohortLock cohort = CohortLock.of(Mutex.on(client, path), 1_000, LIMIT);
+        LockHandle first = cohort.acquire(LIMIT);
+        CompletableFuture<LockHandle> next = cohort.acquireAsync(LIMIT);
+        cut(link, client);
+        Awaitility.await()
+                .atMost(LIMIT)
+                .until(() -> first.remainingLease().compareTo(SESSION_TO_SUSPEND.dividedBy(7)) < 0);
+        first.release();
+        link.heal();
+        assertThat(get(next).fencingToken()).isGreaterThan(first.fencingToken());
     }
 
     @ParameterizedTest
