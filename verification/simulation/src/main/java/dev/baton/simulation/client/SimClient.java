@@ -98,6 +98,8 @@ public final class SimClient implements Host, Receiver {
      */
     private boolean closing;
 
+    private final Set<Long> closedSessions = new HashSet<>();
+
     /**
      * @param operationNanos timeout of an operation
      * @param reopenNanos delay between losing a session and opening the next one, or {@link #NEVER}
@@ -272,8 +274,14 @@ public final class SimClient implements Host, Receiver {
     public void close() {
         if (up) {
             closing = true;
+            closedSessions.add(sessionId());
             step(new SessionInput.Close());
         }
+    }
+
+    /** Returns whether the application has asked to close this session. */
+    public boolean hasClosed(long session) {
+        return closedSessions.contains(session);
     }
 
     /** Returns whether the session was closed or the process is not running. */

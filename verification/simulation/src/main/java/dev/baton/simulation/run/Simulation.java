@@ -553,7 +553,8 @@ public final class Simulation implements SimCluster {
         runFor(2 + (int) (options.sessionMillis() / options.tickMillis()));
         for (long id : sessions) {
             ViolationError.unless(
-                    historyChecker.tree().sessions().contains(id),
+                    historyChecker.tree().sessions().contains(id)
+                            || clients.stream().anyMatch(client -> client.hasClosed(id)),
                     "G8",
                     "session %x was lost although its client kept pinging",
                     id);
