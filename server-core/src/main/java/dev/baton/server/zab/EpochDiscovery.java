@@ -78,6 +78,7 @@ final class EpochDiscovery {
             return;
         }
         epoch = agreement.choose();
+        context.backoff.stopPassingOver();
         context.guard.lead(
                 epoch, learners.all().stream().map(learner -> learner.ensemble).toList());
         acceptedToken = context.setEpochs(epoch, context.currentEpoch());

@@ -427,6 +427,7 @@ final class FollowingState implements RoleState {
             context.send(master, new PeerMessage.AckEpoch(PeerMessage.AckEpoch.NOT_A_PROMISE, reportedZxid()));
         }
         stage = Stage.PROMISED;
+        context.backoff.stopPassingOver();
         context.role(role(), ZabPhase.SYNCHRONIZATION, leader, epoch, TransitionReason.PROGRESS);
         return true;
     }

@@ -38,7 +38,6 @@ final class JoinBackoff {
     void onServing() {
         servingSince = context.nowNanos();
         retriedLeader = ZabContext.NOBODY;
-        passedOver.clear();
     }
 
     /** Counts a timeout as a failed attempt, unless the role had become stable. */
@@ -112,6 +111,10 @@ final class JoinBackoff {
                 .suffice(voters.and(voter -> voter == context.self() || election.isReachable(voter)));
     }
 
+    /**
+     * Makes all members electable again, because nobody else was elected or because the new leader has reached a quorum.
+     * If that leader still fails, a member that was passed over may be ahead of it, and the only one that can lead.
+     */
     void stopPassingOver() {
         passedOver.clear();
     }
