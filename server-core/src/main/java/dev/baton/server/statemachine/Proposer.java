@@ -473,13 +473,16 @@ final class Proposer {
     /**
      * Returns whether a learner's sync must queue behind that learner's other requests. A sync must not overtake a
      * write from the same session, because a client that has lost its connection uses the sync to find out whether that
-     * write took effect. Nor may it overtake another sync, because the learner matches replies by order. In all other
-     * cases the sync bypasses flow control, so that a client can renew its lease no matter how much other clients
-     * write.
+     * write took effect. Nor may it overtake another sync, because the learner matches replies by order, or any
+     * write if it comes from Apache ZooKeeper. In all other cases the sync bypasses flow control, so that a client can
+     * renew its lease no matter how much other clients write.
      */
     boolean mustWait(long learner, PeerMessage.Request sync) {
         Learner waiting = learners.get(learner);
-        return waiting != null && (waiting.syncCount > 0 || waiting.countBySession.containsKey(sync.sessionId()));
+        return waiting != null
+                && (waiting.syncCount > 0
+                        || waiting.countBySession.containsKey(sync.sessionId())
+                        || context.zab.needsRequestOrder(learner, sync));
     }
 
     /** Drops the waiting requests of a learner that has disconnected. For its clients, the outcome is unknown. */

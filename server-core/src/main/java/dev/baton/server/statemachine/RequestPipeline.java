@@ -343,7 +343,7 @@ final class RequestPipeline {
 
     private void sendSync(ClientConnection connection, QueuedRequest pending) {
         // Forward the sync without the client's path and identities. The leader needs neither, and syncs are not
-        // subject to flow control.
+        // subject to flow control. LearnerProgress.needsRequestOrder relies on the missing identities.
         PeerMessage.Request message = Proposer.messageOf(connection.sessionId(), pending.xid, SYNC, List.of());
         syncs.add(new PendingSync(message, connection, pending));
         context.zab.sync(message);

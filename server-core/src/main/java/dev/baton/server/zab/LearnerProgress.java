@@ -67,7 +67,7 @@ final class LearnerProgress {
 
     boolean congested;
 
-    /** Whether entries were left unsent at the end of the last turn of the event loop. */
+    /** Whether entries or commits were left unsent at the end of the last turn of the event loop. */
     boolean hasMore;
 
     /** When the leader started transferring its history to the learner. */
@@ -108,10 +108,17 @@ final class LearnerProgress {
      */
     final ArrayDeque<Long> syncsOwed = new ArrayDeque<>();
 
+    /** The zxids of the later syncs, which a quorum has yet to confirm. */
+    final ArrayDeque<Long> syncsUnconfirmed = new ArrayDeque<>();
+
+    /** Whether the learner is Apache ZooKeeper, or has relayed a sync from it. See {@link #needsRequestOrder}. */
+    boolean answeredInOrder;
+
     LearnerProgress(PeerMessage.LearnerInfo info, ZabConfig config, long nowNanos) {
         this.id = info.sid();
         this.observer = info.observer();
         this.peerVersion = config.versionWith(info.peerVersion());
+        this.answeredInOrder = peerVersion == PeerVersion.APACHE;
         this.requestsSnapshot = info.requests(PeerMessage.LearnerInfo.SNAPSHOT);
         this.ensemble = info.ensemble();
         this.heardAt = nowNanos;
@@ -197,6 +204,24 @@ final class LearnerProgress {
     /** Returns whether the connection uses Baton's extensions, such as cumulative ACKs and PROGRESS. */
     boolean isBaton() {
         return peerVersion > PeerVersion.APACHE;
+    }
+
+    /**
+     * Returns whether the reply to a sync must keep its place among the commits of this learner's writes. Apache
+     * ZooKeeper matches each of them with its oldest request only, and completes no more writes once it has missed one.
+     * A sync that an observer master relays comes from Apache ZooKeeper if it has identities, which Baton omits.
+     *
+     * @protocol quorum-wire.md#7-phase-3-broadcast
+     */
+    boolean needsRequestOrder(PeerMessage.Request sync) {
+        return answeredInOrder
+                || sync.identities() != null && !sync.identities().isEmpty();
+    }
+
+    /** Returns the last zxid whose commit may be sent before the next SYNC reply. */
+    long commitLimit() {
+        Long next = syncsOwed.isEmpty() ? syncsUnconfirmed.peek() : syncsOwed.peek();
+        return answeredInOrder && next != null ? next : Long.MAX_VALUE;
     }
 
     boolean newLeaderSent() {

@@ -221,7 +221,7 @@ final class LearnerStream {
     }
 
     private void sendEntries(LearnerProgress learner, long nowNanos) {
-        long limit = learner.observer ? committed() : context.log.last();
+        long limit = learner.observer ? committedFor(learner) : context.log.last();
         LogEntry entry = context.log.entryAfter(learner.sent);
         long bytes = 0;
         while (entry != null && entry.zxid() <= limit && bytes < TURN_BYTES_MAX) {
@@ -255,7 +255,7 @@ final class LearnerStream {
      * one per entry.
      */
     private void sendCommits(LearnerProgress learner) {
-        long upTo = Math.min(committed(), learner.sent);
+        long upTo = Math.min(committedFor(learner), learner.sent);
         if (upTo <= learner.committedSent) {
             return;
         }
@@ -304,8 +304,14 @@ final class LearnerStream {
         while (zxid != null && zxid <= learner.committedSent) {
             context.send(learner.id, new PeerMessage.Sync());
             learner.syncsOwed.remove();
+            // Commits may have been waiting for this reply.
+            learner.hasMore |= learner.committedSent < committedFor(learner);
             zxid = learner.syncsOwed.peek();
         }
+    }
+
+    private long committedFor(LearnerProgress learner) {
+        return Math.min(committed(), learner.commitLimit());
     }
 
     private long committed() {

@@ -26,6 +26,7 @@ final class ReadIndexTracker {
             if (learner == null) {
                 context.answerSync(request, zxid);
             } else {
+                learner.syncsUnconfirmed.poll();
                 learner.syncsOwed.add(zxid);
             }
         }
@@ -56,6 +57,10 @@ final class ReadIndexTracker {
     }
 
     void add(@Nullable LearnerProgress learner, PeerMessage.Request request) {
+        if (learner != null) {
+            learner.answeredInOrder = learner.needsRequestOrder(request);
+            learner.syncsUnconfirmed.add(context.log.last());
+        }
         context.config.leaderPolicy().onSync(new PendingSync(context, learner, request), context.log, rounds);
     }
 

@@ -321,6 +321,12 @@ public final class ZabMachine {
         }
     }
 
+    /** Returns whether a learner's sync must not overtake any of that learner's writes. */
+    public boolean needsRequestOrder(long peer, PeerMessage.Request sync) {
+        LearnerProgress learner = learner(peer);
+        return learner != null && learner.needsRequestOrder(sync);
+    }
+
     /** Starts a client's sync. {@link #pollSync()} later returns it, unless this member changes its role first. */
     public void sync(PeerMessage.Request request) {
         if (role instanceof LeadingState leading) {

@@ -4,6 +4,7 @@ import static dev.baton.server.zab.ZabProbe.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.baton.data.AclId;
 import dev.baton.server.ensemble.TestConfigs;
 import dev.baton.server.zab.election.HistoryReport;
 import dev.baton.server.zab.election.Notification;
@@ -18,6 +19,8 @@ import dev.baton.server.zab.log.ZxidRanges;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what a leader does, and what it must not do too early. */
 class LeaderTest {
@@ -254,6 +257,17 @@ class LeaderTest {
         assertThat(probe.take()).containsExactly("disconnect 1 LEARNER_AHEAD");
     }
 
+    /** The others would otherwise keep electing a member that is behind this one, and cannot count its promise. */
+    @Test
+    void aWinnerThatStoodBackIsACandidateAgainWhenTheNextOneTurnsItAway() {
+        ZabProbe probe = new ZabProbe(3, 3, state(1, 1, E1 + 1)).elected().pass(5_001 * ZabProbe.MILLI);
+        assertThat(probe.take()).contains("to 1: LOOKING none/r2");
+
+        probe.follow(2, 2).persistAll().linkDown(2);
+
+        assertThat(probe.take()).anyMatch(line -> line.startsWith("to 1: LOOKING 3("));
+    }
+
     @Test
     void anAnswerThatIsNoPromiseDoesNotCount() {
         ZabProbe probe = new ZabProbe(3, 3, state(1, 1, E1 + 1)).elected();
@@ -397,6 +411,25 @@ class LeaderTest {
         assertThat(probe.take())
                 .containsExactly(
                         "to 1: COMMIT 0x100000001", "to 2: COMMIT 0x100000001", "to 2: SYNC", "apply 0x100000001");
+    }
+
+    /** A Baton learner relays such a sync if it is an observer master. */
+    @ParameterizedTest
+    @ValueSource(ints = {PeerVersion.APACHE, PeerVersion.CURRENT})
+    void aSyncFromApacheIsAnsweredBeforeTheCommitsOfLaterWrites(int learnerVersion) {
+        ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart())
+                .withLearnerVersion(learnerVersion)
+                .serving(1, 2);
+        probe.propose(1).from(2, new PeerMessage.Request(7, 42, 9, NO_BODY, List.of(new AclId("ip", "10.0.0.1"))));
+        probe.propose(1).persistAll().forget();
+
+        probe.from(1, new PeerMessage.Ack(E1 + 2))
+                .from(1, new PeerMessage.Pong(E1 + 1, List.of()))
+                .from(2, new PeerMessage.Pong(E1 + 1, List.of()));
+
+        assertThat(probe.take())
+                .filteredOn(line -> line.startsWith("to 2"))
+                .containsExactly("to 2: COMMIT 0x100000001", "to 2: SYNC", "to 2: COMMIT 0x100000002");
     }
 
     /**

@@ -9,12 +9,16 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.baton.data.CreateMode;
+import dev.baton.data.ErrorCode;
 import dev.baton.data.Stat;
 import dev.baton.integration.harness.ClientKind;
 import dev.baton.integration.harness.ClientUnderTest;
+import dev.baton.integration.harness.RawConnection;
 import dev.baton.testing.harness.EnsembleUnderTest;
 import dev.baton.testing.harness.EnsembleUnderTest.Part;
 import dev.baton.testing.harness.ServerLogs;
+import dev.baton.wire.op.SetData;
+import dev.baton.wire.op.Sync;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -74,6 +78,7 @@ class MixedEnsembleIT {
                 EnsembleUnderTest.of(parts, settings -> settings).start()) {
             configurationReadsAlike(ensemble);
             writeThroughEverybody(ensemble, "first");
+            interleaveSyncsAndWrites(ensemble);
             try (Ledger ledger = Ledger.open(ensemble.connectString(), 1)) {
                 ledger.awaitProgress(50);
                 for (int kills = 0; kills < 3; kills++) {
@@ -88,6 +93,24 @@ class MixedEnsembleIT {
             }
             writeThroughEverybody(ensemble, "last");
             assertThat(EnsembleChecks.equalTrees(ensemble)).isGreaterThan(200);
+        }
+    }
+
+    /** An Apache ZooKeeper learner hangs unless its syncs and writes are answered in the order in which it sent them. */
+    static void interleaveSyncsAndWrites(EnsembleUnderTest ensemble) {
+        int pairs = 300;
+        for (int id = 1; id <= ensemble.size(); id++) {
+            try (RawConnection writer = RawConnection.session(ensemble.member(id));
+                    RawConnection reader = RawConnection.session(ensemble.member(id))) {
+                for (int i = 0; i < pairs; i++) {
+                    writer.send(new SetData.Request("/", new byte[0], -1));
+                    reader.send(new Sync.Request("/"));
+                }
+                for (int i = 0; i < pairs; i++) {
+                    assertThat(writer.readReply().error()).isEqualTo(ErrorCode.OK);
+                    assertThat(reader.readReply().error()).isEqualTo(ErrorCode.OK);
+                }
+            }
         }
     }
 

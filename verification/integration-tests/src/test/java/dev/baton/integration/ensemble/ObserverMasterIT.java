@@ -45,6 +45,7 @@ class ObserverMasterIT {
     static Stream<List<Part>> ensembles() {
         return Stream.of(
                 List.of(BATON, BATON, APACHE_OBSERVER),
+                List.of(BATON, APACHE, APACHE_OBSERVER),
                 List.of(APACHE, BATON, BATON_OBSERVER),
                 List.of(BATON, APACHE, BATON_OBSERVER));
     }
@@ -62,6 +63,7 @@ class ObserverMasterIT {
             ensemble.restart(OBSERVER);
             assertServedByFollower(ensemble);
             MixedEnsembleIT.writeThroughEverybody(ensemble, "first");
+            MixedEnsembleIT.interleaveSyncsAndWrites(ensemble);
 
             String observer = ensemble.member(OBSERVER).connectString();
             try (ClientUnderTest client = ClientKind.APACHE.connect(observer)) {

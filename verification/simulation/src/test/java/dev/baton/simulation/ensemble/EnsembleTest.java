@@ -9,6 +9,7 @@ import dev.baton.server.statemachine.ServerConfig;
 import dev.baton.server.statemachine.ServerLimits;
 import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.zab.PeerMessage;
+import dev.baton.server.zab.PeerVersion;
 import dev.baton.server.zab.ZabConfig;
 import dev.baton.simulation.context.CoveragePoint;
 import dev.baton.simulation.process.SimServer;
@@ -566,6 +567,28 @@ class EnsembleTest {
         ScriptedClient again = ensemble.resume(client, ensemble.follower());
         again.send(new Sync.Request("/"));
         assertThat(ensemble.call(again, new Exists.Request("/lock", false)).ok())
+                .isTrue();
+    }
+
+    @Test
+    void aSyncFromApacheWaitsForTheHeldBackWritesOfOtherSessions() {
+        Ensemble ensemble = Ensemble.started(
+                21,
+                3,
+                0,
+                config -> config.withLimits(new ServerLimits(1_000, 4 << 20, 16 << 20, 2, 100_000, 8, 100))
+                        .withEnsemble(config.ensemble().withPeerVersion(PeerVersion.APACHE)));
+        ScriptedClient client = ensemble.open(ensemble.follower());
+        ScriptedClient other = ensemble.open(ensemble.follower());
+        ensemble.servers().forEach(server -> server.disk().stallUntil(ensemble.now() + Ensemble.TICK));
+        for (int i = 0; i < 20; i++) {
+            other.send(ScriptedClient.create("/n" + i, 0));
+        }
+        ensemble.run(20 * Ensemble.MILLI);
+
+        client.send(new Sync.Request("/"));
+
+        assertThat(ensemble.call(client, new Exists.Request("/n19", false)).ok())
                 .isTrue();
     }
 
