@@ -4,6 +4,7 @@ import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.zab.Wait;
+import dev.baton.server.zab.ZabPhase;
 import dev.baton.server.zab.identity.HistoryEnd;
 import dev.baton.simulation.check.HistoryChecker;
 import dev.baton.simulation.client.SimClient;
@@ -61,7 +62,7 @@ final class QuorumAlonePhase {
 
     /**
      * How far the patience with an election's winner may have grown after the earlier faults. Each partly reachable member
-     * can win and cost this much, and so can a winner that fails while the core is joining it.
+     * can win and cost this much, and so can a member that fails during its handshake with the core.
      */
     private static final long JOIN_NANOS_MAX = 30 * SimContext.SECOND;
 
@@ -331,18 +332,23 @@ final class QuorumAlonePhase {
                 core.stream().filter(member -> !member.isUp()).forEach(SimServer::start);
                 since = context.now();
             } else if (context.now() - healedAt <= JOIN_NANOS_MAX
-                    && core.stream().anyMatch(this::isJoiningFailedWinner)) {
+                    && core.stream().anyMatch(this::isInHandshakeWithFailed)) {
                 since += options.tickNanos() / 4;
             }
         }
         return true;
     }
 
-    private boolean isJoiningFailedWinner(SimServer member) {
-        Fate fate = member.isUp() && !member.isServing()
-                ? fates.get((int) member.stats().leader())
-                : null;
-        return fate != null && !fate.isPartlyReachable();
+    /** Returns whether a member is joining a winner that has failed, or has won and is synchronizing a failed voter. */
+    private boolean isInHandshakeWithFailed(SimServer member) {
+        if (!member.isUp() || member.isServing()) {
+            return false;
+        }
+        ServerView.EnsembleStats stats = member.stats();
+        boolean synchronizes = stats.leader() == member.address() && stats.phase() == ZabPhase.SYNCHRONIZATION;
+        return (synchronizes ? awaitedBy(member) : Stream.of(stats.leader()))
+                .map(peer -> fates.get(peer.intValue()))
+                .anyMatch(fate -> fate != null && !fate.isPartlyReachable());
     }
 
     private static int crashes(List<SimServer> members) {
