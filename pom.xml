@@ -96,6 +96,7 @@
     <!-- Tests are short or mostly idle, so minimal JIT compilation is cheapest. For long runs: -Dbaton.test.jit= -->
     <baton.test.jit>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</baton.test.jit>
 
+    <!-- The tested versions. For some libraries, tools/release/published-pom.xsl declares an older one. -->
     <netty.version>4.2.22.Final</netty.version>
     <slf4j.version>2.0.20</slf4j.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -235,6 +236,11 @@
       </dependency>
       <dependency>
         <groupId>dev.baton</groupId>
+        <artifactId>baton-testing-plain</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.baton</groupId>
         <artifactId>baton-spring-boot</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -270,6 +276,13 @@
         <groupId>com.github.ben-manes.caffeine</groupId>
         <artifactId>caffeine</artifactId>
         <version>${caffeine.version}</version>
+        <!-- Annotations for static analysis; not needed at run time. -->
+        <exclusions>
+          <exclusion>
+            <groupId>com.google.errorprone</groupId>
+            <artifactId>error_prone_annotations</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>io.micrometer</groupId>
@@ -599,8 +612,9 @@
                 <artifact>*:*</artifact>
                 <excludes>
                   <exclude>META-INF/MANIFEST.MF</exclude>
-                  <!-- Every library with this file has the same text in it, which is added once below. -->
+                  <!-- Every library with one of these two files has the same text in it, which is added once below. -->
                   <exclude>META-INF/LICENSE</exclude>
+                  <exclude>META-INF/THIRD-PARTY</exclude>
                   <exclude>META-INF/INDEX.LIST</exclude>
                   <exclude>META-INF/maven/**</exclude>
                   <exclude>META-INF/*.SF</exclude>
@@ -678,12 +692,33 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-source-plugin</artifactId>
       </plugin>
-      <!-- The first section of CHANGELOG.md describes the next release, so the second one names the last release. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <version>3.1.0</version> <!-- 3.2.0 warns about each Maven property when it exports Ant's -->
         <executions>
+          <!-- Must follow the flatten plugin, whose POM it rewrites. -->
+          <execution>
+            <id>published-pom</id>
+            <phase>${baton.pom.phase}</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <skip>${maven.deploy.skip}</skip>
+              <target>
+                <property name="pom" location="${project.build.directory}/.flattened-pom.xml"/>
+                <xslt in="${pom}" out="${pom}.new" force="true"
+                      style="${maven.multiModuleProjectDirectory}/tools/release/published-pom.xsl"/>
+                <move file="${pom}.new" tofile="${pom}"/>
+              </target>
+            </configuration>
+          </execution>
+          <!-- The first section of CHANGELOG.md describes the next release, so the second one names the last release. -->
           <execution>
             <id>last-release</id>
             <phase>${baton.japicmp.phase}</phase>
@@ -816,7 +851,6 @@
         <module>verification/release</module>
         <module>verification/oldest-dependencies</module>
         <module>spring-starter/versions</module>
-        <module>spring-starter/versions/server</module>
         <module>spring-starter/versions/boot-3.5</module>
         <module>spring-starter/versions/boot-4.0</module>
         <module>spring-starter/versions/boot-4.1</module>
@@ -869,6 +903,9 @@
           <name>baton.check</name>
         </property>
       </activation>
+      <properties>
+        <baton.pom.phase>none</baton.pom.phase>
+      </properties>
       <build>
         <directory>${project.basedir}/target/check</directory>
         <pluginManagement>

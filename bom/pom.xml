@@ -58,11 +58,6 @@
       </dependency>
       <dependency>
         <groupId>dev.baton</groupId>
-        <artifactId>baton-testing-shaded</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.baton</groupId>
         <artifactId>baton-spring-boot</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -80,19 +75,18 @@
   </dependencyManagement>
 
   <build>
-    <pluginManagement>
-      <plugins>
-        <!-- The published POM keeps the list above. -->
-        <plugin>
-          <groupId>org.codehaus.mojo</groupId>
-          <artifactId>flatten-maven-plugin</artifactId>
-          <configuration>
-            <pomElements>
-              <dependencyManagement>resolve</dependencyManagement>
-            </pomElements>
-          </configuration>
-        </plugin>
-      </plugins>
-    </pluginManagement>
+    <plugins>
+      <!-- The published POM has no parent, and keeps the list above. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <configuration>
+          <updatePomFile>true</updatePomFile>
+          <pomElements>
+            <dependencyManagement>resolve</dependencyManagement>
+          </pomElements>
+        </configuration>
+      </plugin>
+    </plugins>
   </build>
 </project>

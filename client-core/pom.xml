@@ -27,50 +27,33 @@
       <groupId>dev.baton</groupId>
       <artifactId>baton-wire</artifactId>
     </dependency>
+    <!-- Netty is relocated into the jar, and optional so that users do not get it as well. Before the jar is packaged,
+         as in "mvn test" or an IDE, other modules get Netty through the server. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-common</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-buffer</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-transport</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-handler</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-classes-epoll</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-native-epoll</artifactId>
-      <classifier>linux-x86_64</classifier>
-      <scope>runtime</scope>
       <optional>true</optional>
     </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-native-epoll</artifactId>
-      <classifier>linux-aarch_64</classifier>
-      <scope>runtime</scope>
-      <optional>true</optional>
-    </dependency>
+    <!-- Only for NearCache. Its mere presence would replace Spring Boot's default cache manager. -->
     <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>
       <artifactId>caffeine</artifactId>
-      <!-- Annotations for static analysis; not needed at run time. -->
-      <exclusions>
-        <exclusion>
-          <groupId>com.google.errorprone</groupId>
-          <artifactId>error_prone_annotations</artifactId>
-        </exclusion>
-      </exclusions>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -108,6 +91,108 @@
 
   <build>
     <plugins>
+      <!-- Without this, a second build would shade the jar that the first one has shaded. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <forceCreation>true</forceCreation>
+        </configuration>
+      </plugin>
+      <!-- The shade plugin does not rewrite text files, so this relocates Netty's metadata for native images. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>relocate-native-image-metadata</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <property name="metadata"
+                          location="${project.build.outputDirectory}/META-INF/native-image/dev.baton.shaded"/>
+                <delete dir="${metadata}"/>
+                <unzip dest="${metadata}">
+                  <restrict>
+                    <path refid="maven.compile.classpath"/>
+                    <name regex="netty-[\w.-]+\.jar$"/>
+                  </restrict>
+                  <!-- The generated files list Netty's handlers, almost none of which are bundled. -->
+                  <patternset includes="META-INF/native-image/io.netty/*/*.*"/>
+                  <cutdirsmapper dirs="3"/>
+                </unzip>
+                <replace dir="${metadata}" token="io.netty." value="dev.baton.shaded.io.netty." encoding="UTF-8"/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-shade-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>relocate-netty</id>
+            <phase>package</phase>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+            <configuration>
+              <artifactSet>
+                <includes>
+                  <include>io.netty:*</include>
+                </includes>
+              </artifactSet>
+              <minimizeJar>true</minimizeJar>
+              <filters combine.self="override">
+                <filter>
+                  <artifact>io.netty:*</artifact>
+                  <excludes>
+                    <!-- Each jar's pom.properties remains, from which vulnerability scanners read the version. -->
+                    <exclude>%regex[META-INF/(?!maven/.*/pom[.]properties).*]</exclude>
+                  </excludes>
+                </filter>
+                <!-- No class refers to these substitutions, but native images need them. They are relocated together
+                     with the names of their targets, so they do not clash with those of the application's Netty. -->
+                <filter>
+                  <artifact>io.netty:netty-common</artifact>
+                  <excludeDefaults>false</excludeDefaults>
+                  <includes>
+                    <include>io/netty/util/internal/svm/**</include>
+                    <include>io/netty/util/NetUtilSubstitutions*</include>
+                  </includes>
+                </filter>
+                <filter>
+                  <artifact>dev.baton:baton-client</artifact>
+                  <excludes>
+                    <exclude>module-info.class</exclude>
+                  </excludes>
+                </filter>
+              </filters>
+              <relocations>
+                <relocation>
+                  <pattern>io.netty</pattern>
+                  <shadedPattern>dev.baton.shaded.io.netty</shadedPattern>
+                </relocation>
+              </relocations>
+              <transformers combine.self="override">
+                <!-- The compiler's descriptor lists no packages, so the relocated ones become part of the module. -->
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>module-info.class</resource>
+                  <file>${project.build.outputDirectory}/module-info.class</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/THIRD-PARTY</resource>
+                  <file>${maven.multiModuleProjectDirectory}/THIRD-PARTY</file>
+                </transformer>
+              </transformers>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
@@ -136,11 +221,12 @@
                   <includes>
                     <include>*:*:*:*:test</include>
                     <include>dev.baton:baton-wire</include>
-                    <include>io.netty:*</include>
                     <include>org.slf4j:slf4j-api</include>
-                    <include>com.github.ben-manes.caffeine:caffeine</include>
                     <include>org.jspecify:jspecify</include>
                     <include>com.google.errorprone:error_prone_annotations:*:*:provided</include>
+                    <!-- These are optional, so users do not get them. -->
+                    <include>io.netty:*</include>
+                    <include>com.github.ben-manes.caffeine:caffeine</include>
                   </includes>
                 </bannedDependencies>
               </rules>

@@ -21,6 +21,7 @@
   </properties>
 
   <dependencies>
+    <!-- SLF4J comes only through the client, so that Maven prefers the version of the application's logging backend. -->
     <dependency>
       <groupId>dev.baton</groupId>
       <artifactId>baton-client</artifactId>
@@ -29,10 +30,6 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -68,8 +65,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>com.github.ben-manes.caffeine</groupId>
+      <artifactId>caffeine</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>dev.baton</groupId>
-      <artifactId>baton-testing</artifactId>
+      <artifactId>baton-testing-plain</artifactId>
       <scope>test</scope>
     </dependency>
     <!-- The tests check that the recipes interoperate with Curator, also on Apache ZooKeeper's server. -->
@@ -151,12 +153,12 @@
                   </excludes>
                   <includes>
                     <include>*:*:*:*:test</include>
+                    <!-- The test server's. Netty's BOM widens its scope in this build, but not for users. -->
+                    <include>io.netty:*:*:*:runtime</include>
                     <include>dev.baton:baton-client</include>
                     <include>dev.baton:baton-wire</include>
-                    <include>io.netty:*</include>
                     <include>com.fasterxml.jackson.core:jackson-core</include>
                     <include>org.slf4j:slf4j-api</include>
-                    <include>com.github.ben-manes.caffeine:caffeine</include>
                     <include>org.jspecify:jspecify</include>
                     <include>com.google.errorprone:error_prone_annotations:*:*:provided</include>
                   </includes>
@@ -181,7 +183,7 @@
       <dependencies>
         <dependency>
           <groupId>dev.baton</groupId>
-          <artifactId>baton-testing</artifactId>
+          <artifactId>baton-testing-plain</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>
           <scope>test</scope>

@@ -10,14 +10,14 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
 
-  <artifactId>baton-testing</artifactId>
+  <artifactId>baton-testing-plain</artifactId>
 
-  <name>Baton Testing</name>
-  <description>Servers for tests: embedded, through a JUnit extension, and in containers</description>
+  <name>Baton Testing, Plain</name>
+  <description>The test kit before it is shaded, for the tests of this build; not published</description>
 
   <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
     <baton.module.name>dev.baton.testing</baton.module.name>
-    <baton.japicmp.phase>verify</baton.japicmp.phase>
   </properties>
 
   <dependencies>
@@ -159,7 +159,7 @@
             <configuration>
               <rules>
                 <bannedDependencies>
-                  <message>Users of this module get all of its dependencies. Only the listed artifacts are allowed.</message>
+                  <message>The published kit in testing/shaded must bundle or declare each dependency. Only the listed artifacts are allowed.</message>
                   <searchTransitive>false</searchTransitive>
                   <excludes>
                     <exclude>*</exclude>

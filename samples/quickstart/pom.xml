@@ -30,14 +30,10 @@
       <groupId>dev.baton</groupId>
       <artifactId>baton-client</artifactId>
     </dependency>
+    <!-- For the embedded ensemble. The published POM names baton-testing instead. -->
     <dependency>
       <groupId>dev.baton</groupId>
-      <artifactId>baton-server</artifactId>
-    </dependency>
-    <!-- For the embedded ensemble. -->
-    <dependency>
-      <groupId>dev.baton</groupId>
-      <artifactId>baton-testing</artifactId>
+      <artifactId>baton-testing-plain</artifactId>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>

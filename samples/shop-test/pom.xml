@@ -55,6 +55,12 @@
     </dependency>
     <dependency>
       <groupId>dev.baton</groupId>
+      <artifactId>baton-testing-plain</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- Only for the shop's own build. It must follow the plain kit, which has the same classes. -->
+    <dependency>
+      <groupId>dev.baton</groupId>
       <artifactId>baton-testing</artifactId>
       <scope>test</scope>
     </dependency>
@@ -86,7 +92,7 @@
     <!-- For servers in containers. -->
     <dependency>
       <groupId>dev.baton</groupId>
-      <artifactId>baton-testing</artifactId>
+      <artifactId>baton-testing-plain</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

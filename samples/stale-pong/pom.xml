@@ -37,7 +37,7 @@
     <!-- For the embedded ensemble. -->
     <dependency>
       <groupId>dev.baton</groupId>
-      <artifactId>baton-testing</artifactId>
+      <artifactId>baton-testing-plain</artifactId>
     </dependency>
     <!-- The client that trusts a pong. -->
     <dependency>

@@ -33,9 +33,10 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
+    <!-- In your project, use baton-testing. That is the same kit once this build has packaged it. -->
     <dependency>
       <groupId>dev.baton</groupId>
-      <artifactId>baton-testing</artifactId>
+      <artifactId>baton-testing-plain</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -86,7 +87,7 @@
         <!-- Records the containers that the tests start, for .ci/remove-leftovers. -->
         <dependency>
           <groupId>dev.baton</groupId>
-          <artifactId>baton-testing</artifactId>
+          <artifactId>baton-testing-plain</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>
           <scope>test</scope>

@@ -43,6 +43,13 @@
     <dependency>
       <groupId>dev.baton</groupId>
       <artifactId>baton-recipes</artifactId>
+      <!-- The recipes declare the newest Jackson, to which Gradle would lift Spring Boot's. -->
+      <exclusions>
+        <exclusion>
+          <groupId>com.fasterxml.jackson.core</groupId>
+          <artifactId>jackson-core</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>dev.baton</groupId>
@@ -57,24 +64,8 @@
       <artifactId>jackson-core</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
-    </dependency>
-
-    <dependency>
-      <groupId>com.github.ben-manes.caffeine</groupId>
-      <artifactId>caffeine</artifactId>
-      <!-- Annotations for static analysis; not needed at run time. -->
-      <exclusions>
-        <exclusion>
-          <groupId>com.google.errorprone</groupId>
-          <artifactId>error_prone_annotations</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
 
     <!-- The following libraries are optional: the auto-configurations use whichever are on the class path. -->
@@ -85,7 +76,7 @@
     </dependency>
     <dependency>
       <groupId>dev.baton</groupId>
-      <artifactId>baton-testing</artifactId>
+      <artifactId>baton-testing-plain</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -315,7 +306,7 @@
                     <include>dev.baton:baton-recipes</include>
                     <include>dev.baton:baton-client-bindings</include>
                     <include>dev.baton:baton-server</include>
-                    <include>dev.baton:baton-testing</include>
+                    <include>dev.baton:baton-testing-plain</include>
                     <include>org.springframework.boot:*</include>
                     <include>org.springframework.cloud:*</include>
                     <include>io.projectreactor:reactor-core</include>
@@ -329,8 +320,6 @@
                     <include>jakarta.persistence:jakarta.persistence-api</include>
                     <include>net.javacrumbs.shedlock:shedlock-core</include>
                     <include>org.springframework.integration:spring-integration-core</include>
-                    <include>com.github.ben-manes.caffeine:caffeine</include>
-                    <include>org.slf4j:slf4j-api</include>
                     <include>org.jspecify:jspecify</include>
                   </includes>
                 </bannedDependencies>
@@ -376,7 +365,7 @@
       <dependencies>
         <dependency>
           <groupId>dev.baton</groupId>
-          <artifactId>baton-testing</artifactId>
+          <artifactId>baton-testing-plain</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>
           <scope>test</scope>

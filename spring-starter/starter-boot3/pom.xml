@@ -36,13 +36,6 @@
     <dependency>
       <groupId>dev.baton</groupId>
       <artifactId>baton-spring-boot</artifactId>
-      <!-- That module depends on Spring Boot 4, and Gradle would pick the highest version. -->
-      <exclusions>
-        <exclusion>
-          <groupId>org.springframework.boot</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -102,9 +95,7 @@
                     <include>dev.baton:baton-recipes</include>
                     <include>dev.baton:baton-client-bindings</include>
                     <include>dev.baton:baton-wire</include>
-                    <include>io.netty:*</include>
                     <include>com.fasterxml.jackson.core:jackson-core</include>
-                    <include>com.github.ben-manes.caffeine:caffeine</include>
                     <include>org.slf4j:*</include>
                     <include>org.jspecify:jspecify</include>
                     <!-- spring-boot-starter and its dependencies -->

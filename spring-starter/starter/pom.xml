@@ -33,13 +33,14 @@
   </dependencyManagement>
 
   <dependencies>
-    <dependency>
-      <groupId>dev.baton</groupId>
-      <artifactId>baton-spring-boot</artifactId>
-    </dependency>
+    <!-- First, because the next one declares Spring Boot 3, and Maven takes the first of two equally near versions. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.baton</groupId>
+      <artifactId>baton-spring-boot</artifactId>
     </dependency>
     <!-- Present in applications with Actuator. -->
     <dependency>
@@ -58,13 +59,6 @@
       <artifactId>jspecify</artifactId>
     </dependency>
 
-    <dependency>
-      <groupId>dev.baton</groupId>
-      <artifactId>baton-spring-boot</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
     <dependency>
       <groupId>dev.baton</groupId>
       <artifactId>baton-server</artifactId>
@@ -112,15 +106,15 @@
                   </excludes>
                   <includes>
                     <include>*:*:*:*:test</include>
+                    <!-- The test server's. Netty's BOM widens its scope in this build, but not for users. -->
+                    <include>io.netty:*:*:*:runtime</include>
                     <include>*:*:*:*:provided</include>
                     <include>dev.baton:baton-spring-boot</include>
                     <include>dev.baton:baton-client</include>
                     <include>dev.baton:baton-recipes</include>
                     <include>dev.baton:baton-client-bindings</include>
                     <include>dev.baton:baton-wire</include>
-                    <include>io.netty:*</include>
                     <include>com.fasterxml.jackson.core:jackson-core</include>
-                    <include>com.github.ben-manes.caffeine:caffeine</include>
                     <include>org.slf4j:*</include>
                     <include>org.jspecify:jspecify</include>
                     <!-- spring-boot-starter and its dependencies -->
@@ -141,4 +135,25 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- With -Dmaven.test.skip, as in a release, no test jar is built, and plugins that resolve the test scope would fail. -->
+    <profile>
+      <id>test-harness</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.baton</groupId>
+          <artifactId>baton-spring-boot</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

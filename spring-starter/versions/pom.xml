@@ -115,12 +115,10 @@
       <version>7.10.1</version>
       <scope>test</scope>
     </dependency>
-    <!-- Only for the build order: that module writes the test server's class path. -->
     <dependency>
       <groupId>dev.baton</groupId>
-      <artifactId>baton-spring-versions-server</artifactId>
+      <artifactId>baton-testing</artifactId>
       <version>${project.version}</version>
-      <type>pom</type>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -136,6 +134,11 @@
           <configuration>
             <parameters>true</parameters>
             <proc>none</proc>
+            <!-- For TestServer. -->
+            <compilerArgs>
+              <arg>-sourcepath</arg>
+              <arg>${project.basedir}/../../boot/src/test/java</arg>
+            </compilerArgs>
           </configuration>
         </plugin>
         <plugin>
@@ -159,7 +162,6 @@
             <systemPropertyVariables>
               <junit.jupiter.execution.timeout.default>300</junit.jupiter.execution.timeout.default>
               <spring-boot.version>${spring-boot.version}</spring-boot.version>
-              <server.class-path>${project.basedir}/../server/target/class-path</server.class-path>
             </systemPropertyVariables>
           </configuration>
         </plugin>

@@ -14,7 +14,7 @@
   <artifactId>baton-container-tests</artifactId>
 
   <name>Baton Container Tests</name>
-  <description>Runs the integration tests of baton-testing, which need containers</description>
+  <description>Runs the integration tests of the test kit, which need containers</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -44,12 +44,12 @@
     </dependency>
     <dependency>
       <groupId>dev.baton</groupId>
-      <artifactId>baton-testing</artifactId>
+      <artifactId>baton-testing-plain</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>dev.baton</groupId>
-      <artifactId>baton-testing</artifactId>
+      <artifactId>baton-testing-plain</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>
@@ -122,7 +122,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <dependenciesToScan>dev.baton:baton-testing:test-jar</dependenciesToScan>
+          <dependenciesToScan>dev.baton:baton-testing-plain:test-jar</dependenciesToScan>
           <workingDirectory>${project.basedir}/..</workingDirectory>
         </configuration>
         <executions>

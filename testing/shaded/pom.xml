@@ -11,13 +11,17 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>baton-testing-shaded</artifactId>
+  <artifactId>baton-testing</artifactId>
 
-  <name>Baton Testing, Shaded</name>
-  <description>The test kit and the server with a relocated Netty, for applications that use Netty 4.1</description>
+  <name>Baton Testing</name>
+  <description>Servers for tests and development: embedded, through a JUnit extension, and in containers</description>
 
   <properties>
     <baton.module.name>dev.baton.testing</baton.module.name>
+    <baton.japicmp.phase>verify</baton.japicmp.phase>
+    <!-- This module has no sources of its own. It publishes those of the two modules that it bundles. -->
+    <baton.kit.sources>${project.basedir}/../src/main/java</baton.kit.sources>
+    <baton.server.sources>${project.basedir}/../../reference-server/src/main/java</baton.server.sources>
   </properties>
 
   <dependencies>
@@ -25,7 +29,7 @@
          Netty. -->
     <dependency>
       <groupId>dev.baton</groupId>
-      <artifactId>baton-testing</artifactId>
+      <artifactId>baton-testing-plain</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -52,12 +56,29 @@
       <artifactId>picocli</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
+    </dependency>
+
+    <!-- Javadoc and the API check need the types that the kit extends. -->
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-api</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.testcontainers</groupId>
+      <artifactId>testcontainers</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>com.google.errorprone</groupId>
+      <artifactId>error_prone_annotations</artifactId>
     </dependency>
   </dependencies>
 
@@ -84,7 +105,7 @@
             <configuration>
               <artifactSet>
                 <includes>
-                  <include>dev.baton:baton-testing</include>
+                  <include>dev.baton:baton-testing-plain</include>
                   <include>dev.baton:baton-server</include>
                   <include>io.netty:*</include>
                 </includes>
@@ -99,6 +120,8 @@
                   <artifact>io.netty:*</artifact>
                   <includes>
                     <include>io/netty/**</include>
+                    <!-- Vulnerability scanners read the version from these. -->
+                    <include>META-INF/maven/**/pom.properties</include>
                   </includes>
                   <excludes>
                     <exclude>io/netty/handler/codec/http/cors/**</exclude>
@@ -106,8 +129,6 @@
                     <exclude>io/netty/handler/codec/http/websocketx/**</exclude>
                     <exclude>io/netty/handler/codec/rtsp/**</exclude>
                     <exclude>io/netty/handler/codec/spdy/**</exclude>
-                    <!-- Substitutions for native images, which would clash with those of the application's Netty. -->
-                    <exclude>io/netty/util/internal/svm/**</exclude>
                   </excludes>
                 </filter>
                 <filter>
@@ -119,8 +140,9 @@
                   </excludes>
                 </filter>
                 <filter>
-                  <artifact>dev.baton:baton-testing</artifact>
+                  <artifact>dev.baton:baton-testing-plain</artifact>
                   <excludes>
+                    <exclude>META-INF/maven/**</exclude>
                     <exclude>META-INF/MANIFEST.MF</exclude>
                     <exclude>META-INF/LICENSE</exclude>
                   </excludes>
@@ -143,6 +165,54 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-source-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>sources</id>
+            <configuration>
+              <skipSource>true</skipSource>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- Adding the directories as source roots instead would make an IDE see each class in two modules. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>sources</id>
+            <phase>package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <property name="jar" location="${project.build.directory}/${project.build.finalName}-sources.jar"/>
+                <zip destfile="${jar}" modificationtime="${project.build.outputTimestamp}">
+                  <fileset dir="${baton.kit.sources}"/>
+                  <fileset dir="${baton.server.sources}" excludes="module-info.java"/>
+                  <fileset dir="${project.build.outputDirectory}"/>
+                </zip>
+                <attachartifact file="${jar}" classifier="sources" type="jar"/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
+    <pluginManagement>
+      <plugins>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <configuration>
+            <sourcepath>${baton.kit.sources}${path.separator}${baton.server.sources}</sourcepath>
+          </configuration>
+        </plugin>
+      </plugins>
+    </pluginManagement>
   </build>
 </project>

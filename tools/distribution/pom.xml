@@ -169,7 +169,7 @@
         <!-- Records the containers that the tests start, for .ci/remove-leftovers. -->
         <dependency>
           <groupId>dev.baton</groupId>
-          <artifactId>baton-testing</artifactId>
+          <artifactId>baton-testing-plain</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>
           <scope>test</scope>

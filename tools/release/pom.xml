@@ -42,6 +42,8 @@
     <baton.repository.url></baton.repository.url>
     <!-- A module that is not published sets this to true. -->
     <maven.deploy.skip>false</maven.deploy.skip>
+    <!-- When the published POM is written: "mvn package" does not need it, and the verify phase signs it. -->
+    <baton.pom.phase>post-integration-test</baton.pom.phase>
   </properties>
 
   <build>
@@ -68,10 +70,26 @@
           <artifactId>maven-deploy-plugin</artifactId>
           <version>3.2.0</version>
         </plugin>
+        <!-- Published POMs are self-contained: they have no parent, properties or test dependencies. That includes
+             those of "mvn install", so that a snapshot brings the same libraries as a release. -->
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>flatten-maven-plugin</artifactId>
           <version>1.8.0</version>
+          <executions>
+            <execution>
+              <id>published-pom</id>
+              <phase>${baton.pom.phase}</phase>
+              <goals>
+                <goal>flatten</goal>
+              </goals>
+              <configuration>
+                <skip>${maven.deploy.skip}</skip>
+                <flattenMode>ossrh</flattenMode>
+                <outputDirectory>${project.build.directory}</outputDirectory>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
       </plugins>
     </pluginManagement>
@@ -122,25 +140,6 @@
                       <strict>true</strict>
                     </checkMavenCentral>
                   </rules>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <!-- Published POMs are self-contained: they have no parent, properties or test dependencies. -->
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>flatten-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>complete-pom</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>flatten</goal>
-                </goals>
-                <configuration>
-                  <flattenMode>ossrh</flattenMode>
-                  <updatePomFile>true</updatePomFile>
-                  <outputDirectory>${project.build.directory}</outputDirectory>
                 </configuration>
               </execution>
             </executions>

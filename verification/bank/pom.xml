@@ -43,7 +43,7 @@
     <!-- Starts PostgreSQL and Redis, with the help of the next two. -->
     <dependency>
       <groupId>dev.baton</groupId>
-      <artifactId>baton-testing</artifactId>
+      <artifactId>baton-testing-plain</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
     </dependency>

@@ -45,7 +45,7 @@
     </dependency>
     <dependency>
       <groupId>dev.baton</groupId>
-      <artifactId>baton-testing</artifactId>
+      <artifactId>baton-testing-plain</artifactId>
     </dependency>
     <dependency>
       <groupId>org.hdrhistogram</groupId>

@@ -18,7 +18,6 @@
 
   <properties>
     <!-- docs/reference/versions.md publishes these. -->
-    <netty.version>4.1.77.Final</netty.version>
     <slf4j.version>1.7.25</slf4j.version>
     <caffeine.version>2.9.3</caffeine.version>
     <jackson.version>2.13.3</jackson.version>
@@ -32,8 +31,7 @@
     </dependency>
     <dependency>
       <groupId>dev.baton</groupId>
-      <artifactId>baton-testing-shaded</artifactId>
-      <version>${project.version}</version>
+      <artifactId>baton-testing</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -46,6 +44,11 @@
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
       <version>${archunit.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.github.ben-manes.caffeine</groupId>
+      <artifactId>caffeine</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -60,7 +60,7 @@
     <!-- The README example runs against both servers. -->
     <dependency>
       <groupId>dev.baton</groupId>
-      <artifactId>baton-testing</artifactId>
+      <artifactId>baton-testing-plain</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -76,6 +76,29 @@
     <dependency>
       <groupId>org.xerial.snappy</groupId>
       <artifactId>snappy-java</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- For the project that starts containers. -->
+    <dependency>
+      <groupId>dev.baton</groupId>
+      <artifactId>baton-testing-plain</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.testcontainers</groupId>
+      <artifactId>testcontainers</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.github.ben-manes.caffeine</groupId>
+      <artifactId>caffeine</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -22,12 +22,6 @@
 
   <dependencies>
     <dependency>
-      <groupId>dev.baton</groupId>
-      <artifactId>baton-testing-shaded</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>io.projectreactor</groupId>
       <artifactId>reactor-core</artifactId>
       <scope>test</scope>
@@ -98,7 +92,6 @@
             <configuration>
               <sources>
                 <source>${project.build.directory}/shared-tests</source>
-                <source>${project.basedir}/src/test/java</source>
               </sources>
             </configuration>
           </execution>

@@ -2,13 +2,15 @@
 @SuppressWarnings("module") // the modules that get the internal packages are built later
 module dev.baton.client {
     requires transitive dev.baton.wire;
-    requires com.github.benmanes.caffeine;
-    requires io.netty.buffer;
-    requires io.netty.common;
-    requires io.netty.handler;
-    requires io.netty.transport;
-    requires io.netty.transport.classes.epoll;
-    requires io.netty.transport.unix.common;
+    requires static com.github.benmanes.caffeine;
+    // Only the compiler needs Netty's modules. The jar has a relocated copy, which needs the two JDK modules after
+    // them.
+    requires static io.netty.buffer;
+    requires static io.netty.common;
+    requires static io.netty.handler;
+    requires static io.netty.transport;
+    requires java.logging;
+    requires jdk.unsupported;
     requires java.naming;
     requires static java.security.jgss;
     requires java.security.sasl;

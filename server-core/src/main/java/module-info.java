@@ -1,6 +1,6 @@
 /**
- * The server's state machines, which only the {@code dev.baton.server} module uses. Applications see only the ensemble
- * configuration types.
+ * The server's state machines, which only the {@code dev.baton.server} module and its copy in the test kit use.
+ * Applications see only the ensemble configuration types.
  */
 @SuppressWarnings("module") // the server module is compiled after this one
 module dev.baton.server.core {
@@ -9,31 +9,45 @@ module dev.baton.server.core {
 
     exports dev.baton.server.ensemble;
     exports dev.baton.server.auth to
-            dev.baton.server;
+            dev.baton.server,
+            dev.baton.testing;
     exports dev.baton.server.statemachine to
-            dev.baton.server;
+            dev.baton.server,
+            dev.baton.testing;
     exports dev.baton.server.health to
-            dev.baton.server;
+            dev.baton.server,
+            dev.baton.testing;
     exports dev.baton.server.quorum to
-            dev.baton.server;
+            dev.baton.server,
+            dev.baton.testing;
     exports dev.baton.server.session to
-            dev.baton.server;
+            dev.baton.server,
+            dev.baton.testing;
     exports dev.baton.server.storage to
-            dev.baton.server;
+            dev.baton.server,
+            dev.baton.testing;
     exports dev.baton.server.tree to
-            dev.baton.server;
+            dev.baton.server,
+            dev.baton.testing;
     exports dev.baton.server.txn to
-            dev.baton.server;
+            dev.baton.server,
+            dev.baton.testing;
     exports dev.baton.server.zab to
-            dev.baton.server;
+            dev.baton.server,
+            dev.baton.testing;
     exports dev.baton.server.zab.discovery to
-            dev.baton.server;
+            dev.baton.server,
+            dev.baton.testing;
     exports dev.baton.server.zab.election to
-            dev.baton.server;
+            dev.baton.server,
+            dev.baton.testing;
     exports dev.baton.server.zab.identity to
-            dev.baton.server;
+            dev.baton.server,
+            dev.baton.testing;
     exports dev.baton.server.zab.log to
-            dev.baton.server;
+            dev.baton.server,
+            dev.baton.testing;
     exports dev.baton.server.zab.wire to
-            dev.baton.server;
+            dev.baton.server,
+            dev.baton.testing;
 }

@@ -10,24 +10,30 @@ module dev.baton.wire {
     exports dev.baton.wire.io to
             dev.baton.client,
             dev.baton.server,
-            dev.baton.server.core;
+            dev.baton.server.core,
+            dev.baton.testing;
     exports dev.baton.wire.op to
             dev.baton.client,
             dev.baton.server,
-            dev.baton.server.core;
+            dev.baton.server.core,
+            dev.baton.testing;
     exports dev.baton.wire.path to
             dev.baton.client,
             dev.baton.recipes,
             dev.baton.server,
-            dev.baton.server.core;
+            dev.baton.server.core,
+            dev.baton.testing;
     exports dev.baton.wire.certificate to
             dev.baton.client,
-            dev.baton.server;
+            dev.baton.server,
+            dev.baton.testing;
     exports dev.baton.wire.host to
             dev.baton.recipes,
-            dev.baton.server;
+            dev.baton.server,
+            dev.baton.testing;
     exports dev.baton.wire.session to
             dev.baton.client,
             dev.baton.server,
-            dev.baton.server.core;
+            dev.baton.server.core,
+            dev.baton.testing;
 }

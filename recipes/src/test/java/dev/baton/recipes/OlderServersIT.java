@@ -20,14 +20,8 @@ import dev.baton.testing.harness.BackEnd;
 import dev.baton.testing.harness.OnBackEnds;
 import dev.baton.testing.harness.RealBackEnd;
 import dev.baton.wire.op.OpCode;
-import java.io.File;
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,12 +31,6 @@ import org.junit.jupiter.params.ParameterizedTest;
  * {@code .ci/test-zookeeper} runs them against an old release.
  */
 class OlderServersIT extends RecipeSuite {
-    /**
-     * Keeps the test's class loaders from being garbage-collected. Unloading a second copy of Netty would unregister
-     * the native methods of the first, which breaks all other tests.
-     */
-    private static final List<ClassLoader> LOADERS = new CopyOnWriteArrayList<>();
-
     @ParameterizedTest
     @OnBackEnds(simulated = false)
     void aTransactionReportsTheStatsOfItsCreates(BackEnd on) throws Exception {
@@ -142,39 +130,5 @@ class OlderServersIT extends RecipeSuite {
 
         assertHeld(lock);
         assertThat(proxy.closes()).isEqualTo(1);
-    }
-
-    /** Uses a lock. The test loads this class, the client and the recipes again, with Caffeine hidden. */
-    public record LockUser(String servers, String path) implements Callable<Boolean> {
-        @Override
-        public Boolean call() throws InterruptedException {
-            try (BatonClient client = BatonClient.connect(servers)) {
-                return Mutex.on(client, path).tryAcquire(Duration.ofMinutes(1)).isPresent();
-            }
-        }
-    }
-
-    /**
-     * Locks must work without Caffeine, whose classes are loaded by name and so are missing from a minimized jar or a
-     * native image.
-     */
-    @Test
-    void aLockDoesNotNeedCaffeine() throws Exception {
-        List<URL> classPath = new ArrayList<>();
-        for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
-            if (!entry.contains("caffeine")) {
-                classPath.add(Path.of(entry).toUri().toURL());
-            }
-        }
-        // The loader stays open, since the client's event loop still loads classes while it shuts down.
-        var loader = new URLClassLoader(classPath.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
-        LOADERS.add(loader);
-        assertThatThrownBy(() -> loader.loadClass("com.github.benmanes.caffeine.cache.Caffeine"))
-                .isInstanceOf(ClassNotFoundException.class);
-        Callable<?> user = (Callable<?>) loader.loadClass(LockUser.class.getName())
-                .getConstructor(String.class, String.class)
-                .newInstance(RealBackEnd.BATON.connectString(), path);
-
-        assertThat(user.call()).isEqualTo(true);
     }
 }

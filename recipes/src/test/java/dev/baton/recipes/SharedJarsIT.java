@@ -103,16 +103,14 @@ class SharedJarsIT extends RecipeSuite {
 
     /**
      * The first application to use the shared jars must be unloadable. The risk is that Netty permanently keeps an
-     * exception if no native transport is available, and its stack trace can reference the application's classes.
+     * exception from its initialization, and its stack trace can reference the application's classes.
      */
     @Test
     @Tag("extended")
     void theApplicationThatInitializesTheSharedJarsCanBeUnloaded() throws Exception {
         List<URL> jars = new ArrayList<>();
         for (String jar : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
-            if (!jar.contains("native-epoll")) {
-                jars.add(new File(jar).toURI().toURL());
-            }
+            jars.add(new File(jar).toURI().toURL());
         }
         try (URLClassLoader shared =
                 new URLClassLoader(jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {

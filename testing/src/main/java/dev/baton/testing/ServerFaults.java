@@ -111,6 +111,7 @@ final class ServerFaults extends FaultHooks {
      * @param from whether to drop messages from the member
      */
     void cut(long member, boolean to, boolean from) {
+        requireSameNetty(from ? "isolateFromMembers" : "dropMessagesTo");
         if (to) {
             notTo.add(member);
         }
@@ -131,6 +132,7 @@ final class ServerFaults extends FaultHooks {
 
     /** Delays all messages between this server and the other members, in both directions. */
     void delay(Duration delay) {
+        requireSameNetty("delayMessages");
         delayNanos = delay.toNanos();
     }
 
@@ -140,6 +142,7 @@ final class ServerFaults extends FaultHooks {
 
     /** Closes all client connections, and closes new ones immediately. A paused server closes them when it resumes. */
     synchronized void isolateFromClients() {
+        requireSameNetty("isolateFromClients");
         isolatedFromClients = true;
         if (eventLoop != null) {
             CompletableFuture<Void> closed =
@@ -147,6 +150,21 @@ final class ServerFaults extends FaultHooks {
             if (paused == null) {
                 closed.join();
             }
+        }
+    }
+
+    /**
+     * The published kit contains the server with a relocated Netty. If {@code baton-server} precedes it on the class path,
+     * {@link #onChannel} overrides nothing, and network faults would have no effect.
+     */
+    private static void requireSameNetty(String fault) {
+        try {
+            FaultHooks.class.getMethod("onChannel", Channel.class);
+        } catch (NoSuchMethodException e) {
+            throw new FaultNotSupportedException(
+                    fault,
+                    "baton-server ahead of baton-testing on the class path",
+                    "List baton-testing first among the dependencies, or remove baton-server, which it contains.");
         }
     }
 

@@ -39,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Servers send no events for ACL changes or for znodes that the client is not permitted to read. The entry for such
  * a znode remains until the next reconnection or {@link BatonClient#addAuth}.
+ *
+ * <p>This class needs {@code com.github.ben-manes.caffeine:caffeine}, which the application must add to its
+ * dependencies. Without it, {@link #on} throws an {@link IllegalStateException}.
  */
 public final class NearCache implements AutoCloseable {
     /** The default limit on the total size of data and paths: 64 MiB. */
@@ -101,7 +104,16 @@ public final class NearCache implements AutoCloseable {
         this.source = source;
         this.root = Arguments.anyPath(root);
         this.failures = new FailureLog(SafeLogger.of(NearCache.class), root);
-        entries = emptyStore(Arguments.atLeast("bytesMax", bytesMax, 1));
+        try {
+            entries = emptyStore(Arguments.atLeast("bytesMax", bytesMax, 1));
+        } catch (NoClassDefFoundError | IllegalAccessError e) {
+            // The second error means that the client is on the module path, and Caffeine on the class path.
+            throw new IllegalStateException(
+                    "cannot create a NearCache for " + root + " without Caffeine. Add the dependency"
+                            + " com.github.ben-manes.caffeine:caffeine. If your application is a module, also add"
+                            + " 'requires com.github.benmanes.caffeine'.",
+                    e);
+        }
     }
 
     /** Creates a cache for a znode and all its descendants, with a size limit of 64 MiB. Sends no request. */

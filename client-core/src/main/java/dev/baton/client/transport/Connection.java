@@ -10,7 +10,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,11 +30,6 @@ final class Connection {
     private final Dialer dialer;
     private @Nullable FrameReader frameReader;
     private @Nullable Channel channel;
-    private final ReadCoalescer coalescer = new ReadCoalescer();
-    private long answeredBefore;
-    private int bytesInBurst;
-    private boolean resting;
-    private boolean readingWanted = true;
     private boolean closed;
     private String failure = "connection closed by the server";
 
@@ -46,21 +40,6 @@ final class Connection {
 
         /** Called after the last input of an event loop turn, so that the owner can process the outputs together. */
         void turnEnded();
-
-        /** Returns the number of requests that are awaiting a reply. */
-        int callsDue();
-
-        /** Returns the total number of requests that have been answered. */
-        long callsAnswered();
-
-        /**
-         * Called when the connection pauses reading in order to batch replies. The owner should hold back new requests
-         * until reading resumes.
-         */
-        void readingPaused();
-
-        /** Called once at the end of each pause in reading, even if the connection has been closed in the meantime. */
-        void readingResumed();
     }
 
     Connection(long attempt, int maxFrameBytes, Dialer.Setup setup, Owner owner) {
@@ -99,39 +78,9 @@ final class Connection {
     }
 
     void setReading(boolean reading) {
-        readingWanted = reading;
-        applyReading();
-    }
-
-    private void applyReading() {
-        boolean reading = readingWanted && !resting;
         if (channel != null && !closed && channel.config().isAutoRead() != reading) {
             channel.config().setAutoRead(reading);
         }
-    }
-
-    /** Pauses reading briefly if that lets several small bursts of replies and requests be handled as one. */
-    private void pauseReading() {
-        long answered = owner.callsAnswered() - answeredBefore;
-        int bytes = bytesInBurst;
-        answeredBefore += answered;
-        bytesInBurst = 0;
-        if (answered == 0 || resting || closed || !SharedEventLoops.hasPreciseTimers()) {
-            return;
-        }
-        long nanos = coalescer.afterBurst((int) answered, bytes, owner.callsDue());
-        if (nanos > 0) {
-            resting = true;
-            applyReading();
-            owner.readingPaused();
-            setup.loop().schedule(this::resumeReading, nanos, TimeUnit.NANOSECONDS);
-        }
-    }
-
-    private void resumeReading() {
-        resting = false;
-        applyReading();
-        owner.readingResumed();
     }
 
     /** Closes the connection without reporting anything more to the owner. */
@@ -162,7 +111,6 @@ final class Connection {
                 return;
             }
             channel = winner;
-            answeredBefore = owner.callsAnswered();
             frameReader = new FrameReader(attempt, maxFrameBytes + REPLY_OVERHEAD_BYTES, owner::input);
             owner.input(new SessionInput.TransportUp(attempt, host, otherAddresses));
             owner.turnEnded();
@@ -185,7 +133,6 @@ final class Connection {
             try {
                 FrameReader reader = frameReader;
                 if (isWinner(context) && reader != null) {
-                    bytesInBurst += in.readableBytes();
                     reader.read(in);
                 }
             } finally {
@@ -196,7 +143,6 @@ final class Connection {
         @Override
         public void channelReadComplete(ChannelHandlerContext context) {
             owner.turnEnded();
-            pauseReading();
         }
 
         @Override

@@ -642,10 +642,6 @@ public final class SessionDriver {
             if (timer != null) {
                 timer.cancel(false);
             }
-            // Pausing reads sets drainScheduled without scheduling a task, and the event loop may shut down before
-            // reading resumes. Clear the flag, or later submissions would never be processed.
-            drainScheduled.set(false);
-            scheduleDrain();
             SharedEventLoops.release(loop);
             closed.complete(null);
         }
@@ -660,28 +656,6 @@ public final class SessionDriver {
         @Override
         public void turnEnded() {
             endTurn();
-        }
-
-        @Override
-        public int callsDue() {
-            return machine.inFlightCount();
-        }
-
-        @Override
-        public long callsAnswered() {
-            return machine.answeredCount();
-        }
-
-        @Override
-        public void readingPaused() {
-            // Pretend that a drain of the submission queue is scheduled, so that submitting threads do not wake the
-            // event loop. The loop drains the queue anyway when reading resumes.
-            drainScheduled.set(true);
-        }
-
-        @Override
-        public void readingResumed() {
-            drainSubmitted();
         }
     }
 

@@ -3,12 +3,8 @@ package dev.baton.client.transport;
 import dev.baton.client.internal.SharedThreads;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollEventLoopGroup;
-import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.nio.NioEventLoopGroup;
-import io.netty.channel.socket.SocketChannel;
-import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -44,17 +40,15 @@ final class SharedEventLoops {
         Shared(ApplicationThreads application) {
             this.application = application;
             // Initialize Netty on a thread with an empty stack. Netty keeps some exceptions from its initialization
-            // forever, for example if there is no native transport, and their stack traces would pin the classes of the
-            // calling application.
+            // forever, and their stack traces would pin the classes of the calling application.
             this.loop = onCleanThread(application, () -> newGroup(task -> newThread(application, task)))
                     .next();
         }
     }
 
-    /** Creates a group with one event loop, using the only types that both Netty 4.1 and 4.2 have. */
-    @SuppressWarnings("deprecation")
+    /** Uses NIO everywhere, because a native library would make JDK 24 and later print warnings in each application. */
     private static EventLoopGroup newGroup(ThreadFactory threads) {
-        return Epoll.isAvailable() ? new EpollEventLoopGroup(1, threads) : new NioEventLoopGroup(1, threads);
+        return new MultiThreadIoEventLoopGroup(1, threads, NioIoHandler.newFactory());
     }
 
     /**
@@ -122,17 +116,5 @@ final class SharedEventLoops {
     private static void updateIdleThreads(ApplicationThreads application) {
         application.workers().keepIdle(loopsOf(application).findAny().isPresent());
         BackgroundThreads.keepIdleTimer(!RUNNING.isEmpty());
-    }
-
-    static Class<? extends SocketChannel> channelType() {
-        return Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class;
-    }
-
-    /**
-     * Returns whether event loop timers have microsecond precision. The JDK's selector works in milliseconds and spins
-     * for shorter delays.
-     */
-    static boolean hasPreciseTimers() {
-        return Epoll.isAvailable();
     }
 }

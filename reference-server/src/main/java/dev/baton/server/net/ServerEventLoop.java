@@ -115,8 +115,8 @@ public final class ServerEventLoop implements AutoCloseable {
             Class.forName("io.netty.channel.IoHandler");
         } catch (ClassNotFoundException e) {
             throw new IllegalStateException(
-                    "the server needs Netty 4.2, but the class path has an older version. Replace the dependencies"
-                            + " baton-testing and baton-server with baton-testing-shaded, which has its own Netty.",
+                    "the server needs Netty 4.2, but the class path has an older version. Upgrade Netty, or replace"
+                            + " the dependency baton-server with baton-testing, which has the server and its own Netty.",
                     e);
         }
     }

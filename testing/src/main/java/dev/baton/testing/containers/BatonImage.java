@@ -60,11 +60,12 @@ final class BatonImage {
             "image/bin/zkEnv.sh",
             "image/bin/zkServer.sh");
 
-    /** One class from each library that the server needs, not including Netty's native transport. */
+    /**
+     * One class from each library that the server needs, not including Netty's native transport. In the published kit,
+     * Netty's names are relocated and lead to the kit's own jar. They come first, so that the image runs the server in that
+     * jar even if {@code baton-server} is on the class path too.
+     */
     private static final List<String> LIBRARIES = List.of(
-            "dev.baton.server.BatonServer",
-            "dev.baton.server.tree.DataTree",
-            "dev.baton.wire.io.WireReader",
             "io.netty.util.ReferenceCounted",
             "io.netty.buffer.ByteBuf",
             "io.netty.channel.Channel",
@@ -74,6 +75,9 @@ final class BatonImage {
             "io.netty.handler.codec.http.HttpServerCodec",
             "io.netty.handler.ssl.SslHandler",
             "io.netty.resolver.NameResolver",
+            "dev.baton.server.BatonServer",
+            "dev.baton.server.tree.DataTree",
+            "dev.baton.wire.io.WireReader",
             "com.fasterxml.jackson.core.JsonFactory",
             "org.slf4j.Logger",
             "ch.qos.logback.core.Context",

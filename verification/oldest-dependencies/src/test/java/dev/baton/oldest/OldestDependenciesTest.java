@@ -36,7 +36,6 @@ class OldestDependenciesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "io.netty.channel.Channel, Netty",
         "org.slf4j.Logger, SLF4J",
         "com.github.benmanes.caffeine.cache.Cache, Caffeine",
         "com.fasterxml.jackson.core.JsonParser, Jackson"
@@ -44,7 +43,7 @@ class OldestDependenciesTest {
     void thePageNamesTheVersionThatRunsHere(Class<?> type, String library) throws IOException {
         Path jar =
                 Path.of(type.getProtectionDomain().getCodeSource().getLocation().getPath());
-        String version = jar.getParent().getFileName().toString().replace(".Final", "");
+        String version = jar.getParent().getFileName().toString();
 
         assertThat(Files.readAllLines(Path.of("../../docs/reference/versions.md")))
                 .anyMatch(line -> line.startsWith("| " + library) && line.contains("| " + version + " |"));
@@ -102,6 +101,6 @@ class OldestDependenciesTest {
     }
 
     private static boolean isLibrary(JavaClass type) {
-        return type.getName().matches("(io\\.netty|org\\.slf4j|com\\.github\\.benmanes|com\\.fasterxml)\\..*");
+        return type.getName().matches("(org\\.slf4j|com\\.github\\.benmanes|com\\.fasterxml)\\..*");
     }
 }

@@ -4,33 +4,47 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.params.provider.EnumSource.Mode.EXCLUDE;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.baton.testing.EmbeddedBaton;
+import dev.baton.testing.containers.NeedsContainers;
+import dev.baton.testing.containers.TestImages;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.apache.zookeeper.server.ServerCnxnFactory;
 import org.apache.zookeeper.server.ZooKeeperServer;
+import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.Logger;
 
 /**
  * Releases the next version into an empty file repository with {@code .ci/release}, and uses it as a new user would.
@@ -102,18 +116,51 @@ class ReleaseIT {
             assertThat(file(artifact, ".pom"))
                     .content()
                     .contains("<name>Baton", "<description>", "<name>Apache-2.0</name>", "<tag>v" + version + "</tag>")
-                    .contains("\n  <url>" + ADDRESS + "</url>", "<connection>scm:git:" + ADDRESS + ".git</connection>")
+                    .containsPattern("</description>\\s*<url>" + Pattern.quote(ADDRESS) + "</url>")
+                    .contains("<connection>scm:git:" + ADDRESS + ".git</connection>")
                     .containsPattern("<developer>\\s*<id>baton</id>\\s*<name>The Baton project</name>")
                     .doesNotContain("<parent>", "SNAPSHOT", "${", "<scope>test</scope>", "<repositories>");
         }
     }
 
-    /** Gradle resolves a conflict to the highest version that any POM names, so no POM may mention Spring Boot 4. */
     @Test
-    void theStarterForSpringBoot3BringsNoSpringBoot4() {
-        assertThat(file("baton-spring-boot3-starter", ".pom"))
-                .content()
-                .containsPattern("<exclusion>\\s*<groupId>org.springframework.boot</groupId>\\s*<artifactId>\\*<");
+    void noPomNamesAnUnpublishedArtifact() throws IOException {
+        for (String artifact : artifacts()) {
+            assertThat(find(Files.readString(file(artifact, ".pom")), "<artifactId>(baton-.*)<"))
+                    .isSubsetOf(artifacts());
+        }
+    }
+
+    /** The POMs declare older versions of some libraries, which must not get into the programs. */
+    @ParameterizedTest
+    @ValueSource(strings = {"baton-cli", "baton-server"})
+    void aProgramHasTheTestedVersions(String artifact) throws Exception {
+        JsonNode sbom =
+                new ObjectMapper().readTree(file(artifact, "-cyclonedx.json").toFile());
+        for (Class<?> library : List.of(Logger.class, NullMarked.class, JsonFactory.class)) {
+            Path tested = jarOf(library).getParent();
+            assertThat(sbom.findValuesAsText("purl"))
+                    .anyMatch(
+                            purl -> purl.contains("/" + tested.getParent().getFileName() + "@" + tested.getFileName()));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"baton-client", "baton-testing"})
+    void aBundledNettyIsVisibleToScannersButNotToTheApplication(String artifact) throws IOException {
+        assertThat(entries(file(artifact, ".jar")))
+                .contains("META-INF/maven/io.netty/netty-handler/pom.properties", "META-INF/THIRD-PARTY")
+                .noneMatch(name -> name.matches("io/.*|META-INF/(native/.*|io\\.netty.*|services/(?!dev\\.baton).+)"));
+        try (ZipFile zip = new ZipFile(file(artifact, ".jar").toFile())) {
+            for (ZipEntry entry : Collections.list(zip.entries())) {
+                // Classes are included, because substitutions for native images name their targets in strings.
+                if (entry.getName().matches("META-INF/native-image/.*|.*Substitution.*")) {
+                    assertThat(new String(zip.getInputStream(entry).readAllBytes(), ISO_8859_1))
+                            .as(entry.getName())
+                            .doesNotContainPattern("(?<!shaded[./])io[./]netty");
+                }
+            }
+        }
     }
 
     @Test
@@ -127,6 +174,8 @@ class ReleaseIT {
                 pages.addAll(entries(file(artifact, "-javadoc.jar")));
             }
         }
+        assertThat(entries(file("baton-testing", "-sources.jar")))
+                .contains("dev/baton/testing/BatonTest.java", "dev/baton/server/BatonServer.java");
         for (String name : PublicPackagesTest.promised()) {
             assertThat(pages).contains(name.replace('.', '/') + "/package-summary.html");
         }
@@ -260,19 +309,87 @@ class ReleaseIT {
 
     @Test
     void gradleBuildsTheExample() throws Exception {
-        assumeInstalled("gradle");
-        String installed = workspace.run(folder, "gradle --version").output();
-        assumeTrue(
-                find(installed, "(?m)^Gradle (\\d+)").stream().anyMatch(major -> Integer.parseInt(major) >= 8),
-                "not run: the test needs Gradle 8 or later");
         Path project = folder.resolve("gradle");
         projects.createForGradle(project, release.resolve("repository"));
         try (EmbeddedBaton server = EmbeddedBaton.start()) {
-            String command = "gradle --no-daemon '-Dorg.gradle.jvmargs=" + Workspace.JVM_OPTIONS + "' -q run --args="
-                    + server.connectString();
-            assertThat(workspace.run(project, command).success())
+            assertThat(gradle(project, "run --args=" + server.connectString()))
                     .containsPattern("I hold the lock\\. My fencing token is [1-9]");
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = "SERVER_AND_TESTCONTAINERS", mode = EXCLUDE)
+    void aMavenBuildAddsBatonInAnyPosition(Neighbour neighbour) throws Exception {
+        for (boolean batonFirst : List.of(true, false)) {
+            Path project = folder.resolve("maven-" + neighbour + "-" + batonFirst);
+            neighbour.createForMaven(project, version, batonFirst);
+            workspace.run(project, "mvn test").success();
+            assertAllRan(neighbour, project.resolve("target/surefire-reports"));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = "SERVER_AND_TESTCONTAINERS", mode = EXCLUDE)
+    void aGradleBuildAddsBatonAndKeepsItsVersions(Neighbour neighbour) throws Exception {
+        Path project = folder.resolve("gradle-" + neighbour);
+        neighbour.createForGradle(project, version, release.resolve("repository"));
+        assertThat(gradle(project, "test movedLibraries")).doesNotContain("moved: ");
+        assertAllRan(neighbour, project.resolve("build/test-results/test"));
+    }
+
+    @Nested
+    @NeedsContainers
+    class WithContainers {
+        @Test
+        void aMavenBuildStartsServersInContainers() throws Exception {
+            Path project = folder.resolve("containers");
+            Neighbour.SERVER_AND_TESTCONTAINERS.createForMaven(project, version, false);
+            String base = System.getProperty("baton.test.baseImage");
+            workspace
+                    .run(
+                            project,
+                            "mvn test -Dimage=" + TestImages.baton()
+                                    + (base == null ? "" : " -Dbaton.test.baseImage=" + base))
+                    .success();
+            assertAllRan(Neighbour.SERVER_AND_TESTCONTAINERS, project.resolve("target/surefire-reports"));
+        }
+    }
+
+    private static void assertAllRan(Neighbour neighbour, Path reports) {
+        for (String test : neighbour.tests()) {
+            assertThat(reports.resolve("TEST-shop." + test + ".xml"))
+                    .content()
+                    .containsPattern(" tests=\"[1-9]")
+                    .contains(" skipped=\"0\"");
+        }
+    }
+
+    @Test
+    void aModuleUsesTheRecipesAndTheKitWithAndWithoutCaffeine() throws Exception {
+        Path project = Files.createDirectory(folder.resolve("module"));
+        Files.writeString(project.resolve("ModularShop.java"), Neighbour.resource("ModularShop.java"));
+        Files.writeString(
+                project.resolve("module-info.java"),
+                "module shop { requires dev.baton.recipes; requires dev.baton.testing; requires dev.baton.server.core; }");
+        String modules = Stream.concat(
+                        Stream.of("wire", "client", "recipes", "server-core", "testing")
+                                .map(name -> file("baton-" + name, ".jar")),
+                        Stream.of(jarOf(Logger.class), jarOf(JsonFactory.class)))
+                .map(Path::toString)
+                .collect(Collectors.joining(":", "-p 'classes:", "'"));
+        workspace.run(project, "javac -d classes " + modules + " *.java").success();
+        Path caffeine = jarOf(Caffeine.class);
+        String run = "java %s %s -m shop/shop.ModularShop";
+
+        assertThat(workspace.run(project, run.formatted(modules, "")).success())
+                .contains("add 'requires com.github.benmanes.caffeine'");
+        assertThat(workspace
+                        .run(project, run.formatted(modules, "-cp '" + caffeine + "'"))
+                        .success())
+                .contains("add 'requires com.github.benmanes.caffeine'");
+        String required = ":'" + caffeine + "' --add-modules com.github.benmanes.caffeine";
+        assertThat(workspace.run(project, run.formatted(modules + required, "")).success())
+                .contains("cached: true");
     }
 
     @Test
@@ -383,6 +500,21 @@ class ReleaseIT {
 
     private static Workspace.Result script(String arguments) throws Exception {
         return workspace.run(ROOT, ".ci/release " + arguments);
+    }
+
+    /** Runs Gradle, which must succeed, and returns what it printed. */
+    private static String gradle(Path project, String arguments) throws Exception {
+        assumeInstalled("gradle");
+        String installed = workspace.run(folder, "gradle --version").output();
+        assumeTrue(
+                find(installed, "(?m)^Gradle (\\d+)").stream().anyMatch(major -> Integer.parseInt(major) >= 8),
+                "not run: the test needs Gradle 8 or later");
+        String command = "gradle --no-daemon '-Dorg.gradle.jvmargs=" + Workspace.JVM_OPTIONS + "' -q " + arguments;
+        return workspace.run(project, command).success();
+    }
+
+    private static Path jarOf(Class<?> type) throws URISyntaxException {
+        return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI());
     }
 
     private static void assumeInstalled(String program) throws Exception {

@@ -42,7 +42,7 @@ final class BatonStartupFailureAnalyzer extends AbstractFailureAnalyzer<BatonSta
             line(
                     action,
                     "For development, set baton.embedded.enabled=true to start a server inside the application"
-                            + " (requires dev.baton:baton-server).");
+                            + " (requires dev.baton:baton-testing).");
         }
         if (kinds.contains(ProbeResult.Kind.OTHER_PROTOCOL)) {
             line(action, "Use the client port of the servers, by default 2181" + now);

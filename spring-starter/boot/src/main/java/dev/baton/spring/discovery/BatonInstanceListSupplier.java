@@ -1,10 +1,10 @@
 package dev.baton.spring.discovery;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.baton.client.internal.recipe.ConnectFailures;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.CompletionContext;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerLifecycle;
@@ -23,12 +23,13 @@ import reactor.core.publisher.Mono;
  */
 final class BatonInstanceListSupplier
         implements ServiceInstanceListSupplier, LoadBalancerLifecycle<Object, Object, ServiceInstance> {
+    private static final long SKIP_NANOS = Duration.ofSeconds(10).toNanos();
+
     private final String serviceId;
     private final ServiceViews views;
 
-    /** The IDs of the instances that were recently unreachable. */
-    private final Cache<String, Boolean> unreachable =
-            Caffeine.newBuilder().expireAfterWrite(Duration.ofSeconds(10)).build();
+    /** The {@link System#nanoTime()} of the last failure of each recently unreachable instance, by ID. */
+    private final Map<String, Long> unreachable = new ConcurrentHashMap<>();
 
     BatonInstanceListSupplier(String serviceId, ServiceViews views) {
         this.serviceId = serviceId;
@@ -48,10 +49,16 @@ final class BatonInstanceListSupplier
     }
 
     private List<ServiceInstance> reachable(List<ServiceInstance> all) {
+        forgetOldFailures();
         List<ServiceInstance> left = all.stream()
-                .filter(instance -> !unreachable.asMap().containsKey(idOf(instance)))
+                .filter(instance -> !unreachable.containsKey(idOf(instance)))
                 .toList();
         return left.isEmpty() ? all : left;
+    }
+
+    private void forgetOldFailures() {
+        long now = System.nanoTime();
+        unreachable.values().removeIf(failed -> now - failed > SKIP_NANOS);
     }
 
     @Override
@@ -65,7 +72,8 @@ final class BatonInstanceListSupplier
         Response<ServiceInstance> chosen = call.getLoadBalancerResponse();
         ServiceInstance instance = chosen == null ? null : chosen.getServer();
         if (instance != null && ConnectFailures.isUnreachable(call.getThrowable())) {
-            unreachable.put(idOf(instance), true);
+            forgetOldFailures(); // the load balancer may take its instances from another supplier
+            unreachable.put(idOf(instance), System.nanoTime());
         }
     }
 

@@ -24,7 +24,7 @@ import org.springframework.core.env.Profiles;
 
 /**
  * Starts an embedded server if {@code baton.embedded.enabled=true} and no bean provides the connection details or the
- * client. Startup fails if {@code dev.baton:baton-server} is not on the class path.
+ * client. Startup fails if {@code dev.baton:baton-testing} is not on the class path.
  */
 @AutoConfiguration(before = BatonAutoConfiguration.class)
 @ConditionalOnClass(BatonClient.class)
@@ -90,7 +90,7 @@ public final class BatonEmbeddedAutoConfiguration {
                     PROPERTY,
                     "true",
                     "the server is not on the class path",
-                    "Add the dependency dev.baton:baton-server, or dev.baton:baton-testing-shaded with Spring Boot 3.5."
+                    "Add the dependency dev.baton:baton-testing, which contains it, in the runtime scope."
                             + " Add it for development only, for example in a Maven profile.");
         }
     }

@@ -1,12 +1,14 @@
 package dev.baton.spring.lock;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.baton.client.BatonClient;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.lock.LockOptions;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.recipes.RecipeSource;
+import java.lang.ref.ReferenceQueue;
+import java.lang.ref.WeakReference;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.springframework.integration.support.locks.ExpirableLockRegistry;
 
@@ -29,8 +31,18 @@ public final class BatonLockRegistry implements ExpirableLockRegistry<FencedRegi
     private final ActiveLocks active = new ActiveLocks();
 
     /** Locks by path, garbage-collected once the application no longer references them. */
-    private final Cache<String, RegistryLock> locks =
-            Caffeine.newBuilder().weakValues().build();
+    private final Map<String, LockReference> locks = new ConcurrentHashMap<>();
+
+    private final ReferenceQueue<RegistryLock> collected = new ReferenceQueue<>();
+
+    private static final class LockReference extends WeakReference<RegistryLock> {
+        private final String path;
+
+        LockReference(String path, RegistryLock lock, ReferenceQueue<RegistryLock> collected) {
+            super(lock, collected);
+            this.path = path;
+        }
+    }
 
     /**
      * Creates a registry under the given root path, without contacting a server.
@@ -82,8 +94,28 @@ public final class BatonLockRegistry implements ExpirableLockRegistry<FencedRegi
      */
     @Override
     public FencedRegistryLock obtain(Object lockKey) {
-        return locks.get(
-                pathOfKey(lockKey), path -> new RegistryLock(Mutex.on(client, path, options), observations, active));
+        removeCollected();
+        String path = pathOfKey(lockKey);
+        while (true) {
+            // The garbage collector can clear a reference at any time, even a new one, so only get() decides.
+            LockReference reference = locks.computeIfAbsent(path, this::newLock);
+            RegistryLock lock = reference.get();
+            if (lock != null) {
+                return lock;
+            }
+            locks.remove(path, reference);
+        }
+    }
+
+    private LockReference newLock(String path) {
+        return new LockReference(
+                path, new RegistryLock(Mutex.on(client, path, options), observations, active), collected);
+    }
+
+    private void removeCollected() {
+        while (collected.poll() instanceof LockReference reference) {
+            locks.remove(reference.path, reference); // keeps a newer lock for the same path
+        }
     }
 
     /** Returns the path of the znode whose children are the participants of a key's lock. */
@@ -97,7 +129,7 @@ public final class BatonLockRegistry implements ExpirableLockRegistry<FencedRegi
      */
     @Override
     public void expireUnusedOlderThan(long age) {
-        locks.cleanUp();
+        removeCollected();
     }
 
     /** Returns the locks that threads hold or wait for, which the actuator endpoint shows if this registry is a bean. */

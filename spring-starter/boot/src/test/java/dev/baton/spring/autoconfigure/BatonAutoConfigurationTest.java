@@ -196,7 +196,6 @@ class BatonAutoConfigurationTest {
                             "baton.startup-timeout=60s")
                     .withBean(Worker.class, () -> new Worker(events))
                     .withUserConfiguration(Dependent.class)
-                    .withBean("events", List.class, () -> events)
                     .run(context -> client[0] = context.getBean(BatonClient.class));
             assertThat(events)
                     .containsExactly(
@@ -246,8 +245,8 @@ class BatonAutoConfigurationTest {
     @Configuration(proxyBeanMethods = false)
     static class Dependent {
         @Bean(destroyMethod = "close")
-        AutoCloseable dependent(BatonClient client, List<String> events) {
-            return () -> events.add("dependent is destroyed: " + client.state());
+        AutoCloseable dependent(BatonClient client, Worker worker) {
+            return () -> worker.events.add("dependent is destroyed: " + client.state());
         }
     }
 

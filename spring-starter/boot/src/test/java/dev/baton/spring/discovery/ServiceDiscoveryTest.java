@@ -30,6 +30,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -226,11 +227,7 @@ class ServiceDiscoveryTest {
      */
     @Test
     void theLoadBalancerLeavesOutAnInstanceThatRefusesConnections() throws Exception {
-        ServiceDiscovery discovery = ServiceDiscovery.on(client, "/services");
-        ServiceRegistration first = discovery.register(ServiceInstance.of("payments", "p-1", "10.0.0.1", 80));
-        ServiceRegistration second = discovery.register(ServiceInstance.of("payments", "p-2", "10.0.0.2", 80));
-        assertThat(first.awaitRegistered(PATIENCE) && second.awaitRegistered(PATIENCE))
-                .isTrue();
+        registerTwoInstances();
         try (ConfigurableApplicationContext application = run("orders", "orders-1", 8080)) {
             LoadBalancerClientFactory balancers = application.getBean(LoadBalancerClientFactory.class);
             assertThat(choose(balancers, 4)).containsExactlyInAnyOrder("p-1", "p-2");
@@ -239,6 +236,26 @@ class ServiceDiscoveryTest {
             reportRefusal(balancers, "p-2");
             assertThat(choose(balancers, 4)).as("all if none is left").containsExactlyInAnyOrder("p-1", "p-2");
         }
+    }
+
+    @Test
+    @Tag("extended")
+    void theLoadBalancerTriesASkippedInstanceAgain() throws Exception {
+        registerTwoInstances();
+        try (ConfigurableApplicationContext application = run("orders", "orders-1", 8080)) {
+            LoadBalancerClientFactory balancers = application.getBean(LoadBalancerClientFactory.class);
+            reportRefusal(balancers, "p-1");
+            assertThat(choose(balancers, 4)).containsExactly("p-2");
+            await().atMost(PATIENCE).until(() -> choose(balancers, 4).contains("p-1"));
+        }
+    }
+
+    private void registerTwoInstances() throws InterruptedException {
+        ServiceDiscovery discovery = ServiceDiscovery.on(client, "/services");
+        ServiceRegistration first = discovery.register(ServiceInstance.of("payments", "p-1", "10.0.0.1", 80));
+        ServiceRegistration second = discovery.register(ServiceInstance.of("payments", "p-2", "10.0.0.2", 80));
+        assertThat(first.awaitRegistered(PATIENCE) && second.awaitRegistered(PATIENCE))
+                .isTrue();
     }
 
     /** Reports a completed call as Spring Cloud's HTTP clients do. */

@@ -10,6 +10,7 @@ import dev.baton.client.ClientOptions;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.TestServer;
+import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ConcurrentModificationException;
@@ -229,6 +230,18 @@ class BatonLockRegistryTest {
         assertThat(again).isSameAs(lock);
         again.unlock();
         lock.unlock();
+    }
+
+    @Test
+    void aLockThatNobodyRefersToIsCollectedAndReplaced() {
+        WeakReference<FencedRegistryLock> dropped = new WeakReference<>(registry.obtain("forgotten"));
+        await().atMost(Duration.ofSeconds(60)).until(() -> {
+            System.gc();
+            return dropped.refersTo(null);
+        });
+        FencedRegistryLock replacement = registry.obtain("forgotten");
+        registry.expireUnusedOlderThan(-1);
+        assertThat(registry.obtain("forgotten")).isNotNull().isSameAs(replacement);
     }
 
     /** A held lock must survive garbage collection even if the thread has dropped its reference to it. */

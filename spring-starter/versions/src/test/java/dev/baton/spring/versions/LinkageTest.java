@@ -24,7 +24,7 @@ import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
  */
 class LinkageTest {
     /** Libraries whose versions Spring Boot manages. */
-    private static final Set<String> LIBRARIES = Set.of("org/springframework/", "io/micrometer/", "io/netty/");
+    private static final Set<String> LIBRARIES = Set.of("org/springframework/", "io/micrometer/");
 
     private final Map<String, Set<String>> members = new HashMap<>();
     private final Set<String> missing = new TreeSet<>();
@@ -44,10 +44,7 @@ class LinkageTest {
             }
         }
         assertThat(classes).isGreaterThan(100);
-        assertThat(members)
-                .containsKeys(
-                        "io/netty/channel/nio/NioEventLoopGroup",
-                        "org/springframework/aop/support/DefaultPointcutAdvisor");
+        assertThat(members).containsKey("org/springframework/aop/support/DefaultPointcutAdvisor");
         assertThat(missing).isEmpty();
     }
 

@@ -19,6 +19,9 @@ final class ClassLoading {
 
     private static final List<String> PACKAGES = List.of("dev/baton/", "picocli/", "com/fasterxml/jackson/core/");
 
+    /** The client's copy of Netty. The warm-up commands load the small part of it that is needed. */
+    private static final String NETTY = "dev/baton/shaded/";
+
     /** An address at which no server listens, so that the warm-up commands fail without any effect. */
     private static final String NOWHERE = "127.0.0.1:1";
 
@@ -42,7 +45,7 @@ final class ClassLoading {
     }
 
     private static void load(String name) {
-        if (name.endsWith(".class") && PACKAGES.stream().anyMatch(name::startsWith)) {
+        if (name.endsWith(".class") && PACKAGES.stream().anyMatch(name::startsWith) && !name.startsWith(NETTY)) {
             try {
                 Class.forName(
                         name.substring(0, name.length() - ".class".length()).replace('/', '.'),

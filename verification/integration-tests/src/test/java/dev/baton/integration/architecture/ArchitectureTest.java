@@ -28,6 +28,7 @@ class ArchitectureTest {
     /** The production classes. Importing them takes seconds, so {@link ApiConventionsTest} shares this import. */
     static final JavaClasses PRODUCT = new ClassFileImporter()
             .withImportOption(location -> !location.contains("/dev/baton/integration/"))
+            .withImportOption(location -> !location.contains("/dev/baton/shaded/"))
             .withImportOption(location -> !location.contains("-tests.jar"))
             .withImportOption(
                     // the simulator is not part of the product, and has its own rules

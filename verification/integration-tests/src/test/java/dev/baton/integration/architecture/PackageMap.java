@@ -165,6 +165,7 @@ record PackageMap(String root) {
 
     /** Matches the classes below the root package. */
     DescribedPredicate<JavaClass> member() {
-        return JavaClass.Predicates.resideInAPackage(root + "..");
+        return JavaClass.Predicates.resideInAPackage(root + "..")
+                .and(JavaClass.Predicates.resideOutsideOfPackage(root + ".shaded.."));
     }
 }

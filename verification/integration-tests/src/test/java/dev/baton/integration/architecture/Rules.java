@@ -157,7 +157,9 @@ final class Rules {
     }
 
     private static boolean inPackage(JavaClass type, String name) {
-        return type.getPackageName().equals(name) || type.getPackageName().startsWith(name + ".");
+        // The client's jar has relocated Netty.
+        String original = type.getPackageName().replace("dev.baton.shaded.", "");
+        return original.equals(name) || original.startsWith(name + ".");
     }
 
     /** Rule 2: pure classes use no clocks, random numbers or identity hash codes. */
@@ -243,7 +245,7 @@ final class Rules {
                 .that(packages.member().and(not(resideInAnyPackage(packages.netty()))))
                 .should()
                 .dependOnClassesThat()
-                .resideInAPackage("io.netty..")
+                .resideInAPackage("..io.netty..")
                 .allowEmptyShould(true);
     }
 

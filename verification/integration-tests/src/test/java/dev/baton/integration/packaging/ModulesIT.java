@@ -3,7 +3,6 @@ package dev.baton.integration.packaging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonFactory;
-import com.github.benmanes.caffeine.cache.Cache;
 import dev.baton.bindings.jdbc.JdbcFence;
 import dev.baton.client.BatonClient;
 import dev.baton.data.Stat;
@@ -12,14 +11,6 @@ import dev.baton.server.BatonServer;
 import dev.baton.server.tree.DataTree;
 import dev.baton.testing.harness.ServerProduct;
 import dev.baton.testing.harness.SharedServers;
-import io.netty.buffer.ByteBuf;
-import io.netty.channel.Channel;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.unix.Unix;
-import io.netty.handler.codec.ByteToMessageDecoder;
-import io.netty.handler.ssl.SslHandler;
-import io.netty.resolver.NameResolver;
-import io.netty.util.concurrent.EventExecutor;
 import java.io.File;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -81,19 +72,7 @@ class ModulesIT {
             "dev.baton.server.core", Set.of("dev.baton.server.ensemble"),
             "dev.baton.server", Set.of("dev.baton.server", "dev.baton.server.options"));
 
-    private static final List<Class<?>> LIBRARIES = List.of(
-            EventExecutor.class,
-            ByteBuf.class,
-            Channel.class,
-            NameResolver.class,
-            ByteToMessageDecoder.class,
-            SslHandler.class,
-            Epoll.class,
-            Unix.class,
-            Cache.class,
-            Logger.class,
-            NullMarked.class,
-            JsonFactory.class);
+    private static final List<Class<?>> LIBRARIES = List.of(Logger.class, NullMarked.class, JsonFactory.class);
 
     @TempDir
     private Path directory;
