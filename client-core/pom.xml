@@ -177,6 +177,12 @@
                   <pattern>io.netty</pattern>
                   <shadedPattern>dev.baton.shaded.io.netty</shadedPattern>
                 </relocation>
+                <!-- In a user's fat jar, the original paths would hide the version of the application's own Netty. -->
+                <relocation>
+                  <rawString>true</rawString>
+                  <pattern>^META-INF/maven/(io.netty|org.jctools)/</pattern>
+                  <shadedPattern>META-INF/maven/$1/in-baton-client/</shadedPattern>
+                </relocation>
               </relocations>
               <transformers combine.self="override">
                 <!-- The compiler's descriptor lists no packages, so the relocated ones become part of the module. -->

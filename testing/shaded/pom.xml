@@ -111,8 +111,8 @@
                 </includes>
                 <excludes>
                   <exclude>io.netty:netty-codec-compression</exclude>
-                  <!-- Without its native library the server uses NIO, as it does on macOS and Windows. -->
-                  <exclude>io.netty:netty-transport-native-epoll</exclude>
+                  <!-- Without epoll the server uses NIO, as it does on macOS and Windows. -->
+                  <exclude>io.netty:netty-transport-*-epoll</exclude>
                 </excludes>
               </artifactSet>
               <filters combine.self="override">
@@ -152,6 +152,12 @@
                 <relocation>
                   <pattern>io.netty</pattern>
                   <shadedPattern>dev.baton.testing.shaded.io.netty</shadedPattern>
+                </relocation>
+                <!-- As in the client's jar. -->
+                <relocation>
+                  <rawString>true</rawString>
+                  <pattern>^META-INF/maven/(io.netty|org.jctools)/</pattern>
+                  <shadedPattern>META-INF/maven/$1/in-baton-testing/</shadedPattern>
                 </relocation>
               </relocations>
               <!-- A library must not ship the logging configuration of the runnable jars. -->

@@ -40,9 +40,7 @@
       <xsl:when test="$group = 'org.springframework.boot'">
         <xsl:value-of select="$spring-boot3"/>
       </xsl:when>
-      <!-- The other modules keep the newest Jackson. Without Spring Boot's BOM, Maven would put an old jackson-core
-           of ours under the user's newer jackson-databind, which then fails. -->
-      <xsl:when test="$group = 'com.fasterxml.jackson.core' and $module = 'baton-spring-boot'">
+      <xsl:when test="$group = 'com.fasterxml.jackson.core' and ($module = 'baton-spring-boot' or $module = 'baton-testing')">
         <xsl:value-of select="$jackson"/>
       </xsl:when>
       <xsl:when test="$group = 'org.jspecify'">
@@ -57,27 +55,37 @@
     </xsl:choose>
   </xsl:template>
 
-  <!-- Each line of SLF4J ignores the other's backends, so the wrong one turns off the application's log. Gradle gets
-       1.7, which any backend for 2.0 raises. Maven takes the nearest version, which may be ours, so it gets the more
-       common line. Only Maven activates a profile by JDK. -->
-  <xsl:template match="/m:project[m:dependencies/m:dependency/m:artifactId = 'slf4j-api']">
+  <!-- Maven takes the nearest version, which may be ours, so an old one can harm there. Only Maven activates a
+       profile by JDK, and the profile's dependencies replace those above. -->
+  <xsl:template match="/m:project">
+    <xsl:variable name="slf4j" select="m:dependencies/m:dependency[m:artifactId = 'slf4j-api']"/>
+    <xsl:variable name="kit-jackson"
+                  select="self::*[m:artifactId = 'baton-testing']/m:dependencies/m:dependency[m:artifactId = 'jackson-core']"/>
     <xsl:copy>
       <xsl:apply-templates select="@* | node()"/>
-      <profiles>
-        <profile>
-          <id>slf4j-2-for-maven</id>
-          <activation>
-            <jdk>[1.8,)</jdk>
-          </activation>
-          <dependencies>
-            <dependency>
-              <groupId>org.slf4j</groupId>
-              <artifactId>slf4j-api</artifactId>
-              <version><xsl:value-of select="$slf4j2"/></version>
-            </dependency>
-          </dependencies>
-        </profile>
-      </profiles>
+      <xsl:if test="$slf4j or $kit-jackson">
+        <profiles>
+          <profile>
+            <id>newer-versions-for-maven</id>
+            <activation>
+              <jdk>[1.8,)</jdk>
+            </activation>
+            <dependencies>
+              <!-- Each line of SLF4J ignores the other's backends, so the wrong one turns off the application's log.
+                   Gradle gets 1.7, which any backend for 2.0 raises. Maven gets the more common line. -->
+              <xsl:if test="$slf4j">
+                <dependency>
+                  <xsl:copy-of select="$slf4j/m:groupId | $slf4j/m:artifactId"/>
+                  <version><xsl:value-of select="$slf4j2"/></version>
+                </dependency>
+              </xsl:if>
+              <!-- An old jackson-core fails under the user's newer jackson-databind, so Maven gets the newest, as it does
+                   from the recipes. Gradle would let even a developmentOnly kit lift the Jackson of a Spring Boot jar. -->
+              <xsl:copy-of select="$kit-jackson"/>
+            </dependencies>
+          </profile>
+        </profiles>
+      </xsl:if>
     </xsl:copy>
   </xsl:template>
 </xsl:stylesheet>

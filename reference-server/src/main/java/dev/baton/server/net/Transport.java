@@ -19,7 +19,12 @@ public enum Transport {
 
     /** Returns the fastest transport that this process may use. */
     public static Transport best() {
-        return Epoll.isAvailable() ? EPOLL : NIO;
+        try {
+            return Epoll.isAvailable() ? EPOLL : NIO;
+        } catch (NoClassDefFoundError e) {
+            // The test kit leaves epoll out, because even a failed attempt to load it makes JDK 24 and later warn.
+            return NIO;
+        }
     }
 
     IoHandlerFactory handlers() {

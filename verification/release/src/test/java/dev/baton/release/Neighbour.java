@@ -1,5 +1,6 @@
 package dev.baton.release;
 
+import com.fasterxml.jackson.databind.cfg.PackageVersion;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -21,12 +22,13 @@ enum Neighbour {
             List.of("org.apache.curator:curator-recipes:5.9.0", "org.slf4j:slf4j-simple:1.7.36"),
             List.of("KitTest", "CuratorTest")),
 
-    /** Has an older Netty 4.2 than Baton, and a logging backend for SLF4J 2.0. */
+    /** Has an older Netty 4.2 than Baton, a logging backend for SLF4J 2.0, and the newest Jackson. */
     REACTOR_NETTY(
             "baton-recipes",
             "org.junit:junit-bom:6.0.3",
             List.of(
                     "io.projectreactor.netty:reactor-netty-http:1.3.0",
+                    "com.fasterxml.jackson.core:jackson-databind:" + PackageVersion.VERSION,
                     "com.github.ben-manes.caffeine:caffeine:3.2.3",
                     "ch.qos.logback:logback-classic:1.5.21"),
             List.of("KitTest", "ReactorNettyTest")),
@@ -85,7 +87,7 @@ enum Neighbour {
         String boms = Stream.of(bom, "dev.baton:baton-bom:" + version)
                 .map(name -> xml(name, "<type>pom</type><scope>import</scope>"))
                 .collect(Collectors.joining());
-        String ours = xml(baton, "") + xml(KIT, "<scope>test</scope>");
+        String ours = xml(KIT, "<scope>test</scope>") + xml(baton, "");
         String theirs = libraries.stream().map(name -> xml(name, "")).collect(Collectors.joining())
                 + xml(JUNIT, "<scope>test</scope>");
         writeTests(project);

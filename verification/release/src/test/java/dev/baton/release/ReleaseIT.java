@@ -149,7 +149,11 @@ class ReleaseIT {
     @ValueSource(strings = {"baton-client", "baton-testing"})
     void aBundledNettyIsVisibleToScannersButNotToTheApplication(String artifact) throws IOException {
         assertThat(entries(file(artifact, ".jar")))
-                .contains("META-INF/maven/io.netty/netty-handler/pom.properties", "META-INF/THIRD-PARTY")
+                .contains(
+                        "META-INF/maven/io.netty/in-" + artifact + "/netty-handler/pom.properties",
+                        "META-INF/THIRD-PARTY")
+                // Even a failed attempt to load epoll makes JDK 24 and later warn.
+                .noneMatch(name -> name.contains("/epoll/"))
                 .noneMatch(name -> name.matches("io/.*|META-INF/(native/.*|io\\.netty.*|services/(?!dev\\.baton).+)"));
         try (ZipFile zip = new ZipFile(file(artifact, ".jar").toFile())) {
             for (ZipEntry entry : Collections.list(zip.entries())) {
