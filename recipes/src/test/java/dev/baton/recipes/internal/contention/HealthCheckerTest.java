@@ -87,18 +87,9 @@ class HealthCheckerTest {
     @Test
     void aTimeoutIsAFailureAndALateResultHasNoEffect() {
         CompletableFuture<Boolean> answer = new CompletableFuture<>();
-        // On a busy machine, checks can also time out before their threads run.
-        AtomicInteger illBefore = new AtomicInteger(Integer.MAX_VALUE);
-        HealthChecker checker = started(
-                own -> {
-                    if (asked.get() > 1) {
-                        return true;
-                    }
-                    illBefore.set(ill.get());
-                    return answer.join();
-                },
-                SOON);
-        await().atMost(LIMIT).until(() -> ill.get() > illBefore.get());
+        HealthChecker checker = started(own -> asked.get() > 1 || answer.join(), SOON);
+        // On a busy machine, the timeout can precede the check's first statement, so expect the two in either order.
+        await().atMost(LIMIT).until(() -> asked.get() > 0 && ill.get() > 0);
         assertThat(asked).as("no second check begins while the first one hangs").hasValue(1);
         answer.complete(true);
         await("the next check").atMost(LIMIT).until(() -> asked.get() > 1);
