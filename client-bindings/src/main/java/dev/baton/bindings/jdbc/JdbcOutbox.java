@@ -12,8 +12,10 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A transactional outbox: adds an item to a {@link WorkQueue} if and only if a database transaction commits. The
@@ -32,7 +34,10 @@ import javax.sql.DataSource;
  * <p>Every committed item reaches its queue, in no particular order. It may do so twice if a relay crashes, loses the
  * ensemble or loses the database between the put and the removal of the row.
  *
- * <p>The supported databases are those of {@link JdbcFence}. Instances are immutable and thread-safe.
+ * <p>Once a relay has found the table, {@link #put} writes to that table whatever the connection's current schema is,
+ * and rejects a connection to another database. With a schema for each tenant, the tenants therefore share one table.
+ *
+ * <p>The supported databases are those of {@link JdbcFence}. Instances are thread-safe.
  */
 public final class JdbcOutbox {
     /** The {@code retry_at} of a row that has never failed, which sorts before all retries. */
@@ -54,12 +59,17 @@ public final class JdbcOutbox {
     /** Stored in each row, because a relay with another chroot or namespace would put the item in the wrong place. */
     final String chroot;
 
+    /** The relay that was started last, which knows where the table is. Shared by the outboxes of one table. */
+    private final AtomicReference<@Nullable OutboxRelay> relay;
+
     private JdbcOutbox(
             BatonClient client,
             DataSource database,
             Table table,
             Duration pollInterval,
-            Function<String, WorkQueueOptions<? super byte[]>> queueOptions) {
+            Function<String, WorkQueueOptions<? super byte[]>> queueOptions,
+            AtomicReference<@Nullable OutboxRelay> relay) {
+        this.relay = relay;
         this.client = Objects.requireNonNull(client, "client");
         this.database = Objects.requireNonNull(database, "database");
         this.table = table;
@@ -71,7 +81,12 @@ public final class JdbcOutbox {
     /** Returns the outbox in the table {@code baton_outbox}. Uses neither the database nor the ensemble. */
     public static JdbcOutbox on(BatonClient client, DataSource database) {
         return new JdbcOutbox(
-                client, database, Table.of("outbox"), Duration.ofSeconds(1), path -> WorkQueueOptions.DEFAULT);
+                client,
+                database,
+                Table.of("outbox"),
+                Duration.ofSeconds(1),
+                path -> WorkQueueOptions.DEFAULT,
+                new AtomicReference<>());
     }
 
     /**
@@ -81,7 +96,8 @@ public final class JdbcOutbox {
      * @throws IllegalArgumentException if the name has any other form
      */
     public JdbcOutbox withTable(String name) {
-        return new JdbcOutbox(client, database, table.withName(name), pollInterval, queueOptions);
+        return new JdbcOutbox(
+                client, database, table.withName(name), pollInterval, queueOptions, new AtomicReference<>());
     }
 
     /**
@@ -92,7 +108,7 @@ public final class JdbcOutbox {
      */
     public JdbcOutbox withPollInterval(Duration interval) {
         Arguments.between("pollInterval", interval, Duration.ofMillis(10), Duration.ofDays(1));
-        return new JdbcOutbox(client, database, table, interval, queueOptions);
+        return new JdbcOutbox(client, database, table, interval, queueOptions, relay);
     }
 
     /**
@@ -102,7 +118,7 @@ public final class JdbcOutbox {
      * @param options returns the options for a queue's path; called on the relay's thread
      */
     public JdbcOutbox withQueueOptions(Function<String, WorkQueueOptions<? super byte[]>> options) {
-        return new JdbcOutbox(client, database, table, pollInterval, options);
+        return new JdbcOutbox(client, database, table, pollInterval, options, relay);
     }
 
     /** Returns the name of the table. */
@@ -127,6 +143,8 @@ public final class JdbcOutbox {
      * @param queue the path of the queue, with at most 500 characters
      * @param item the item as the queue's codec encodes it
      * @throws RequestTooLargeException unless the item is 8 KiB smaller than the client's {@code maxFrameBytes}
+     * @throws IllegalStateException if the connection leads to another database than the relay's. To tell that from a
+     *     failover, the call waits up to five seconds for the relay to look again
      */
     public void put(Connection connection, String queue, byte[] item) throws SQLException {
         put(connection, queue, item, Duration.ZERO, "");
@@ -147,9 +165,11 @@ public final class JdbcOutbox {
         if (item.length > maxBytes) {
             throw new RequestTooLargeException(new ErrorContext("put", queue, 0), item.length, maxBytes);
         }
-        table.execute(
+        OutboxRelay started = relay.get();
+        Table target = started == null ? table : started.tableFor(connection, queue);
+        target.execute(
                 connection,
-                "INSERT INTO " + table + " (chroot, queue_path, payload, trace_context, delay_millis, created_at,"
+                "INSERT INTO " + target + " (chroot, queue_path, payload, trace_context, delay_millis, created_at,"
                         + " retry_at) VALUES (?, ?, ?, ?, ?, ?, ?)",
                 chroot,
                 queue,
@@ -160,9 +180,14 @@ public final class JdbcOutbox {
                 NEW_ROW);
     }
 
-    /** Starts a relay. Run one in each instance of the application, and close it before the client and the pool. */
+    /**
+     * Starts a relay, and waits up to five seconds until it has looked for the table. Run one in each instance of the
+     * application, and close it before the client and the pool.
+     */
     public OutboxRelay startRelay() {
-        return OutboxRelay.start(this);
+        OutboxRelay started = OutboxRelay.start(this);
+        relay.set(started);
+        return started;
     }
 
     @Override

@@ -23,7 +23,11 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Moves the committed items of a {@link JdbcOutbox} to their queues, on a daemon thread of its own. Thread-safe.
@@ -41,12 +45,12 @@ public final class OutboxRelay implements AutoCloseable {
     private static final long BACKOFF_MILLIS_MIN = 500;
     private static final long BACKOFF_MILLIS_MAX = 30_000;
     private static final long CLOSE_WAIT_MILLIS = 5_000;
+    private static final long LOOKUP_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** Longer than the query timeout, so that it ends only the wait for a database that has gone silent. */
     private static final int NETWORK_TIMEOUT_MILLIS = 90_000;
 
     private final JdbcOutbox outbox;
-    private final Table table;
     private final FailureLog failures;
     private final Thread thread = new Thread(this::run, "baton-outbox");
     private final BlockingQueue<Boolean> wakeUps = new ArrayBlockingQueue<>(1);
@@ -54,7 +58,21 @@ public final class OutboxRelay implements AutoCloseable {
     private volatile boolean stopped;
     private volatile Optional<OutboxStatus> status = Optional.empty();
 
+    /** Null until the relay has found the table. */
+    private volatile @Nullable OutboxLocation location;
+
+    /** The request for the next round, which all waiting threads share. */
+    private final AtomicReference<@Nullable Lookup> nextLookup = new AtomicReference<>();
+
+    /**
+     * A request to check where the relay's connections lead now.
+     *
+     * @param succeeded completes with false if the database is unavailable
+     */
+    private record Lookup(CompletableFuture<Boolean> succeeded, long deadlineNanos) {}
+
     // confined to the relay's thread
+    private Table table;
     private final Map<String, WorkQueue<byte[]>> queues = new HashMap<>();
     private String traceOfPut = "";
     private long nextStatusNanos = System.nanoTime();
@@ -94,8 +112,59 @@ public final class OutboxRelay implements AutoCloseable {
     static OutboxRelay start(JdbcOutbox outbox) {
         OutboxRelay relay = new OutboxRelay(outbox);
         relay.thread.setDaemon(true);
+        Lookup first = relay.requestLookup();
         relay.thread.start();
+        var unused = await(first); // if it fails, puts use the table's plain name until a later round succeeds
         return relay;
+    }
+
+    /**
+     * Returns the table into which a producer's connection must write for this relay to find the row.
+     *
+     * @throws IllegalStateException if the connection leads to another database
+     */
+    Table tableFor(Connection connection, String queue) throws SQLException {
+        OutboxLocation known = location;
+        if (known == null) {
+            return outbox.table;
+        }
+        if (known.isReachedBy(connection)) {
+            return known.table;
+        }
+        // After a failover, a producer can reach the new database before the relay does.
+        OutboxLocation current = !stopped && await(requestLookup()) ? location : null;
+        if (current == null) {
+            failures.warn("cannot tell whether a put is on the relay's database; its row is relayed only if it is");
+            return outbox.table;
+        }
+        if (current.isReachedBy(connection)) {
+            return current.table;
+        }
+        throw new IllegalStateException("cannot put an item into " + queue + ", because the connection leads to"
+                + " another database than the one in which the relay reads " + outbox.table + ". The likely cause is a"
+                + " routing data source, for tenants or read replicas. Put the item in a read-write transaction on the"
+                + " default database, or do without the outbox");
+    }
+
+    private Lookup requestLookup() {
+        Lookup created = new Lookup(new CompletableFuture<>(), System.nanoTime() + LOOKUP_WAIT_NANOS);
+        Lookup pending = nextLookup.compareAndExchange(null, created);
+        if (pending == null && thread.isAlive()) {
+            wakeUp();
+        }
+        return pending == null ? created : pending;
+    }
+
+    /** All requests for a round share its deadline, so that a relay that hangs does not delay each of them. */
+    private static boolean await(Lookup lookup) {
+        try {
+            return lookup.succeeded().get(lookup.deadlineNanos() - System.nanoTime(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        } catch (ExecutionException | TimeoutException e) {
+            return false;
+        }
     }
 
     /** Makes the relay look for rows now instead of at its next poll. Call it after a commit. Does not block. */
@@ -136,31 +205,39 @@ public final class OutboxRelay implements AutoCloseable {
         moreRows = false;
         boolean connected = outbox.client.state() == ConnectionState.CONNECTED;
         boolean statusDue = System.nanoTime() - nextStatusNanos >= 0;
-        if (!connected && !statusDue) {
+        Lookup lookup = nextLookup.getAndSet(null);
+        if (!connected && !statusDue && lookup == null) {
             return false;
         }
         try (Connection connection = outbox.database.getConnection()) {
             int networkTimeout = connection.getNetworkTimeout();
-            int isolation = connection.getTransactionIsolation();
-            // At a higher level, InnoDB would lock the gaps between the rows too, so producers could not insert while
-            // the relay waits for the ensemble. PostgreSQL would fail concurrent relays.
-            configure(connection, NETWORK_TIMEOUT_MILLIS, isolation, Connection.TRANSACTION_READ_COMMITTED);
+            connection.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MILLIS);
             try {
-                if (connected) {
-                    Table.inTransaction(connection, this::moveRows);
-                }
+                atReadCommitted(connection, transaction -> {
+                    locate(transaction, lookup);
+                    if (connected) {
+                        moveRows(transaction);
+                    }
+                });
                 if (statusDue) {
-                    Table.inTransaction(connection, this::readStatus);
+                    atReadCommitted(connection, this::readStatus);
                 }
             } finally {
                 if (!connection.isClosed()) {
-                    configure(connection, networkTimeout, Connection.TRANSACTION_READ_COMMITTED, isolation);
+                    connection.setNetworkTimeout(Runnable::run, networkTimeout);
                 }
             }
             return moreRows;
         } catch (SQLException | RuntimeException | Error e) {
             status = Optional.empty();
             nextStatusNanos = System.nanoTime();
+            if (e instanceof SQLException failure
+                    && String.valueOf(failure.getSQLState()).startsWith("42")) {
+                location = null; // this class includes a missing table, which may have moved to another schema
+            }
+            if (lookup != null) {
+                lookup.succeeded().complete(false);
+            }
             if (!stopped) { // a later failure only means that the pool is closed
                 failures.failed("cannot use the outbox table; will retry", e);
             }
@@ -168,11 +245,46 @@ public final class OutboxRelay implements AutoCloseable {
         }
     }
 
-    private static void configure(Connection connection, int networkTimeout, int oldIsolation, int newIsolation)
-            throws SQLException {
-        connection.setNetworkTimeout(Runnable::run, networkTimeout);
-        if (newIsolation != oldIsolation) {
-            connection.setTransactionIsolation(newIsolation);
+    /**
+     * Runs work in a transaction. At a higher level, InnoDB would lock the gaps between the rows too, so producers could
+     * not insert while the relay waits for the ensemble. PostgreSQL would fail concurrent relays.
+     */
+    private void atReadCommitted(Connection connection, Table.Work work) throws SQLException {
+        if (Dialect.of(connection) == Dialect.POSTGRESQL) {
+            // JDBC sets the level of the session, which a pooler such as PgBouncer passes on to its other clients.
+            Table.inTransaction(connection, transaction -> {
+                table.execute(transaction, "SET TRANSACTION ISOLATION LEVEL READ COMMITTED");
+                work.run(transaction);
+            });
+            return;
+        }
+        int isolation = connection.getTransactionIsolation();
+        boolean differs = isolation != Connection.TRANSACTION_READ_COMMITTED;
+        if (differs) {
+            connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+        }
+        try {
+            Table.inTransaction(connection, work);
+        } finally {
+            if (differs && !connection.isClosed()) {
+                connection.setTransactionIsolation(isolation);
+            }
+        }
+    }
+
+    /**
+     * Finds the table, and keeps to it as long as the database is the same. The schema of the connection does not count,
+     * because a tenant may have left its own on it.
+     */
+    private void locate(Connection connection, @Nullable Lookup lookup) throws SQLException {
+        OutboxLocation known = location;
+        if (known == null || !(lookup == null ? known.isReachedBy(connection) : known.isConfirmedBy(connection))) {
+            known = OutboxLocation.find(connection, outbox.table);
+            location = known;
+        }
+        table = known.table;
+        if (lookup != null) {
+            lookup.succeeded().complete(true);
         }
     }
 
@@ -316,6 +428,6 @@ public final class OutboxRelay implements AutoCloseable {
 
     @Override
     public String toString() {
-        return "OutboxRelay[" + table + "]";
+        return "OutboxRelay[" + outbox.table + "]";
     }
 }

@@ -6,6 +6,7 @@ import dev.baton.client.DataCodec;
 import dev.baton.client.Transaction;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.client.internal.recipe.TransactionalHandler;
 import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.FencedLease;
 import dev.baton.recipes.LockLostException;
@@ -22,7 +23,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An item that this client has claimed from a {@link WorkQueue}. Call {@link #ack()} when you have processed it, or
@@ -46,6 +49,12 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
 
     /** Whether a shutdown has stopped the handler. The item will be redelivered, so its work must not commit. */
     private volatile boolean stopped;
+
+    /** The handler that is processing the item, if it runs transactions. */
+    private volatile @Nullable TransactionalHandler handler;
+
+    /** Set if that handler has acknowledged the item in a transaction; tells whether the transaction has committed. */
+    private volatile @Nullable BooleanSupplier deferredAck;
 
     WorkItem(
             RecipeContext context,
@@ -199,6 +208,10 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
      * the thread's interrupt status is set, and leaves it set; an interrupt during the call only stops the wait for the
      * reply. If the acknowledgement fails, the item is released.
      *
+     * <p>In a transaction of a Spring {@code @QueueListener}, this method returns immediately. The item is acknowledged
+     * when the listener ends, if the transaction has committed; otherwise the attempt has failed. Do not acknowledge
+     * before a listener's transaction begins, because it could then no longer commit.
+     *
      * @throws LockLostException if this client no longer holds the item. Another consumer will get it, unless the
      *     exception's {@code applied()} is {@code UNKNOWN} and the acknowledgement has succeeded after all
      */
@@ -209,7 +222,28 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
     /** Asynchronous version of {@link #ack}. */
     @CheckReturnValue
     public CompletableFuture<Void> ackAsync() {
-        return ackAsync(false);
+        TransactionalHandler running = handler;
+        BooleanSupplier commit = running == null || hasEnded() ? null : running.pendingCommit(this);
+        if (commit == null) {
+            return ackAsync(false);
+        }
+        // The future cannot wait for the commit, because the transaction may be waiting for the future.
+        deferredAck = commit;
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /** Defers an acknowledgement in the handler's transactions, until {@link #endDeferral}. */
+    void beginDeferral(TransactionalHandler transactional) {
+        handler = transactional;
+    }
+
+    /** Returns null unless an acknowledgement was deferred, and otherwise whether its transaction has committed. */
+    @Nullable
+    BooleanSupplier endDeferral() {
+        BooleanSupplier committed = deferredAck;
+        handler = null;
+        deferredAck = null;
+        return committed;
     }
 
     /** See {@link ItemDispatcher.Delivery#ack}. */
@@ -285,7 +319,9 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
      */
     @CheckReturnValue
     public CompletableFuture<Void> releaseAsync() {
-        return end() ? context.callNow(() -> delivery.release().copy()) : CompletableFuture.completedFuture(null);
+        return deferredAck == null && end()
+                ? context.callNow(() -> delivery.release().copy())
+                : CompletableFuture.completedFuture(null);
     }
 
     /** Releases the item, unless it was acknowledged, failed or postponed. */

@@ -10,6 +10,7 @@ import dev.baton.client.internal.FailureLog;
 import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.client.internal.recipe.TransactionalHandler;
 import dev.baton.recipes.internal.node.RetryBackoff;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -159,6 +161,9 @@ public final class WorkQueueConsumer implements AutoCloseable {
         if (aborted) {
             item.stop(); // abortHandlers() may have run before it could see this item
         }
+        if (handler instanceof TransactionalHandler transactional) {
+            item.beginDeferral(transactional);
+        }
         Throwable failure = null;
         try {
             handler.handle(item);
@@ -170,6 +175,16 @@ public final class WorkQueueConsumer implements AutoCloseable {
         boolean cutShort = aborted || context.isClosing();
         boolean unused = Thread.interrupted(); // the flag must not disturb a log appender, or the next item
         activeItems.remove(item);
+        BooleanSupplier ackCommitted = item.endDeferral();
+        if (ackCommitted != null && ackCommitted.getAsBoolean()) {
+            if (failure != null) {
+                LOG.warn("a queue handler failed after it had acknowledged its item item={}", item, failure);
+            }
+            return settle(item, null);
+        }
+        if (ackCommitted != null && failure == null) {
+            failure = new IllegalStateException("the item was acknowledged in a transaction that did not commit");
+        }
         if (cutShort && !item.hasEnded()) {
             LOG.info(
                     "a handler was interrupted by the shutdown; its item will be redelivered, and the attempt does not count item={}",

@@ -19,10 +19,13 @@ import org.springframework.aot.hint.annotation.Reflective;
  *
  * <ul>
  *   <li><b>Transactions:</b> the lock is acquired before the method's transaction begins and released after the commit
- *       or rollback, so the next holder sees all changes. A call from within an existing transaction fails with an
+ *       or rollback, so the next holder sees all changes. A call from within a read-write transaction fails with an
  *       {@link IllegalStateException}, unless it is not reactive and its caller holds the same lock. A transaction that
- *       needs several locks lists them in {@link #keys}. A method with {@code Propagation.REQUIRES_NEW} is accepted too,
- *       but commits independently of its caller.
+ *       needs several locks lists them in {@link #keys}. The call also fails in a {@code @TransactionalEventListener}
+ *       without {@code @Async}, and if a read-write method would join a read-only transaction. A method with
+ *       {@code Propagation.REQUIRES_NEW} is always accepted, but commits independently of its caller.
+ *   <li><b>JPA:</b> the method's transactions bypass the second-level cache. In a web application, startup fails unless
+ *       {@code spring.jpa.open-in-view} is set; set it to {@code false}.
  *   <li><b>Method security</b> runs before the lock is acquired, unless the application orders it after the bean's
  *       transaction advice.
  *   <li><b>Lock not acquired:</b> the method does not run, and the caller gets a {@link LockNotAcquiredException}.

@@ -24,6 +24,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  *       letter after the last attempt.
  *   <li><b>Transactions:</b> the call goes through the bean's proxy, so a {@code @Transactional} method commits before
  *       the acknowledgement. The item is the {@link CurrentLease}, so the database fence applies if it is enabled.
+ *       In a transaction, {@code WorkItem.ack()} takes effect when the method ends, and only if the transaction has
+ *       committed. {@code fail} and {@code release} take effect immediately, and the transaction then rolls back.
  *   <li><b>Graceful shutdown:</b> listeners start when the application is ready, and keep the JVM alive. On shutdown, they stop taking items,
  *       and running calls get {@code spring.lifecycle.timeout-per-shutdown-phase} to finish. After that they are
  *       interrupted, and their items are redelivered even if they return normally. That attempt does not count.

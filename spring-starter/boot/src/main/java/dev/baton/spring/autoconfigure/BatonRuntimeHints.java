@@ -51,7 +51,6 @@ final class BatonRuntimeHints implements RuntimeHintsRegistrar {
                         BatonProperties.class,
                         SslProperties.class,
                         ClassUtils.resolveClassName("dev.baton.spring.fence.BatonFenceProperties", loader),
-                        ClassUtils.resolveClassName("dev.baton.spring.queue.BatonOutboxProperties", loader),
                         ClassUtils.resolveClassName("dev.baton.spring.config.BatonConfigProperties", loader))
                 .registerHints(hints);
     }

@@ -84,9 +84,7 @@ final class FenceTable {
             DatabaseMetaData server = connection.getMetaData();
             Object location = Arrays.asList(
                     server.getURL(), server.getUserName(), connection.getCatalog(), connection.getSchema());
-            if (!connection.getAutoCommit()) {
-                connection.rollback(); // some drivers run queries for this metadata, which opens a transaction
-            }
+            RequiredTable.commitIfManual(connection); // some drivers run queries for this metadata
             return location;
         }
     }

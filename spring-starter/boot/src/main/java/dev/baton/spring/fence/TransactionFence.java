@@ -3,12 +3,13 @@ package dev.baton.spring.fence;
 import dev.baton.client.error.RequestInterruptedException;
 import dev.baton.recipes.FencedLease;
 import dev.baton.spring.intercept.LeaseScope;
+import dev.baton.spring.intercept.TrackedTransaction;
 import dev.baton.spring.intercept.Transactions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.ConnectionHolder;
@@ -23,12 +24,10 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 final class TransactionFence implements TransactionExecutionListener {
     private final AbstractPlatformTransactionManager manager;
     private final FenceTable table;
-    private final OpenTransactions transactions;
 
-    TransactionFence(AbstractPlatformTransactionManager manager, FenceTable table, OpenTransactions transactions) {
+    TransactionFence(AbstractPlatformTransactionManager manager, FenceTable table) {
         this.manager = manager;
         this.table = table;
-        this.transactions = transactions;
     }
 
     /**
@@ -47,7 +46,7 @@ final class TransactionFence implements TransactionExecutionListener {
             forEachLease(leases, lease -> {
                 DataSource connections = open == null ? table.source : open.connectionOr(table.source);
                 table.takeOver(lease, connections);
-                int nesting = transactions.count(table, lease);
+                int nesting = nesting(transaction, lease);
                 if (nesting > 0 && !transaction.isReadOnly()) {
                     table.fence.prepareNested(connections, lease, nesting);
                 }
@@ -67,33 +66,33 @@ final class TransactionFence implements TransactionExecutionListener {
         }
         List<FencedLease> leases = leases();
         try {
-            forEachLease(leases, lease -> table.fence.raise(connection(), lease, transactions.count(table, lease)));
+            forEachLease(leases, lease -> table.fence.raise(connection(), lease, nesting(transaction, lease)));
         } catch (RuntimeException | Error e) {
             abort((DefaultTransactionStatus) transaction, e);
             throw e;
         }
-        transactions.add(transaction, table, leases);
-    }
-
-    @Override
-    public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
-        transactions.remove(transaction);
-    }
-
-    @Override
-    public void afterRollback(TransactionExecution transaction, @Nullable Throwable failure) {
-        transactions.remove(transaction);
     }
 
     /** Returns the leases of this thread, outermost first. All threads lock the fence table's rows in this order. */
     private static List<FencedLease> leases() {
-        List<FencedLease> leases = new ArrayList<>();
-        for (LeaseScope scope = LeaseScope.current(); scope != null; scope = scope.outer()) {
-            // Nested calls with the same lock share a lease. List it only once, at its outermost position.
-            leases.remove(scope.lease());
-            leases.add(0, scope.lease());
-        }
-        return leases;
+        return LeaseScope.leases(LeaseScope.current());
+    }
+
+    /** Returns how many other transactions of this thread have locked a row of the lease in the same table. */
+    private int nesting(TransactionExecution transaction, FencedLease lease) {
+        return (int) TrackedTransaction.all().stream()
+                .filter(outer -> !outer.is(transaction) && outer.beganUnder(lease))
+                .flatMap(outer -> tableOf(outer).stream())
+                .filter(other -> other.sharesRowsWith(table, lease))
+                .count();
+    }
+
+    /** Returns the table in which a transaction is fenced, unless it is read-only or its manager has no fence. */
+    static Optional<FenceTable> tableOf(TrackedTransaction transaction) {
+        return transaction.manager().getTransactionExecutionListeners().stream()
+                .filter(listener -> listener instanceof TransactionFence && !transaction.isReadOnly())
+                .map(listener -> ((TransactionFence) listener).table)
+                .findFirst();
     }
 
     private Connection connection() {

@@ -4,6 +4,8 @@ import dev.baton.bindings.jdbc.JdbcFence;
 import dev.baton.recipes.FencedLease;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.intercept.Fence;
+import dev.baton.spring.intercept.OpenInView;
+import dev.baton.spring.intercept.TrackedTransaction;
 import dev.baton.spring.jdbc.ManagedDataSource;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -22,7 +24,10 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.SmartLifecycle;
-import org.springframework.core.env.Environment;
+import org.springframework.jdbc.datasource.AbstractDataSource;
+import org.springframework.jdbc.datasource.AbstractDriverBasedDataSource;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 import org.springframework.transaction.ReactiveTransactionManager;
 import org.springframework.transaction.TransactionManager;
@@ -31,7 +36,6 @@ import org.springframework.transaction.TransactionManager;
 final class TransactionFences implements Fence, BeanPostProcessor, SmartInitializingSingleton, SmartLifecycle {
     static final String ENABLED = "baton.fence.enabled";
     private static final String MANAGERS = "baton.fence.transaction-managers";
-    private static final String OPEN_IN_VIEW = "spring.jpa.open-in-view";
     private static final Logger LOG = LoggerFactory.getLogger(TransactionFences.class);
     private static final long SHUTDOWN_WAIT_SECONDS = 5;
 
@@ -43,7 +47,6 @@ final class TransactionFences implements Fence, BeanPostProcessor, SmartInitiali
     private final Map<String, DataSource> fenced = new ConcurrentHashMap<>();
 
     private final Map<DataSource, FenceTable> tables = new ConcurrentHashMap<>();
-    private final OpenTransactions transactions = new OpenTransactions();
     private volatile @Nullable ScheduledExecutorService cleaner;
 
     TransactionFences(ListableBeanFactory beans, BatonFenceProperties properties) {
@@ -67,7 +70,10 @@ final class TransactionFences implements Fence, BeanPostProcessor, SmartInitiali
 
     @Override
     public boolean isUnfenced(FencedLease lease) {
-        return transactions.isUnfenced(lease);
+        return TrackedTransaction.all().stream()
+                .filter(transaction -> TransactionFence.tableOf(transaction).isPresent())
+                .limit(1)
+                .anyMatch(innermost -> !innermost.beganUnder(lease));
     }
 
     private boolean isSelected(String name) {
@@ -83,7 +89,7 @@ final class TransactionFences implements Fence, BeanPostProcessor, SmartInitiali
                     managed.source(),
                     key -> new FenceTable(
                             key, fence, properties.initializeSchema(), tables.values(), () -> locationOf(key)));
-            managed.addListenerOnce(new TransactionFence(managed.manager(), table, transactions));
+            managed.addListenerOnce(new TransactionFence(managed.manager(), table));
             fenced.put(name, managed.source());
         }
         return bean;
@@ -132,24 +138,26 @@ final class TransactionFences implements Fence, BeanPostProcessor, SmartInitiali
                     "there is no JDBC or JPA transaction manager to fence",
                     "Configure a DataSource, or remove the property.");
         }
-        rejectImplicitOpenInView();
+        OpenInView.requireExplicit(beans);
+        tables.keySet().forEach(TransactionFences::warnOfLazyRouting);
         tables.values().forEach(table -> table.schema.initializeAtStartup(beans));
     }
 
-    /**
-     * Fails if open-in-view is enabled only by Spring Boot's default, because the fence cannot detect the stale
-     * entities that it causes.
-     */
-    private void rejectImplicitOpenInView() {
-        if (beans.containsBean("openEntityManagerInViewInterceptor")
-                && !beans.getBean(Environment.class).containsProperty(OPEN_IN_VIEW)) {
-            throw new BatonConfigurationException(
-                    OPEN_IN_VIEW,
-                    null,
-                    "it is enabled by default, so a locked method reuses the entities that its web request has loaded"
-                            + " earlier, and can overwrite another holder's update despite the fence",
-                    "Set " + OPEN_IN_VIEW + "=false. If you need it, set it to true, and call EntityManager.refresh on"
-                            + " the entities that a locked method uses.");
+    /** Only warns, because routing to read replicas looks the same and is correct. */
+    private static void warnOfLazyRouting(DataSource source) {
+        boolean lazy = false;
+        DataSource target = source;
+        while (target instanceof DelegatingDataSource wrapper) {
+            lazy |= wrapper instanceof LazyConnectionDataSourceProxy;
+            target = wrapper.getTargetDataSource();
+        }
+        // Routers extend AbstractDataSource, but not all extend AbstractRoutingDataSource. Pools extend neither.
+        if (lazy && target instanceof AbstractDataSource && !(target instanceof AbstractDriverBasedDataSource)) {
+            LOG.warn(
+                    "the fence takes a transaction's connection before the method runs, despite the"
+                            + " LazyConnectionDataSourceProxy. If {} is routing by tenant, choose the tenant before the"
+                            + " locked call, or its rows go to the wrong database. Read replicas are not affected.",
+                    target.getClass().getName());
         }
     }
 

@@ -1,6 +1,8 @@
 package dev.baton.spring.intercept;
 
 import dev.baton.recipes.FencedLease;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +41,17 @@ public record LeaseScope(
     /** Returns the innermost scope of this thread. */
     public static @Nullable LeaseScope current() {
         return CURRENT.get();
+    }
+
+    /** Returns the leases of a scope and of those around it, outermost first. */
+    public static List<FencedLease> leases(@Nullable LeaseScope innermost) {
+        List<FencedLease> leases = new ArrayList<>();
+        for (LeaseScope scope = innermost; scope != null; scope = scope.outer()) {
+            // Nested calls with the same lock share a lease. List it only once, at its outermost position.
+            leases.remove(scope.lease());
+            leases.add(0, scope.lease());
+        }
+        return leases;
     }
 
     /** Runs a method on this thread with the given lease as the current one. */

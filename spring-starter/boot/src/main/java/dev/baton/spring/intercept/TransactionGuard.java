@@ -3,7 +3,9 @@ package dev.baton.spring.intercept;
 import jakarta.persistence.FlushModeType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.transaction.ConfigurableTransactionManager;
@@ -11,31 +13,61 @@ import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Prevents a transaction from committing unless the client can prove that it still holds the leases of the annotated
- * methods on this thread. Registers itself with all transaction managers.
+ * Registers itself with all transaction managers, and {@linkplain TrackedTransaction tracks} their transactions. Under
+ * the leases of annotated methods, a transaction bypasses the {@link SecondLevelCache}, and commits only if the client
+ * can prove that it still holds them.
  */
 final class TransactionGuard implements BeanPostProcessor {
+    private final ConfigurableBeanFactory beans;
+
+    TransactionGuard(ConfigurableBeanFactory beans) {
+        this.beans = beans;
+    }
+
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        if (bean instanceof ConfigurableTransactionManager manager) {
-            manager.addListener(new Listener(manager));
+        Object target = bean instanceof TransactionManager ? AopProxyUtils.getSingletonTarget(bean) : null;
+        if (target != null) {
+            postProcessAfterInitialization(target, name);
+        } else if (bean instanceof ConfigurableTransactionManager manager
+                // A manager can have several bean names.
+                && manager.getTransactionExecutionListeners().stream().noneMatch(Listener.class::isInstance)) {
+            manager.addListener(new Listener(manager, beans));
         }
         return bean;
     }
 
-    private record Listener(TransactionManager manager) implements TransactionExecutionListener {
+    private record Listener(ConfigurableTransactionManager manager, ConfigurableBeanFactory beans)
+            implements TransactionExecutionListener {
         @Override
         public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
+            if (failure == null
+                    && transaction instanceof DefaultTransactionStatus status
+                    && status.isNewTransaction()) {
+                TrackedTransaction.begin(manager, status, beans);
+                SecondLevelCache.bypassIfLocked();
+            }
             if (failure != null || !TransactionSynchronizationManager.isSynchronizationActive()) {
                 return;
             }
             for (LeaseScope scope = LeaseScope.current(); scope != null; scope = scope.outer()) {
                 TransactionSynchronizationManager.registerSynchronization(new CommitCheck(scope));
             }
+        }
+
+        @Override
+        public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
+            TrackedTransaction.forget(transaction, /* committed= */ failure == null);
+        }
+
+        @Override
+        public void afterRollback(TransactionExecution transaction, @Nullable Throwable failure) {
+            TrackedTransaction.forget(transaction, /* committed= */ false);
         }
 
         /** Repeats the checks after the application's synchronizations and JPA's updates, which can both take long. */

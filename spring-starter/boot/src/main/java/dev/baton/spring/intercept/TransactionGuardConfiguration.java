@@ -1,6 +1,7 @@
 package dev.baton.spring.intercept;
 
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -14,7 +15,7 @@ import org.springframework.transaction.TransactionExecutionListener;
 public class TransactionGuardConfiguration {
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static TransactionGuard batonTransactionGuard() {
-        return new TransactionGuard();
+    static TransactionGuard batonTransactionGuard(ConfigurableListableBeanFactory beans) {
+        return new TransactionGuard(beans);
     }
 }

@@ -1,14 +1,10 @@
 package dev.baton.spring.intercept;
 
 import org.springframework.test.context.transaction.TestTransaction;
-import org.springframework.transaction.TransactionDefinition;
-import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
-import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 
-/** Describes the transactions of the current thread and of a method. */
+/** Tells which of Spring's optional transaction libraries are present. */
 public final class Transactions {
     private static final boolean HAS_TRANSACTIONS =
             isPresent("org.springframework.transaction.support.TransactionSynchronizationManager");
@@ -37,28 +33,8 @@ public final class Transactions {
         return HAS_TRANSACTIONS && advice instanceof TransactionInterceptor;
     }
 
-    /** Returns whether this thread has a transaction that can still commit; false in after-completion callbacks. */
-    public static boolean isInTransaction() {
-        return HAS_TRANSACTIONS
-                && TransactionSynchronizationManager.isSynchronizationActive()
-                && TransactionSynchronizationManager.isActualTransactionActive();
-    }
-
-    /**
-     * Returns whether this thread has a transaction that can commit changes later. The transaction that Spring starts
-     * for a test method does not count, because the code under test often manages its own transactions correctly.
-     */
-    public static boolean isBeforeCommit() {
-        return isInTransaction()
-                && !TransactionSynchronizationManager.isCurrentTransactionReadOnly()
-                && !(HAS_TESTS && TestTransaction.isActive());
-    }
-
-    /** Returns whether a method begins a new transaction instead of joining its caller's. Requires spring-tx. */
-    public static boolean isBegunBy(GuardedCall call) {
-        TransactionAttribute attribute =
-                new AnnotationTransactionAttributeSource(false).getTransactionAttribute(call.method(), call.type());
-        return attribute != null
-                && attribute.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRES_NEW;
+    /** Returns whether this thread runs a test method for which Spring has begun a transaction. */
+    static boolean isInTransactionalTest() {
+        return HAS_TRANSACTIONS && HAS_TESTS && TestTransaction.isActive();
     }
 }

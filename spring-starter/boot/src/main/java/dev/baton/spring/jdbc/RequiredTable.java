@@ -4,6 +4,7 @@ import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.autoconfigure.SchemaInitialization;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Savepoint;
 import java.sql.Statement;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
@@ -83,6 +84,7 @@ public final class RequiredTable {
         boolean inMemory;
         try (Connection connection = source.getConnection()) {
             inMemory = String.valueOf(connection.getMetaData().getURL()).startsWith("jdbc:h2:mem:");
+            commitIfManual(connection);
         }
         try {
             if (initialization == SchemaInitialization.ALWAYS
@@ -117,7 +119,28 @@ public final class RequiredTable {
     private void probe() throws SQLException {
         try (Connection connection = source.getConnection();
                 Statement statement = connection.createStatement()) {
-            statement.execute(probe);
+            // Only a failure of the probe is rolled back, and not what the pool has run before it.
+            Savepoint before = connection.getAutoCommit() ? null : connection.setSavepoint();
+            try {
+                statement.execute(probe);
+            } catch (SQLException e) {
+                if (before != null) {
+                    connection.rollback(before);
+                }
+                throw e;
+            } finally {
+                commitIfManual(connection);
+            }
+        }
+    }
+
+    /**
+     * Commits unless the connection is in auto-commit mode. This is needed even if nothing was written: HikariCP sets a new connection's schema in a
+     * transaction that it leaves open, and PostgreSQL undoes that setting with a rollback.
+     */
+    public static void commitIfManual(Connection connection) throws SQLException {
+        if (!connection.getAutoCommit()) {
+            connection.commit();
         }
     }
 

@@ -11,7 +11,7 @@ import dev.baton.spring.intercept.Fence;
 import dev.baton.spring.intercept.GuardedCall;
 import dev.baton.spring.intercept.LeaseScope;
 import dev.baton.spring.intercept.Stages;
-import dev.baton.spring.intercept.Transactions;
+import dev.baton.spring.intercept.TransactionState;
 import dev.baton.spring.internal.PathNames;
 import dev.baton.spring.internal.ScopedPath;
 import dev.baton.spring.recipes.RecipeSource;
@@ -240,9 +240,12 @@ final class LeaderGates implements MethodInterceptor, RecipeSource, SmartInitial
 
     /** Rejects a call that would join its caller's transaction, which began too early to be fenced. */
     private void requireFenceable(Leadership leadership, GuardedCall call) {
-        if (Transactions.isBeforeCommit()
-                && fence.stream().anyMatch(enabled -> enabled.isUnfenced(leadership))
-                && !Transactions.isBegunBy(call)) {
+        TransactionState state = TransactionState.checkedFor(call);
+        if ((state == TransactionState.OPEN || state == TransactionState.ENDED)
+                && fence.stream().anyMatch(enabled -> enabled.isUnfenced(leadership))) {
+            if (state == TransactionState.ENDED) {
+                throw state.refusal(call.describe());
+            }
             throw new IllegalStateException(call.describe() + " is called in a"
                     + " transaction that began without the fence of its leadership. Put @LeaderOnly on the method that"
                     + " begins the transaction, or call this method outside the transaction.");

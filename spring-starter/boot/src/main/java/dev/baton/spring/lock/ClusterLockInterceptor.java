@@ -4,6 +4,7 @@ import dev.baton.spring.annotation.ClusterLock;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.intercept.Annotated;
 import dev.baton.spring.intercept.GuardedCall;
+import dev.baton.spring.intercept.OpenInView;
 import dev.baton.spring.internal.AttributeCheck;
 import java.lang.reflect.Method;
 import java.time.Duration;
@@ -54,9 +55,10 @@ final class ClusterLockInterceptor extends CachedExpressionEvaluator implements 
     /**
      * Checks the annotation of a method.
      *
-     * @throws BatonConfigurationException if a name, a timeout or a key is invalid
+     * @throws BatonConfigurationException if a name, a timeout or a key is invalid, or open-in-view is on by default
      */
     void check(Class<?> type, Method method) {
+        OpenInView.requireExplicit(beans);
         ClusterLock lock = annotationOf(method);
         name(lock, method);
         timeout(method, beans::resolveEmbeddedValue);

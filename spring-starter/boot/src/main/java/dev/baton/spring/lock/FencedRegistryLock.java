@@ -10,6 +10,8 @@ import java.util.concurrent.locks.Lock;
  * <ul>
  *   <li>Inside a Spring transaction, {@link #unlock()} takes effect only after the transaction completes, so the next
  *       holder sees the changes. If the lock was lost, the transaction rolls back.
+ *   <li>In a callback after a transaction, such as a {@code @TransactionalEventListener} without {@code @Async},
+ *       acquiring the lock throws an {@link IllegalStateException}, unless the thread already holds it.
  *   <li>{@link #lock()} waits indefinitely, even across connection loss and session expiry.
  *   <li>{@link #unlock()} throws {@link java.util.ConcurrentModificationException} if the lock was lost, as Spring
  *       Integration's other registries do. Another holder may have been active at the same time. A resource that checks

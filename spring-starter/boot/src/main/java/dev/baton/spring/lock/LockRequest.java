@@ -7,7 +7,7 @@ import dev.baton.recipes.lock.LockTimeoutException;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.annotation.LockNotAcquiredException;
 import dev.baton.spring.intercept.GuardedCall;
-import dev.baton.spring.intercept.Transactions;
+import dev.baton.spring.intercept.TransactionState;
 import java.time.Duration;
 import java.util.List;
 
@@ -18,7 +18,7 @@ import java.util.List;
  * @param timeout how long the call waits for all of them together; zero if it does not wait
  */
 record LockRequest(GuardedCall call, BatonClient client, List<String> paths, Duration timeout, LockOptions options) {
-    /** Returns a lock that skips the {@link TransactionCheck}, which {@link #requireOwnTransaction} replaces. */
+    /** Returns a lock that skips the {@link TransactionCheck}, which {@link #requireCommitBeforeRelease} replaces. */
     Mutex mutex(String path) {
         return Mutex.on(RecipeContext.withoutLockCheck(client), path, options);
     }
@@ -43,9 +43,12 @@ record LockRequest(GuardedCall call, BatonClient client, List<String> paths, Dur
         return new LockNotAcquiredException(call.describe(), path, busy, cause);
     }
 
-    /** Rejects a call from inside a transaction, unless the method begins a new one. */
-    void requireOwnTransaction(String path) {
-        if (!Transactions.isBegunBy(call)) {
+    /** Rejects the acquisition of a lock in a transaction that could commit after the release. */
+    void requireCommitBeforeRelease(TransactionState state, String path) {
+        if (state == TransactionState.ENDED) {
+            throw state.refusal(call.describe());
+        }
+        if (state == TransactionState.OPEN) {
             throw new IllegalStateException(call.describe()
                     + " is called in a transaction, which would commit after the lock " + path
                     + " is released. Call it outside the transaction, or put @ClusterLock on the method that begins"

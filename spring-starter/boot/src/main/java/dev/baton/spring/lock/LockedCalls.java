@@ -11,7 +11,7 @@ import dev.baton.spring.intercept.CallLocks;
 import dev.baton.spring.intercept.GuardedCall;
 import dev.baton.spring.intercept.LeaseScope;
 import dev.baton.spring.intercept.ResultCheck;
-import dev.baton.spring.intercept.Transactions;
+import dev.baton.spring.intercept.TransactionState;
 import dev.baton.spring.recipes.RecipeSource;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
@@ -75,8 +75,9 @@ final class LockedCalls implements CallLocks, RecipeSource {
         if (!call.isReactive()) {
             return invokeOnThisThread(request);
         }
-        if (Transactions.isBeforeCommit()) {
-            request.requireOwnTransaction(ordered.get(0));
+        // The method runs on another thread, so it cannot join a transaction that is read-only or has ended.
+        if (TransactionState.outsideTests() == TransactionState.OPEN && !TransactionState.isSuspendedBy(call)) {
+            request.requireCommitBeforeRelease(TransactionState.OPEN, ordered.get(0));
         }
         return new ReactiveLock(this, request, observations).call();
     }
@@ -93,16 +94,18 @@ final class LockedCalls implements CallLocks, RecipeSource {
     }
 
     private @Nullable Object invokeOnThisThread(LockRequest request) throws Throwable {
+        TransactionState transaction = TransactionState.checkedFor(request.call());
         long startNanos = System.nanoTime();
         Holds holds = new Holds(new ArrayList<>());
         Observation parent = Observation.NOOP;
         boolean pending = false;
         try {
             for (String path : request.paths()) {
-                // A lock that an enclosing method holds needs no transaction check: the caller's transaction began
+                // A lock that an enclosing method holds needs no further check: the caller's transaction began
                 // under the lock, is fenced, and completes before the release.
                 Hold hold = Hold.join(LeaseScope.current(), request.client(), path);
                 if (hold == null) {
+                    request.requireCommitBeforeRelease(transaction, path);
                     hold = acquire(request, path, startNanos);
                     parent = hold.observation();
                 }
@@ -142,9 +145,6 @@ final class LockedCalls implements CallLocks, RecipeSource {
     }
 
     private Hold acquire(LockRequest request, String path, long startNanos) {
-        if (Transactions.isBeforeCommit()) {
-            request.requireOwnTransaction(path);
-        }
         Mutex mutex = request.mutex(path);
         Observation.CheckedCallable<Optional<LockHandle>, InterruptedException> acquisition = () -> {
             if (request.timeout().isZero()) {

@@ -6,6 +6,7 @@ import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.intercept.ApplicationScheduler;
 import dev.baton.spring.intercept.LeaseScope;
 import dev.baton.spring.intercept.ReactiveCalls;
+import dev.baton.spring.intercept.TransactionState;
 import dev.baton.spring.intercept.Transactions;
 import dev.baton.spring.intercept.UseCount;
 import io.micrometer.observation.Observation;
@@ -45,8 +46,8 @@ final class ReactiveLock {
     /** Returns a publisher that calls the method under the locks, adapted to the method's return type. */
     Object call() {
         Flux<Object> locked = Flux.deferContextual(context -> {
-            if (Transactions.areAvailable() && ReactiveTransaction.canCommitChanges(context)) {
-                request.requireOwnTransaction(request.paths().get(0));
+            if (Transactions.areAvailable()) {
+                ReactiveTransaction.check(context, request);
             }
             // Let usingWhen manage the attempt rather than the locks themselves. If a lock were acquired during a
             // cancellation, usingWhen would drop it without releasing it.
@@ -190,11 +191,20 @@ final class ReactiveLock {
 
     /** Isolated in a separate class because spring-tx is optional at run time. */
     private static final class ReactiveTransaction {
-        static boolean canCommitChanges(ContextView context) {
-            return context.<TransactionContext>getOrEmpty(TransactionContext.class)
-                    .filter(transaction ->
-                            transaction.isActualTransactionActive() && !transaction.isCurrentTransactionReadOnly())
-                    .isPresent();
+        static void check(ContextView context, LockRequest request) {
+            TransactionContext transaction = context.getOrDefault(TransactionContext.class, null);
+            if (transaction == null
+                    || !transaction.isActualTransactionActive()
+                    || TransactionState.isSuspendedBy(request.call())) {
+                return;
+            }
+            if (!transaction.isCurrentTransactionReadOnly()) {
+                request.requireCommitBeforeRelease(
+                        TransactionState.OPEN, request.paths().get(0));
+            } else if ("".equals(TransactionState.managerOfWrites(request.call()))) {
+                // A method that names its manager may begin a transaction of its own.
+                throw TransactionState.READ_ONLY.refusal(request.call().describe());
+            }
         }
     }
 }

@@ -5,7 +5,9 @@ import dev.baton.recipes.LockState;
 import dev.baton.recipes.lock.JavaLock;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
-import dev.baton.spring.intercept.Transactions;
+import dev.baton.spring.intercept.SecondLevelCache;
+import dev.baton.spring.intercept.ThreadLock;
+import dev.baton.spring.intercept.TransactionState;
 import java.util.ConcurrentModificationException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -19,6 +21,7 @@ final class RegistryLock implements FencedRegistryLock {
 
     private final Mutex mutex;
     private final JavaLock lock;
+    private final ThreadLock ofThread;
     private final LockObservations observations;
     private final ActiveLocks active;
 
@@ -27,6 +30,7 @@ final class RegistryLock implements FencedRegistryLock {
         this.mutex = mutex;
         this.observations = observations;
         this.lock = mutex.asJavaLock();
+        this.ofThread = new ThreadLock(mutex.path());
     }
 
     private interface Acquisition<E extends Exception> {
@@ -35,11 +39,17 @@ final class RegistryLock implements FencedRegistryLock {
 
     /** Acquires the lock and records it as an active lock. */
     private <E extends Exception> boolean acquire(Acquisition<E> acquisition) throws E {
+        // Spring has no callback after it has reset the connection of an ended transaction, so the release cannot wait.
+        if (TransactionState.outsideTests() == TransactionState.ENDED && ofThread.holdCount() == 0) {
+            throw TransactionState.ENDED.refusal("the lock " + mutex.path());
+        }
         // Observe the wait only inside another observation. This excludes Spring Integration's leader initiators, which
         // reacquire their lock constantly.
         LockObservations inner = observations.current() == null ? LockObservations.NONE : observations;
         String path = mutex.path();
         boolean taken = active.waitFor(path, () -> inner.acquire(path, acquisition::run, result -> result));
+        ofThread.setHoldCount(taken ? ofThread.holdCount() + 1 : 0);
+        SecondLevelCache.bypassIfLocked();
         if (taken && !active.isHeld(lock.handle())) {
             LockHandle handle = lock.handle();
             active.held(path, handle, inner.startHold(path, handle, null));
@@ -89,7 +99,9 @@ final class RegistryLock implements FencedRegistryLock {
     @Override
     public void unlock() {
         LockHandle handle = handle();
-        if (Transactions.isInTransaction()) {
+        ofThread.setHoldCount(ofThread.holdCount() - 1);
+        TransactionState state = TransactionState.current();
+        if (state == TransactionState.OPEN || state == TransactionState.READ_ONLY) {
             TransactionSynchronizationManager.registerSynchronization(new ReleaseAfterTransaction());
             requireNeverLost();
             return;

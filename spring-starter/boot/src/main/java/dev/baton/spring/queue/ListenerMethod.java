@@ -1,6 +1,8 @@
 package dev.baton.spring.queue;
 
 import dev.baton.client.DataCodec;
+import dev.baton.client.internal.recipe.TransactionalHandler;
+import dev.baton.recipes.queue.ItemHandler;
 import dev.baton.recipes.queue.WorkItem;
 import dev.baton.recipes.queue.WorkQueueOptions;
 import dev.baton.spring.annotation.LeaderOnly;
@@ -9,6 +11,8 @@ import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.intercept.Annotated;
 import dev.baton.spring.intercept.LeaseScope;
 import dev.baton.spring.intercept.ProxyCheck;
+import dev.baton.spring.intercept.TrackedTransaction;
+import dev.baton.spring.intercept.Transactions;
 import dev.baton.spring.internal.AttributeCheck;
 import io.micrometer.observation.Observation;
 import java.lang.annotation.Annotation;
@@ -28,6 +32,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
@@ -43,7 +48,7 @@ import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringValueResolver;
 
 /** A {@link QueueListener} method. The constructor validates everything that can be checked before the first item. */
-final class ListenerMethod {
+final class ListenerMethod implements ItemHandler<Object>, TransactionalHandler {
     private static final Duration MAX_BACKOFF = Duration.ofMinutes(1);
 
     final String queue;
@@ -283,7 +288,8 @@ final class ListenerMethod {
     }
 
     /** Processes an item on a consumer thread. */
-    void handle(WorkItem<Object> item) throws Exception {
+    @Override
+    public void handle(WorkItem<Object> item) throws Exception {
         Observation observation = queues.observeHandler(queue, item).start();
         try (Observation.Scope scope = observation.openScope()) {
             await(LeaseScope.call(item, null, () -> invocable.invoke(bean, arguments(item))));
@@ -299,6 +305,14 @@ final class ListenerMethod {
         } finally {
             observation.stop();
         }
+    }
+
+    @Override
+    public @Nullable BooleanSupplier pendingCommit(Object item) {
+        return Transactions.areAvailable()
+                        && LeaseScope.leases(LeaseScope.current()).contains(item)
+                ? TrackedTransaction.pendingCommit()
+                : null;
     }
 
     private Object[] arguments(WorkItem<Object> item) {

@@ -1,5 +1,6 @@
 package dev.baton.spring.queue;
 
+import dev.baton.spring.intercept.TransactionState;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -21,8 +22,10 @@ final class PendingPuts implements TransactionSynchronization {
 
     /** Defers a put until the current transaction has committed. Returns false if there is no transaction. */
     static boolean defer(Runnable put) {
-        if (!TransactionSynchronizationManager.isSynchronizationActive()
-                || !TransactionSynchronizationManager.isActualTransactionActive()) {
+        // After a transaction has ended, Spring accepts callbacks only during afterCommit and in a method that joins
+        // it.
+        if (TransactionState.current() == TransactionState.NONE
+                || !TransactionSynchronizationManager.isSynchronizationActive()) {
             return false;
         }
         for (TransactionSynchronization registered : TransactionSynchronizationManager.getSynchronizations()) {

@@ -137,7 +137,7 @@ final class QueueListeners implements AttributeCheck, BeanPostProcessor, SmartIn
         running = byPath.values().stream()
                 .map(listener -> {
                     WorkQueue<Object> queue = queues().open(listener.queue, listener.codec, listener.options);
-                    return new Running(queue, queue.consume(listener.concurrency, listener::handle));
+                    return new Running(queue, queue.consume(listener.concurrency, listener));
                 })
                 .toList();
         return this;

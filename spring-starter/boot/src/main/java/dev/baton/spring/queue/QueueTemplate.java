@@ -61,7 +61,8 @@ public class QueueTemplate {
      * the transactional method then gets the exception, although the transaction has committed. The transaction also
      * keeps its database connection while the put waits for the ensemble.
      *
-     * @throws IllegalStateException if the outbox is enabled, but the transaction is not one of its database
+     * @throws IllegalStateException if the outbox is enabled, but the transaction is not one of its database, or is
+     *     routed to another database than the one that the relay reads
      */
     public void putAfterCommit(String queue, Object payload) {
         putAfterCommit(queue, payload, Duration.ZERO);

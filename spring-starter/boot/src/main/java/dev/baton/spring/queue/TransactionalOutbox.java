@@ -7,6 +7,8 @@ import dev.baton.bindings.jdbc.OutboxRelay;
 import dev.baton.bindings.jdbc.OutboxStatus;
 import dev.baton.client.BatonClient;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
+import dev.baton.spring.intercept.TrackedTransaction;
+import dev.baton.spring.intercept.TransactionState;
 import dev.baton.spring.jdbc.ManagedDataSource;
 import dev.baton.spring.jdbc.RequiredTable;
 import java.sql.Connection;
@@ -19,19 +21,16 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
-import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Writes items to a {@link JdbcOutbox} in Spring's transactions, and runs its relay. Thread-safe. */
-final class TransactionalOutbox
-        implements QueueTemplate.Outbox, BeanPostProcessor, SmartInitializingSingleton, SmartLifecycle {
+final class TransactionalOutbox implements QueueTemplate.Outbox, SmartInitializingSingleton, SmartLifecycle {
     static final String ENABLED = "baton.outbox.enabled";
 
     private static final String MANAGER = "baton.outbox.transaction-manager";
@@ -39,7 +38,7 @@ final class TransactionalOutbox
     private final ListableBeanFactory beans;
     private final BatonOutboxProperties properties;
 
-    /** Looked up on first use, because a post-processor is created before the beans that it needs. */
+    /** Looked up on first use, because the beans that it needs may depend on the {@link QueueTemplate}. */
     private final Supplier<Parts> parts = SingletonSupplier.of(this::lookUp);
 
     private volatile boolean starting = true;
@@ -50,15 +49,6 @@ final class TransactionalOutbox
     TransactionalOutbox(ListableBeanFactory beans, BatonOutboxProperties properties) {
         this.beans = beans;
         this.properties = properties;
-    }
-
-    @Override
-    public Object postProcessAfterInitialization(Object bean, String name) {
-        ManagedDataSource managed = ManagedDataSource.of(bean);
-        if (managed != null) {
-            managed.addListenerOnce(new OpenTransaction.Tracker(managed.source()));
-        }
-        return bean;
     }
 
     private Parts lookUp() {
@@ -111,36 +101,50 @@ final class TransactionalOutbox
     @Override
     public void put(String queue, byte[] item, Duration delay) {
         Parts found = parts.get();
-        OpenTransaction transaction = OpenTransaction.on(found.source());
-        if (OpenTransaction.isElsewhere(found.source())) {
+        TrackedTransaction own = TrackedTransaction.bound().stream()
+                .filter(transaction -> {
+                    ManagedDataSource managed = ManagedDataSource.of(transaction.manager());
+                    return managed != null && managed.source().equals(found.source());
+                })
+                .findFirst()
+                .orElse(null);
+        TransactionState current = TransactionState.current();
+        if ((current == TransactionState.OPEN || current == TransactionState.READ_ONLY)
+                && (own == null || !own.isCurrent())) {
             throw new IllegalStateException("cannot put an item into " + queue + " after the commit, because this"
                     + " transaction is not on the outbox's database. Use the transaction manager bean of that database,"
                     + " or set " + MANAGER);
         }
-        boolean readOnly = TransactionSynchronizationManager.isCurrentTransactionReadOnly();
-        if (transaction != null && readOnly && PendingPuts.defer(() -> put(queue, item, delay))) {
+        if (current == TransactionState.READ_ONLY && PendingPuts.defer(() -> put(queue, item, delay))) {
             return; // it cannot write the row, and commits nothing that the item has to be atomic with
         }
         if (starting) {
             found.schema().initializeAtStartup(beans);
         }
+        boolean inTransaction = own != null && own.state() != TransactionState.ENDED;
+        // A read-only transaction that has ended leaves its connection bound, and still read-only.
+        boolean readOnly = own != null && !inTransaction && own.isReadOnly();
         found.queues().observePut(queue, trace -> {
             ConnectionCallback<Boolean> insert = connection -> {
-                if (transaction == null && readOnly) {
-                    connection.setReadOnly(false); // a read-only transaction has ended, and left its connection bound
+                if (readOnly) {
+                    RequiredTable.commitIfManual(connection); // the mode cannot change after a query
+                    connection.setReadOnly(false);
                 }
                 found.outbox().put(connection, WorkQueues.pathOf(queue), item, delay, trace);
-                if (transaction == null && !connection.getAutoCommit()) {
-                    connection.commit();
+                if (!inTransaction) {
+                    RequiredTable.commitIfManual(connection);
+                }
+                if (readOnly) {
+                    connection.setReadOnly(true);
                 }
                 return true;
             };
             return new JdbcTemplate(found.source()).execute(insert);
         });
-        if (transaction == null) {
-            wakeUp();
+        if (own != null && inTransaction) {
+            own.runAfterCommit(this::wakeUp);
         } else {
-            transaction.runAfterCommit(this::wakeUp);
+            wakeUp();
         }
     }
 

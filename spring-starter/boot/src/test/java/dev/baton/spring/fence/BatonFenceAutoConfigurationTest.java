@@ -22,6 +22,7 @@ import dev.baton.spring.job.BatonJobAutoConfiguration;
 import dev.baton.spring.leader.BatonLeaderAutoConfiguration;
 import dev.baton.spring.lock.BatonLockAutoConfiguration;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -32,6 +33,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.WebApplicationType;
@@ -40,11 +42,15 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.AbstractDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.orm.jpa.support.OpenEntityManagerInViewInterceptor;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -161,6 +167,30 @@ class BatonFenceAutoConfigurationTest {
     @Test
     void rejectsARetentionThatIsTooShort() {
         failsWith(with(inMemory).withPropertyValues("baton.fence.retention=1m"), "baton.fence.retention");
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void warnsIfALazyConnectionMayBeRoutedToATenant(CapturedOutput output) {
+        DataSource router = new AbstractDataSource() {
+            @Override
+            public Connection getConnection() throws SQLException {
+                return inMemory.getConnection();
+            }
+
+            @Override
+            public Connection getConnection(String user, String password) throws SQLException {
+                return getConnection();
+            }
+        };
+        with(router).run(context -> assertThat(context).hasNotFailed());
+        with(new LazyConnectionDataSourceProxy(inMemory))
+                .run(context -> assertThat(context).hasNotFailed());
+        assertThat(output).doesNotContain("choose the tenant");
+
+        with(new LazyConnectionDataSourceProxy(router))
+                .run(context -> assertThat(context).hasNotFailed());
+        assertThat(output).containsOnlyOnce("choose the tenant before the locked call");
     }
 
     @Test

@@ -39,10 +39,12 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.reactive.AbstractReactiveTransactionManager;
 import org.springframework.transaction.reactive.GenericReactiveTransaction;
 import org.springframework.transaction.reactive.TransactionSynchronizationManager;
 import org.springframework.transaction.reactive.TransactionalOperator;
+import org.springframework.transaction.support.DefaultTransactionDefinition;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -75,6 +77,12 @@ class LockedResultsTest {
         @ClusterLock(name = "any", key = "#key")
         public CompletableFuture<String> future(String key, CompletableFuture<String> work) {
             return work;
+        }
+
+        @ClusterLock(name = "write")
+        @Transactional
+        public Mono<String> write() {
+            return Mono.just("wrote");
         }
 
         @ClusterLock(name = "any", key = "#key", timeout = "20s")
@@ -334,6 +342,19 @@ class LockedResultsTest {
 
         assertThatThrownBy(() -> inTransaction.block(PATIENCE))
                 .hasMessageContaining("Service.mono is called in a transaction");
+    }
+
+    @Test
+    void aReadOnlyReactiveTransactionOfTheCallerIsRejectedOnlyByAMethodThatWrites() {
+        DefaultTransactionDefinition definition = new DefaultTransactionDefinition();
+        definition.setReadOnly(true);
+        TransactionalOperator readOnly = TransactionalOperator.create(new EmptyTransactions(), definition);
+
+        assertThat(readOnly.transactional(service.mono("read-only", () -> Mono.just("ran")))
+                        .block(PATIENCE))
+                .isEqualTo("ran");
+        assertThatThrownBy(() -> readOnly.transactional(service.write()).block(PATIENCE))
+                .hasMessageContaining("would join a read-only transaction");
     }
 
     static final class EmptyTransactions extends AbstractReactiveTransactionManager {

@@ -2,11 +2,11 @@ package dev.baton.spring.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
-import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.MultiLock;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.TestServer;
@@ -20,7 +20,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -181,28 +181,18 @@ class TransactionTest {
                 Mutex.on(there, "/locks/other").tryAcquire().orElseThrow().release());
     }
 
-    /**
-     * A callback that runs after the transaction has completed, such as an after-commit listener, may acquire a mutex.
-     */
+    /** A service under the lock would join the transaction, and its changes would commit after the release. */
     @Test
-    void aCallbackAfterTheTransactionCanAcquireAMutex() {
-        AtomicLong token = new AtomicLong();
-        transactions.executeWithoutResult(
-                status -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+    void aCallbackAfterTheTransactionCannotAcquireAMutex() {
+        AtomicReference<Throwable> failure = new AtomicReference<>();
+        transactions.executeWithoutResult(status ->
+                TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
                     @Override
                     public void afterCompletion(int outcome) {
-                        token.set(lockOnce());
+                        failure.set(catchThrowable(Mutex.on(here, "/locks/after")::tryAcquire));
                     }
                 }));
-        assertThat(token).hasPositiveValue();
-    }
-
-    private static long lockOnce() {
-        try (LockHandle lock = Mutex.on(here, "/locks/after").acquire(PATIENCE)) {
-            return lock.fencingToken();
-        } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
-        }
+        assertThat(failure.get()).hasMessageContainingAll("the lock /locks/after", "@Async");
     }
 
     @Test

@@ -34,6 +34,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -55,6 +56,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -82,13 +84,13 @@ abstract class OutboxSuite {
     private final Deque<AutoCloseable> ofSuite = new ArrayDeque<>();
     private final Deque<AutoCloseable> ofTest = new ArrayDeque<>();
     private Path directory;
-    private String url;
+    String url;
     private EmbeddedBaton server;
-    private BatonClient client;
-    private DataSource source;
-    private JdbcTemplate database;
+    BatonClient client;
+    DataSource source;
+    JdbcTemplate database;
     private JdbcOutbox outbox;
-    private String queue;
+    String queue;
 
     /** Starts the database and returns its URL. Aborts the test if the server is not installed. */
     abstract String startDatabase(Path dir) throws Exception;
@@ -98,7 +100,7 @@ abstract class OutboxSuite {
         return resource;
     }
 
-    private <T extends AutoCloseable> T closeAfterTest(T resource) {
+    <T extends AutoCloseable> T closeAfterTest(T resource) {
         ofTest.push(resource);
         return resource;
     }
@@ -202,10 +204,12 @@ abstract class OutboxSuite {
             application(own, crashing)
                     .withPropertyValues("baton.outbox.enabled=" + withOutbox)
                     .run(context -> {
-                        if (withOutbox) { // the relay's first round has no points that belong to the order
-                            TransactionalOutbox started = context.getBean(TransactionalOutbox.class);
-                            awaitFast().until(() -> started.lastKnownStatus().isPresent());
-                        }
+                        // The relay rests during the order. Its rounds would pass points at arbitrary times, so that
+                        // the runs could skip all points after the put.
+                        Optional<TransactionalOutbox> relay =
+                                Optional.ofNullable(context.getBeanProvider(TransactionalOutbox.class)
+                                        .getIfAvailable());
+                        relay.ifPresent(TransactionalOutbox::stop);
                         crashing.crashAt(point, own::close);
                         Throwable failure =
                                 catchThrowable(() -> transactions(context).executeWithoutResult(transaction -> {
@@ -216,6 +220,7 @@ abstract class OutboxSuite {
                                     }
                                 }));
                         assertThat(failure == null || crashing.hasCrashed()).isTrue();
+                        relay.ifPresent(TransactionalOutbox::start);
                     }); // closing the context waits for the relay
         }
         return crashing.hasCrashed();
@@ -309,8 +314,148 @@ abstract class OutboxSuite {
                     .withMessageContaining("not on the outbox's database");
             elsewhere.run();
             transactions(context).executeWithoutResult(outer -> elsewhere.run());
+            TransactionTemplate notABean = new TransactionTemplate(new JdbcTransactionManager(other));
+            transactions(context)
+                    .executeWithoutResult(outer -> assertThatIllegalStateException()
+                            .isThrownBy(() -> notABean.executeWithoutResult(
+                                    inner -> queues(context).putAfterCommit(queue, "x"))));
         });
         assertThat(drain(queue)).isEmpty();
+    }
+
+    /** Leads to a thread's own data source, if it has one. It is not one of Spring's routers. */
+    static final class Router extends DelegatingDataSource {
+        @SuppressWarnings("ThreadLocalUsage")
+        private final ThreadLocal<DataSource> ofThread = new ThreadLocal<>();
+
+        volatile DataSource byDefault;
+
+        Router(DataSource byDefault) {
+            super(byDefault);
+            this.byDefault = byDefault;
+        }
+
+        @Override
+        public Connection getConnection() throws SQLException {
+            return Objects.requireNonNullElse(ofThread.get(), byDefault).getConnection();
+        }
+
+        void on(DataSource target, Runnable work) {
+            ofThread.set(target);
+            try {
+                work.run();
+            } finally {
+                ofThread.remove();
+            }
+        }
+    }
+
+    /** Creates a database with the same migrations, on another server unless a subclass knows better. */
+    DataSource otherDatabase() throws SQLException {
+        DataSource other = new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
+        JdbcOutbox.on(client, other).createTable();
+        return other;
+    }
+
+    void putInTransaction(ApplicationContext context) {
+        transactions(context)
+                .executeWithoutResult(transaction -> queues(context).putAfterCommit(queue, "x"));
+    }
+
+    @Test
+    void theItemOfATenantWithItsOwnSchemaArrives() throws SQLException {
+        database.execute("create schema tenant");
+        JdbcOutbox.on(client, source).withTable("tenant.baton_outbox").createTable();
+        DataSource tenant = new DelegatingDataSource(source) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                Connection connection = super.getConnection();
+                if (url.matches("jdbc:(mysql|mariadb):.*")) {
+                    connection.setCatalog("tenant");
+                } else {
+                    connection.setSchema(url.startsWith("jdbc:h2:") ? "TENANT" : "tenant");
+                }
+                return connection;
+            }
+        };
+        Router router = new Router(source);
+        application(client, router).run(context -> {
+            router.on(tenant, () -> putInTransaction(context));
+            awaitItems(queue, 1);
+
+            router.byDefault = tenant; // as if a tenant had left its schema on the pool's connections
+            putInTransaction(context);
+            awaitItems(queue, 2);
+            router.on(source, () -> putInTransaction(context));
+            awaitItems(queue, 3);
+        });
+    }
+
+    @Test
+    void aPutFailsOnTheDatabaseOfAnotherTenant() throws SQLException {
+        DataSource tenant = otherDatabase();
+        Router router = new Router(source);
+        application(client, router).run(context -> {
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> router.on(tenant, () -> putInTransaction(context)))
+                    .withMessageContaining("routing");
+            putInTransaction(context);
+            awaitItems(queue, 1);
+        });
+    }
+
+    @Test
+    void aPutWorksAfterAFailoverThatTheRelayHasNotSeenYet() throws SQLException {
+        DataSource standby = otherDatabase();
+        Router router = new Router(source);
+        application(client, router).run(context -> {
+            router.byDefault = standby;
+            putInTransaction(context);
+            awaitItems(queue, 1);
+        });
+    }
+
+    @Test
+    void aPutWorksThroughAnotherUrlOfTheSameDatabase() {
+        Router router = new Router(source);
+        DataSource alias = new DriverManagerDataSource(url.replace("127.0.0.1", "localhost"));
+        application(client, router).run(context -> {
+            router.on(alias, () -> putInTransaction(context));
+            awaitItems(queue, 1);
+        });
+    }
+
+    @Test
+    void aPutSendsOneStatement() throws SQLException {
+        JdbcOutbox started = JdbcOutbox.on(client, source).withPollInterval(NEVER);
+        closeAfterTest(started.startRelay());
+        CrashingDataSource counting = new CrashingDataSource(url);
+        started.put(closeAfterTest(counting.getConnection()), queue, new byte[0]);
+        assertThat(counting.executions()).isOne();
+    }
+
+    @Test
+    void aPutAfterAReadOnlyTransactionLeavesItsConnectionReadOnly() {
+        List<Boolean> readOnly = new ArrayList<>();
+        application(client, source).run(context -> {
+            TransactionTemplate reading = transactions(context);
+            reading.setReadOnly(true);
+            ConnectionCallback<Boolean> mode = Connection::isReadOnly;
+            reading.executeWithoutResult(transaction ->
+                    TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                        @Override
+                        public void afterCompletion(int status) {
+                            readOnly.add(database.execute(mode));
+                            transactions(context).executeWithoutResult(service -> {
+                                rows();
+                                queues(context).putAfterCommit(queue, "x");
+                            });
+                            readOnly.add(database.execute(mode));
+                        }
+                    }));
+            assertThat(readOnly).hasSize(2).containsOnly(readOnly.get(0));
+            awaitItems(queue, 1);
+        });
     }
 
     @Test
@@ -604,7 +749,7 @@ abstract class OutboxSuite {
         return connected;
     }
 
-    private HikariDataSource pool(int size) {
+    HikariDataSource pool(int size) {
         HikariDataSource pool = closeAfterTest(new HikariDataSource());
         pool.setJdbcUrl(url);
         pool.setMaximumPoolSize(size);
@@ -620,7 +765,7 @@ abstract class OutboxSuite {
         return new JpaTransactionManager(closeAfterTest(factory.getObject()));
     }
 
-    private static ApplicationContextRunner application(BatonClient client, DataSource source) {
+    static ApplicationContextRunner application(BatonClient client, DataSource source) {
         return application(client, new JdbcTransactionManager(source));
     }
 
@@ -633,11 +778,11 @@ abstract class OutboxSuite {
                 .withPropertyValues("baton.outbox.enabled=true", "baton.outbox.poll-interval=" + NEVER);
     }
 
-    private static QueueTemplate queues(ApplicationContext context) {
+    static QueueTemplate queues(ApplicationContext context) {
         return context.getBean(QueueTemplate.class);
     }
 
-    private static TransactionTemplate transactions(ApplicationContext context) {
+    static TransactionTemplate transactions(ApplicationContext context) {
         return transactions(context, TransactionDefinition.PROPAGATION_REQUIRED);
     }
 
@@ -648,7 +793,7 @@ abstract class OutboxSuite {
         return template;
     }
 
-    private void commit(JdbcOutbox target, String path, List<String> items) throws SQLException {
+    void commit(JdbcOutbox target, String path, List<String> items) throws SQLException {
         try (Connection connection = source.getConnection()) {
             connection.setAutoCommit(false);
             for (String item : items) {
@@ -666,7 +811,7 @@ abstract class OutboxSuite {
         awaitFast().until(this::rows, rows -> rows == count);
     }
 
-    private void awaitItems(String path, int count) {
+    void awaitItems(String path, int count) {
         awaitFast().until(WorkQueue.on(client, path, DataCodec.utf8())::size, size -> size == count);
     }
 

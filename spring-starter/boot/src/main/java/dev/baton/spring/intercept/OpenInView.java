@@ -1,0 +1,26 @@
+package dev.baton.spring.intercept;
+
+import dev.baton.spring.autoconfigure.BatonConfigurationException;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.core.env.Environment;
+
+/** Spring Boot's entity manager for a whole web request, whose stale entities neither a lock nor the fence detects. */
+public final class OpenInView {
+    private static final String PROPERTY = "spring.jpa.open-in-view";
+
+    private OpenInView() {}
+
+    /** Fails if open-in-view is enabled only by Spring Boot's default. */
+    public static void requireExplicit(BeanFactory beans) {
+        if (beans.containsBean("openEntityManagerInViewInterceptor")
+                && !beans.getBean(Environment.class).containsProperty(PROPERTY)) {
+            throw new BatonConfigurationException(
+                    PROPERTY,
+                    null,
+                    "it is enabled by default, so a locked method reuses the entities that its web request has loaded"
+                            + " before the lock, and can overwrite another holder's update",
+                    "Set " + PROPERTY + "=false. If you need it, set it to true, and call EntityManager.refresh on the"
+                            + " entities that a locked method uses.");
+        }
+    }
+}

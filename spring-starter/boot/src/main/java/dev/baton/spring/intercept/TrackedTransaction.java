@@ -1,0 +1,202 @@
+package dev.baton.spring.intercept;
+
+import dev.baton.recipes.FencedLease;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.BeansException;
+import org.springframework.beans.factory.annotation.BeanFactoryAnnotationUtils;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.transaction.ConfigurableTransactionManager;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionManager;
+import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.ResourceTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * A transaction of a transaction manager bean, from its beginning until its callbacks have run. Confined to its thread.
+ * Requires spring-tx.
+ */
+public final class TrackedTransaction implements TransactionSynchronization {
+    /** The key of the thread-bound list of transactions. */
+    private static final Object KEY = TrackedTransaction.class;
+
+    private final ConfigurableTransactionManager manager;
+    private final DefaultTransactionStatus status;
+    private final ConfigurableBeanFactory beans;
+
+    /** What the manager has bound to the thread, such as a connection. It unbinds that to suspend the transaction. */
+    private final @Nullable Object resourceHolder;
+
+    /** The annotated methods in which the transaction began. */
+    private final @Nullable LeaseScope scope = LeaseScope.current();
+
+    private boolean ended;
+    private volatile boolean committed;
+    private Runnable afterCommit = () -> {};
+
+    private TrackedTransaction(
+            ConfigurableTransactionManager manager, DefaultTransactionStatus status, ConfigurableBeanFactory beans) {
+        this.manager = manager;
+        this.status = status;
+        this.beans = beans;
+        this.resourceHolder = resourceHolderOf(manager);
+    }
+
+    static @Nullable Object resourceHolderOf(TransactionManager manager) {
+        return manager instanceof ResourceTransactionManager single
+                ? TransactionSynchronizationManager.getResource(single.getResourceFactory())
+                : null;
+    }
+
+    static void begin(
+            ConfigurableTransactionManager manager, DefaultTransactionStatus status, ConfigurableBeanFactory beans) {
+        TrackedTransaction transaction = new TrackedTransaction(manager, status, beans);
+        List<TrackedTransaction> all = all();
+        all.add(0, transaction);
+        store(all);
+        if (status.isNewSynchronization()) {
+            TransactionSynchronizationManager.registerSynchronization(transaction);
+        }
+    }
+
+    static void forget(TransactionExecution execution, boolean committed) {
+        if (execution instanceof DefaultTransactionStatus finished && finished.isNewTransaction()) {
+            List<TrackedTransaction> all = all();
+            // Do not compare the status itself, since the fence rolls back with a copy.
+            for (int i = 0; i < all.size(); i++) {
+                if (all.get(i).status.getTransaction() == finished.getTransaction()) {
+                    all.remove(i).committed = committed;
+                    break;
+                }
+            }
+            store(all);
+        }
+    }
+
+    /** Returns a new list of this thread's transactions, innermost first, including those that are suspended. */
+    public static List<TrackedTransaction> all() {
+        List<TrackedTransaction> all = new ArrayList<>();
+        if (TransactionSynchronizationManager.getResource(KEY) instanceof TrackedTransaction[] stored) {
+            all.addAll(List.of(stored));
+        }
+        // Spring does not tell us about the end if an earlier listener throws.
+        all.removeIf(one -> one.status.isCompleted());
+        return all;
+    }
+
+    private static void store(List<TrackedTransaction> all) {
+        TransactionSynchronizationManager.unbindResourceIfPossible(KEY);
+        if (!all.isEmpty()) {
+            TransactionSynchronizationManager.bindResource(KEY, all.toArray(TrackedTransaction[]::new));
+        }
+    }
+
+    /** Returns the transactions that a method could join, innermost first. There is at most one for each resource. */
+    public static List<TrackedTransaction> bound() {
+        List<TrackedTransaction> bound = all();
+        bound.removeIf(one -> !one.status.isNewSynchronization() // without callbacks, we cannot see it end
+                || one.resourceHolder == null
+                || one.resourceHolder != resourceHolderOf(one.manager));
+        return bound;
+    }
+
+    static @Nullable TrackedTransaction innermost() {
+        List<TrackedTransaction> bound = bound();
+        return bound.isEmpty() ? null : bound.get(0);
+    }
+
+    /**
+     * Returns the state of a manager's transaction on this thread.
+     *
+     * @param qualifier as in {@code @Transactional}
+     * @param ifUnknown the result if the manager cannot be determined
+     */
+    static TransactionState stateOf(String qualifier, TransactionState ifUnknown) {
+        TrackedTransaction innermost = innermost();
+        if (innermost == null || !(innermost.findManager(qualifier) instanceof ResourceTransactionManager manager)) {
+            return ifUnknown;
+        }
+        Object holder = resourceHolderOf(manager);
+        return bound().stream()
+                .filter(one -> one.resourceHolder == holder)
+                .map(TrackedTransaction::state)
+                .findFirst()
+                .orElse(TransactionState.NONE);
+    }
+
+    private @Nullable TransactionManager findManager(String qualifier) {
+        try {
+            String name = beans.resolveEmbeddedValue(qualifier);
+            return name == null || name.isEmpty()
+                    ? beans.getBean(TransactionManager.class)
+                    : BeanFactoryAnnotationUtils.qualifiedBeanOfType(beans, TransactionManager.class, name);
+        } catch (BeansException e) {
+            return null; // a TransactionManagementConfigurer or a child context provides it
+        }
+    }
+
+    /**
+     * Returns a check of whether the transactions that are now open or suspended on this thread have all committed, or
+     * null if there are none. Any thread may run the check.
+     */
+    public static @Nullable BooleanSupplier pendingCommit() {
+        List<TrackedTransaction> pending = all();
+        pending.removeIf(one -> one.ended);
+        return pending.isEmpty() ? null : () -> pending.stream().allMatch(one -> one.committed);
+    }
+
+    public ConfigurableTransactionManager manager() {
+        return manager;
+    }
+
+    public TransactionState state() {
+        if (ended) {
+            return TransactionState.ENDED;
+        }
+        return isReadOnly() ? TransactionState.READ_ONLY : TransactionState.OPEN;
+    }
+
+    /** Returns whether a callback that is registered now belongs to this transaction. */
+    public boolean isCurrent() {
+        return TransactionSynchronizationManager.isSynchronizationActive()
+                && TransactionSynchronizationManager.getSynchronizations().contains(this);
+    }
+
+    public boolean is(TransactionExecution execution) {
+        return status == execution;
+    }
+
+    public boolean beganUnder(FencedLease lease) {
+        return LeaseScope.leases(scope).contains(lease);
+    }
+
+    public boolean isReadOnly() {
+        return status.isReadOnly();
+    }
+
+    /** Sets the action to run if the transaction commits. */
+    public void runAfterCommit(Runnable action) {
+        afterCommit = action;
+    }
+
+    /** Goes first, so that the application's callbacks find the transaction ended. */
+    @Override
+    public int getOrder() {
+        return HIGHEST_PRECEDENCE;
+    }
+
+    @Override
+    public void afterCommit() {
+        ended = true;
+        afterCommit.run();
+    }
+
+    @Override
+    public void afterCompletion(int outcome) {
+        ended = true;
+    }
+}

@@ -1,0 +1,36 @@
+package dev.baton.spring.intercept;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.baton.spring.annotation.ClusterLock;
+import dev.baton.spring.lock.BatonLockAutoConfiguration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
+class OpenInViewTest {
+    private final ApplicationContextRunner web = new ApplicationContextRunner()
+            .withConfiguration(AutoConfigurations.of(BatonLockAutoConfiguration.class))
+            .withBean("openEntityManagerInViewInterceptor", Object.class);
+
+    static class Locked {
+        @ClusterLock(name = "account")
+        public void deposit() {}
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLockedMethodNeedsAnExplicitChoice(boolean lazy) {
+        ApplicationContextRunner locked = web.withBean(Locked.class, Locked::new, bean -> bean.setLazyInit(lazy));
+        locked.run(context -> assertThat(context).getFailure().hasStackTraceContaining("spring.jpa.open-in-view"));
+        locked.withPropertyValues("spring.jpa.open-in-view=true")
+                .run(context -> assertThat(context).hasNotFailed());
+    }
+
+    @Test
+    void anApplicationWithoutALockedMethodStarts() {
+        web.run(context -> assertThat(context).hasNotFailed());
+    }
+}

@@ -1,0 +1,345 @@
+package dev.baton.spring.intercept;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.baton.client.BatonClient;
+import dev.baton.recipes.lock.Mutex;
+import dev.baton.recipes.queue.WorkQueue;
+import dev.baton.spring.lock.BatonLockRegistry;
+import dev.baton.spring.queue.QueueTemplate;
+import dev.baton.testing.EmbeddedBaton;
+import jakarta.persistence.EntityManagerFactory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Checks the table of {@link TransactionState}: each kind of call, in each way of getting into each state. */
+@Timeout(300)
+class TransactionStateTest {
+    /** "Runs" means that the work has committed when the lock is released. "Fence" is refused only with the fence. */
+    private static final String TABLE = """
+            call                       NONE  OPEN     READ_ONLY  ENDED
+            LOCKED                     runs  refused  refused    refused
+            LOCKED_READ_ONLY           runs  refused  runs       refused
+            LOCKED_WITHOUT_TRANSACTION runs  refused  runs       refused
+            LOCKED_IN_NEW_TRANSACTION  runs  runs     runs       runs
+            LOCKED_AND_SUSPENDING      runs  runs     runs       runs
+            LOCKED_IN_OTHER_MANAGER    runs  refused  runs       refused
+            NESTED                     runs  runs     refused    refused
+            NESTED_READ_ONLY           runs  runs     runs       runs
+            MUTEX                      runs  refused  runs       refused
+            REGISTRY                   runs  runs     runs       refused
+            REGISTRY_REENTRANT         runs  runs     runs       runs
+            LEADER                     runs  fence    refused    refused
+            LEADER_WITHOUT_TRANSACTION runs  fence    runs       fence
+            PUT                        runs  runs     runs       runs
+            """;
+
+    enum Call {
+        LOCKED,
+        LOCKED_READ_ONLY,
+        LOCKED_WITHOUT_TRANSACTION,
+        LOCKED_IN_NEW_TRANSACTION,
+        LOCKED_AND_SUSPENDING,
+        LOCKED_IN_OTHER_MANAGER,
+        NESTED,
+        NESTED_READ_ONLY,
+        MUTEX,
+        REGISTRY,
+        REGISTRY_REENTRANT,
+        LEADER,
+        LEADER_WITHOUT_TRANSACTION,
+        PUT
+    }
+
+    enum Place {
+        OUTSIDE(TransactionState.NONE),
+        SUSPENDED(TransactionState.NONE),
+        SUSPENDED_IN_LISTENER(TransactionState.NONE),
+        READ_WRITE(TransactionState.OPEN),
+        BEFORE_COMMIT(TransactionState.OPEN),
+        NEW_TRANSACTION_IN_LISTENER(TransactionState.OPEN),
+        READ_ONLY(TransactionState.READ_ONLY),
+        AFTER_COMMIT(TransactionState.ENDED),
+        LISTENER(TransactionState.ENDED),
+        LISTENER_AFTER_ROLLBACK(TransactionState.ENDED),
+        LISTENER_AFTER_READ_ONLY(TransactionState.ENDED),
+        SERVICE_IN_LISTENER(TransactionState.ENDED),
+        LISTENER_AFTER_A_SERVICE(TransactionState.ENDED),
+        LISTENER_AFTER_A_NEW_TRANSACTION(TransactionState.ENDED);
+
+        final TransactionState state;
+
+        Place(TransactionState state) {
+            this.state = state;
+        }
+    }
+
+    private static EmbeddedBaton server;
+    private static HikariDataSource pool;
+    private static EntityManagerFactory entities;
+
+    private final String queue = UUID.randomUUID().toString();
+    private ConfigurableApplicationContext context;
+    private Bank.Teller teller;
+    private Bank.Store store;
+    private Lock registryLock;
+
+    @BeforeAll
+    static void start() {
+        server = EmbeddedBaton.start();
+        pool = new HikariDataSource();
+        pool.setJdbcUrl("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1;LOCK_TIMEOUT=60000");
+        Bank.createAccount(pool);
+        entities = Bank.entityManagerFactory(pool, Map.of());
+    }
+
+    @AfterAll
+    static void stop() {
+        entities.close();
+        pool.close();
+        server.close();
+    }
+
+    private void start(String manager, String... properties) {
+        context = Bank.start(server, pool, manager.equals("jpa") ? entities : null, properties);
+        teller = context.getBean(Bank.Teller.class);
+        store = context.getBean(Bank.Store.class);
+        registryLock = new BatonLockRegistry(context.getBean(BatonClient.class), "/registry").obtain("account");
+    }
+
+    @AfterEach
+    void stopApplication() {
+        context.close();
+        assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
+    }
+
+    /** The fence and the outbox do not interact, so each manager meets both values of each in two runs. */
+    @ParameterizedTest
+    @CsvSource({"jdbc,false,false", "jdbc,true,true", "jpa,false,true", "jpa,true,false"})
+    void eachCallWorksOrIsRefusedWithItsRemedy(String manager, boolean fence, boolean outbox) {
+        start(manager, "baton.fence.enabled=" + fence, "baton.outbox.enabled=" + outbox);
+        for (String row : TABLE.lines().skip(1).toList()) {
+            String[] cells = row.split(" +");
+            Call call = Call.valueOf(cells[0]);
+            for (Place place : Place.values()) {
+                String expected = cells[1 + place.state.ordinal()];
+                boolean lacksFence = fence && place != Place.LISTENER_AFTER_READ_ONLY; // that one needs no fence
+                check(call, place, expected.equals("refused") || (expected.equals("fence") && lacksFence));
+            }
+        }
+        WorkQueue<byte[]> items = context.getBean(QueueTemplate.class).queue(queue);
+        await().atMost(Duration.ofSeconds(60)).until(items::size, size -> size == Place.values().length);
+    }
+
+    private void check(Call call, Place place, boolean refused) {
+        String name = call + " in " + place;
+        int before = store.committedBalance();
+        // Spring swallows what a listener throws, so everything is checked afterwards.
+        List<Throwable> failures = new ArrayList<>();
+        List<TransactionState> states = new ArrayList<>();
+        AtomicInteger committedOnReturn = new AtomicInteger();
+        around(
+                call,
+                () -> at(place, () -> {
+                    states.add(TransactionState.current());
+                    failures.add(catchThrowable(() -> make(call)));
+                    committedOnReturn.set(store.committedBalance() - before);
+                }));
+
+        assertThat(states).as(name).containsExactly(place.state);
+        if (refused) {
+            assertThat(failures.get(0)).as(name).isInstanceOf(IllegalStateException.class);
+            assertThat(failures.get(0).getMessage())
+                    .as(name)
+                    .containsPattern(
+                            switch (place.state) {
+                                case ENDED -> "@Async.*REQUIRES_NEW";
+                                case READ_ONLY -> "would join a read-only transaction";
+                                default -> "begins? the transaction";
+                            });
+            assertThat(store.committedBalance()).as(name).isEqualTo(before);
+            return;
+        }
+        assertThat(failures.get(0)).as(name).isNull();
+        switch (call) {
+            case LOCKED, LOCKED_IN_NEW_TRANSACTION, LOCKED_AND_SUSPENDING ->
+                assertThat(committedOnReturn).as(name).hasValue(1);
+            case NESTED, LEADER -> assertThat(store.committedBalance()).as(name).isEqualTo(before + 1);
+            default -> assertThat(store.committedBalance()).as(name).isEqualTo(before);
+        }
+    }
+
+    /** Takes the lock that a nested call expects its caller to hold. */
+    private void around(Call call, Runnable work) {
+        switch (call) {
+            case NESTED, NESTED_READ_ONLY -> teller.lockedWithoutTransaction(work);
+            case REGISTRY_REENTRANT -> withRegistryLock(work);
+            default -> work.run();
+        }
+    }
+
+    private void make(Call call) {
+        switch (call) {
+            case LOCKED, NESTED -> teller.locked(store::deposit);
+            case LOCKED_READ_ONLY, NESTED_READ_ONLY -> teller.lockedReadOnly(() -> {});
+            case LOCKED_WITHOUT_TRANSACTION -> teller.lockedWithoutTransaction(() -> {});
+            case LOCKED_IN_NEW_TRANSACTION -> teller.lockedInNewTransaction(store::deposit);
+            case LOCKED_AND_SUSPENDING -> teller.lockedAndSuspending(() -> joined(store::deposit));
+            case LOCKED_IN_OTHER_MANAGER -> teller.lockedInReports(() -> {});
+            case MUTEX -> {
+                Lock mutex =
+                        Mutex.on(context.getBean(BatonClient.class), "/mutex").asJavaLock();
+                mutex.lock();
+                mutex.unlock();
+            }
+            case REGISTRY, REGISTRY_REENTRANT -> withRegistryLock(() -> {});
+            case LEADER -> teller.asLeader(store::deposit);
+            case LEADER_WITHOUT_TRANSACTION -> teller.asLeaderWithoutTransaction(() -> {});
+            case PUT -> context.getBean(QueueTemplate.class).putAfterCommit(queue, "item");
+        }
+    }
+
+    private void withRegistryLock(Runnable work) {
+        registryLock.lock();
+        try {
+            work.run();
+        } finally {
+            registryLock.unlock();
+        }
+    }
+
+    private void at(Place place, Runnable work) {
+        switch (place) {
+            case OUTSIDE -> work.run();
+            case SUSPENDED -> joined(() -> with(TransactionDefinition.PROPAGATION_NOT_SUPPORTED, work));
+            case SUSPENDED_IN_LISTENER -> inListener(() -> with(TransactionDefinition.PROPAGATION_NOT_SUPPORTED, work));
+            case READ_WRITE -> joined(work);
+            case BEFORE_COMMIT ->
+                joined(() -> register(new TransactionSynchronization() {
+                    @Override
+                    public void beforeCommit(boolean readOnly) {
+                        work.run();
+                    }
+                }));
+            case NEW_TRANSACTION_IN_LISTENER ->
+                inListener(() -> with(TransactionDefinition.PROPAGATION_REQUIRES_NEW, work));
+            case READ_ONLY -> readOnly("transactions", work);
+            case AFTER_COMMIT ->
+                joined(() -> register(new TransactionSynchronization() {
+                    @Override
+                    public void afterCommit() {
+                        work.run();
+                    }
+                }));
+            case LISTENER -> inListener(work);
+            case LISTENER_AFTER_ROLLBACK ->
+                template("transactions").executeWithoutResult(status -> {
+                    afterCompletion(work);
+                    status.setRollbackOnly();
+                });
+            case LISTENER_AFTER_READ_ONLY -> readOnly("transactions", () -> afterCompletion(work));
+            case SERVICE_IN_LISTENER -> inListener(() -> joined(work));
+            case LISTENER_AFTER_A_SERVICE ->
+                inListener(() -> {
+                    joined(() -> {});
+                    work.run();
+                });
+            case LISTENER_AFTER_A_NEW_TRANSACTION ->
+                inListener(() -> {
+                    with(TransactionDefinition.PROPAGATION_REQUIRES_NEW, () -> {});
+                    work.run();
+                });
+        }
+    }
+
+    @Test
+    void aLockedMethodCannotJoinATransactionBehindAReadOnlyOneOfAnotherManager() {
+        start("jdbc");
+        readOnly("reports", () -> teller.locked(store::deposit));
+        joined(() -> readOnly(
+                "reports",
+                () -> assertThatIllegalStateException()
+                        .isThrownBy(() -> teller.locked(store::deposit))
+                        .withMessageContaining("would commit after the lock")));
+    }
+
+    @Test
+    void aRegistryLockWhoseReleaseIsPendingIsNotReentrantInAListener() {
+        start("jdbc");
+        List<Throwable> failures = new ArrayList<>();
+        joined(() -> withRegistryLock(
+                () -> afterCompletion(() -> failures.add(catchThrowable(() -> withRegistryLock(() -> {}))))));
+        assertThat(failures).singleElement().isInstanceOf(IllegalStateException.class);
+    }
+
+    @Test
+    void aListenerCanUnlockARegistryLock() {
+        start("jdbc");
+        joined(() -> {
+            registryLock.lock();
+            afterCompletion(registryLock::unlock);
+        });
+        assertThatExceptionOfType(IllegalMonitorStateException.class).isThrownBy(registryLock::unlock);
+    }
+
+    private void inListener(Runnable work) {
+        joined(() -> afterCompletion(work));
+    }
+
+    /** Runs work where Spring runs a {@code @TransactionalEventListener}. */
+    private static void afterCompletion(Runnable work) {
+        register(new TransactionSynchronization() {
+            @Override
+            public void afterCompletion(int status) {
+                work.run();
+            }
+        });
+    }
+
+    private static void register(TransactionSynchronization callback) {
+        TransactionSynchronizationManager.registerSynchronization(callback);
+    }
+
+    private void joined(Runnable work) {
+        with(TransactionDefinition.PROPAGATION_REQUIRED, work);
+    }
+
+    private void with(int propagation, Runnable work) {
+        TransactionTemplate template = template("transactions");
+        template.setPropagationBehavior(propagation);
+        template.executeWithoutResult(status -> work.run());
+    }
+
+    private void readOnly(String manager, Runnable work) {
+        TransactionTemplate template = template(manager);
+        template.setReadOnly(true);
+        template.executeWithoutResult(status -> work.run());
+    }
+
+    private TransactionTemplate template(String manager) {
+        return new TransactionTemplate(context.getBean(manager, PlatformTransactionManager.class));
+    }
+}
