@@ -20,6 +20,9 @@ final class OutboxLocation {
     /** The routes that are known to lead to the database, so that the usual check needs no statement. */
     private final Set<String> routes = ConcurrentHashMap.newKeySet();
 
+    /** The routes that led elsewhere while the relay was known to be here. */
+    private final Set<String> foreignRoutes = ConcurrentHashMap.newKeySet();
+
     private OutboxLocation(Table table, String identity) {
         this.table = table;
         this.identity = identity;
@@ -44,6 +47,14 @@ final class OutboxLocation {
             routes.add(routeOf(connection));
         }
         return same;
+    }
+
+    void markForeign(Connection connection) throws SQLException {
+        foreignRoutes.add(routeOf(connection));
+    }
+
+    boolean wasForeign(Connection connection) throws SQLException {
+        return foreignRoutes.contains(routeOf(connection));
     }
 
     /** The result can contain a password. It omits the catalog, for which some drivers send a statement. */

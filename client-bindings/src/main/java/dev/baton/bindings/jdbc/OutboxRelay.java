@@ -133,12 +133,15 @@ public final class OutboxRelay implements AutoCloseable {
         }
         // After a failover, a producer can reach the new database before the relay does.
         OutboxLocation current = !stopped && await(requestLookup()) ? location : null;
-        if (current == null) {
+        if (current != null) {
+            if (current.isReachedBy(connection)) {
+                return current.table;
+            }
+            current.markForeign(connection);
+        } else if (!known.wasForeign(connection)) {
+            // The relay may be waiting for the database that has failed.
             failures.warn("cannot tell whether a put is on the relay's database; its row is relayed only if it is");
             return outbox.table;
-        }
-        if (current.isReachedBy(connection)) {
-            return current.table;
         }
         throw new IllegalStateException("cannot put an item into " + queue + ", because the connection leads to"
                 + " another database than the one in which the relay reads " + outbox.table + ". The likely cause is a"

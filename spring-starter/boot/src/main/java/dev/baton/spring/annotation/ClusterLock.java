@@ -23,8 +23,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  *       {@link IllegalStateException}, unless it is not reactive and its caller holds the same lock. A transaction that
  *       needs several locks lists them in {@link #keys}. The call also fails in a {@code @TransactionalEventListener}
  *       without {@code @Async}, and if a read-write method would join a read-only transaction. A method with
- *       {@code Propagation.REQUIRES_NEW} is always accepted, but commits independently of its caller.
- *   <li><b>JPA:</b> the method's transactions bypass the second-level cache. In a web application, startup fails unless
+ *       {@code Propagation.REQUIRES_NEW} or {@code NOT_SUPPORTED} is accepted, but commits independently of its caller.
+ *   <li><b>JPA:</b> the method's transactions bypass the second-level cache. In a web application with JPA, startup fails unless
  *       {@code spring.jpa.open-in-view} is set; set it to {@code false}.
  *   <li><b>Method security</b> runs before the lock is acquired, unless the application orders it after the bean's
  *       transaction advice.

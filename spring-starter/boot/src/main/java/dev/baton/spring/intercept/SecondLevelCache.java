@@ -11,7 +11,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 public final class SecondLevelCache {
     private SecondLevelCache() {}
 
-    /** Makes this thread's open transaction read from the database, if the thread holds a lock. Requires spring-tx. */
+    /** Makes this thread's open transaction read from the database, if the thread holds a lock. */
     public static void bypassIfLocked() {
         TrackedTransaction transaction = Transactions.hasJpa() && isLocked() ? TrackedTransaction.innermost() : null;
         if (transaction != null && transaction.isCurrent()) {

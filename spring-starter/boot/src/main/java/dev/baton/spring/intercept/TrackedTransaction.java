@@ -15,6 +15,7 @@ import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.ResourceTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.StringUtils;
 
 /**
  * A transaction of a transaction manager bean, from its beginning until its callbacks have run. Confined to its thread.
@@ -113,11 +114,13 @@ public final class TrackedTransaction implements TransactionSynchronization {
      * Returns the state of a manager's transaction on this thread.
      *
      * @param qualifier as in {@code @Transactional}
+     * @param type the bean's class, whose {@code @Qualifier} can also select the manager
      * @param ifUnknown the result if the manager cannot be determined
      */
-    static TransactionState stateOf(String qualifier, TransactionState ifUnknown) {
+    static TransactionState stateOf(@Nullable String qualifier, Class<?> type, TransactionState ifUnknown) {
         TrackedTransaction innermost = innermost();
-        if (innermost == null || !(innermost.findManager(qualifier) instanceof ResourceTransactionManager manager)) {
+        if (innermost == null
+                || !(innermost.findManager(qualifier, type) instanceof ResourceTransactionManager manager)) {
             return ifUnknown;
         }
         Object holder = resourceHolderOf(manager);
@@ -128,14 +131,15 @@ public final class TrackedTransaction implements TransactionSynchronization {
                 .orElse(TransactionState.NONE);
     }
 
-    private @Nullable TransactionManager findManager(String qualifier) {
+    private @Nullable TransactionManager findManager(@Nullable String qualifier, Class<?> type) {
+        String text = StringUtils.hasLength(qualifier) ? qualifier : BeanFactoryAnnotationUtils.getQualifierValue(type);
+        String name = text == null ? null : beans.resolveEmbeddedValue(text);
         try {
-            String name = beans.resolveEmbeddedValue(qualifier);
             return name == null || name.isEmpty()
                     ? beans.getBean(TransactionManager.class)
                     : BeanFactoryAnnotationUtils.qualifiedBeanOfType(beans, TransactionManager.class, name);
         } catch (BeansException e) {
-            return null; // a TransactionManagementConfigurer or a child context provides it
+            return null; // for example, a TransactionManagementConfigurer or a child context provides it
         }
     }
 

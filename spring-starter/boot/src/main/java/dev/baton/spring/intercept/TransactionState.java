@@ -1,11 +1,11 @@
 package dev.baton.spring.intercept;
 
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
 import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.StringUtils;
 
 /**
  * The state of the current thread's Spring transaction, which decides what a call may do.
@@ -18,14 +18,14 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  *   <tr><td>{@code Mutex} and the other locks<td>acquires<td>refused<td>acquires<td>refused
  *   <tr><td>{@code LockRegistry}<td>acquires<td>releases after the transaction<td>the same<td>refused, unless reentrant
  *   <tr><td>{@code @LeaderOnly}<td>runs<td>refused if the transaction lacks the leader's fence<td>runs, unless it
- *       joins<td>as in {@code OPEN}, and refused if it joins
+ *       joins<td>the same
  *   <tr><td>{@code putAfterCommit}<td>puts<td>puts after the commit<td>the same<td>puts, or after a method that has
  *       joined succeeds
  *   <tr><td>the same, with the outbox<td>commits a row<td>writes a row<td>commits a row afterwards<td>commits a row
  * </table>
  *
  * <p>"Joins" means that a read-write {@code @Transactional} method would take part in the transaction. An annotated
- * method that suspends the transaction, with {@code REQUIRES_NEW} or {@code NOT_SUPPORTED}, always runs. Nothing is
+ * method that suspends the transaction, with {@code REQUIRES_NEW} or {@code NOT_SUPPORTED}, runs. Nothing is
  * refused in the transaction of a test method, because the code under test often manages its own correctly.
  */
 public enum TransactionState {
@@ -77,35 +77,41 @@ public enum TransactionState {
      */
     public static TransactionState checkedFor(GuardedCall call) {
         TransactionState current = outsideTests();
-        if (current == NONE || isSuspendedBy(call)) {
+        TransactionAttribute attribute = current == NONE ? null : attributeOf(call);
+        if (attribute == null) {
+            return current;
+        }
+        if (attribute.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRES_NEW) {
             return NONE;
         }
-        String manager = managerOfWrites(call);
         // With several managers, the method may begin its own transaction, or join one further out.
-        TransactionState joined = manager == null ? NONE : TrackedTransaction.stateOf(manager, current);
-        if (joined == READ_ONLY || joined == ENDED) {
-            throw joined.refusal(call.describe());
+        TransactionState own = TrackedTransaction.stateOf(attribute.getQualifier(), call.type(), current);
+        if (attribute.getPropagationBehavior() == TransactionDefinition.PROPAGATION_NOT_SUPPORTED) {
+            return own == current ? NONE : current; // it suspends only the transaction of its own manager
         }
-        return joined == OPEN ? OPEN : current;
+        if (attribute.isReadOnly()) {
+            return current;
+        }
+        if (own == READ_ONLY || own == ENDED) {
+            throw own.refusal(call.describe());
+        }
+        return own == OPEN ? OPEN : current;
     }
 
-    /** Returns whether a method suspends its caller's transaction. Requires spring-tx. */
-    public static boolean isSuspendedBy(GuardedCall call) {
+    /** Returns whether a method begins a new transaction instead of joining its caller's. Requires spring-tx. */
+    public static boolean isBegunBy(GuardedCall call) {
         TransactionAttribute attribute = attributeOf(call);
         return attribute != null
-                && (attribute.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRES_NEW
-                        || attribute.getPropagationBehavior() == TransactionDefinition.PROPAGATION_NOT_SUPPORTED);
+                && attribute.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRES_NEW;
     }
 
-    /**
-     * Returns the qualifier of a read-write method's transaction manager, which is empty for the default one. Returns
-     * null for any other method. Requires spring-tx.
-     */
-    public static @Nullable String managerOfWrites(GuardedCall call) {
+    /** Returns whether a method writes in its caller's transaction on the default manager. Requires spring-tx. */
+    public static boolean isJoinedForWritesBy(GuardedCall call) {
         TransactionAttribute attribute = attributeOf(call);
-        return attribute == null || attribute.isReadOnly()
-                ? null
-                : Objects.requireNonNullElse(attribute.getQualifier(), "");
+        return attribute != null
+                && !attribute.isReadOnly()
+                && attribute.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRED
+                && !StringUtils.hasLength(attribute.getQualifier());
     }
 
     private static @Nullable TransactionAttribute attributeOf(GuardedCall call) {
@@ -124,7 +130,7 @@ public enum TransactionState {
                     + " @Transactional(readOnly = true) if it only reads, or else with REQUIRES_NEW.");
         }
         return new IllegalStateException(work + " is used while a transaction that has ended is still bound to the"
-                + " thread, as in a @TransactionalEventListener. Updates would join that transaction, and commit too"
+                + " thread, as in a @TransactionalEventListener. An update that joins it commits too"
                 + " late or never. Make the listener @Async, and add @EnableAsync. A method with REQUIRES_NEW works too,"
                 + " but each caller keeps a connection while it waits, which can exhaust the pool.");
     }

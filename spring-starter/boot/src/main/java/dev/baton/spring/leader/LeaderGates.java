@@ -240,12 +240,8 @@ final class LeaderGates implements MethodInterceptor, RecipeSource, SmartInitial
 
     /** Rejects a call that would join its caller's transaction, which began too early to be fenced. */
     private void requireFenceable(Leadership leadership, GuardedCall call) {
-        TransactionState state = TransactionState.checkedFor(call);
-        if ((state == TransactionState.OPEN || state == TransactionState.ENDED)
+        if (TransactionState.checkedFor(call) == TransactionState.OPEN
                 && fence.stream().anyMatch(enabled -> enabled.isUnfenced(leadership))) {
-            if (state == TransactionState.ENDED) {
-                throw state.refusal(call.describe());
-            }
             throw new IllegalStateException(call.describe() + " is called in a"
                     + " transaction that began without the fence of its leadership. Put @LeaderOnly on the method that"
                     + " begins the transaction, or call this method outside the transaction.");

@@ -11,6 +11,7 @@ import dev.baton.spring.intercept.CallLocks;
 import dev.baton.spring.intercept.GuardedCall;
 import dev.baton.spring.intercept.LeaseScope;
 import dev.baton.spring.intercept.ResultCheck;
+import dev.baton.spring.intercept.SecondLevelCache;
 import dev.baton.spring.intercept.TransactionState;
 import dev.baton.spring.recipes.RecipeSource;
 import io.micrometer.observation.Observation;
@@ -76,7 +77,7 @@ final class LockedCalls implements CallLocks, RecipeSource {
             return invokeOnThisThread(request);
         }
         // The method runs on another thread, so it cannot join a transaction that is read-only or has ended.
-        if (TransactionState.outsideTests() == TransactionState.OPEN && !TransactionState.isSuspendedBy(call)) {
+        if (TransactionState.outsideTests() == TransactionState.OPEN && !TransactionState.isBegunBy(call)) {
             request.requireCommitBeforeRelease(TransactionState.OPEN, ordered.get(0));
         }
         return new ReactiveLock(this, request, observations).call();
@@ -135,6 +136,7 @@ final class LockedCalls implements CallLocks, RecipeSource {
     private static @Nullable Object proceed(GuardedCall call, Holds holds, Observation parent) throws Throwable {
         LeaseScope previous = LeaseScope.swap(holds.scopeInside(LeaseScope.current()));
         try (Observation.Scope scope = parent == Observation.NOOP ? Observation.Scope.NOOP : parent.openScope()) {
+            SecondLevelCache.bypassIfLocked(); // in a read-only transaction of the caller
             return call.proceed();
         } catch (Throwable e) {
             parent.error(e);

@@ -195,14 +195,13 @@ final class ReactiveLock {
             TransactionContext transaction = context.getOrDefault(TransactionContext.class, null);
             if (transaction == null
                     || !transaction.isActualTransactionActive()
-                    || TransactionState.isSuspendedBy(request.call())) {
+                    || TransactionState.isBegunBy(request.call())) {
                 return;
             }
             if (!transaction.isCurrentTransactionReadOnly()) {
                 request.requireCommitBeforeRelease(
                         TransactionState.OPEN, request.paths().get(0));
-            } else if ("".equals(TransactionState.managerOfWrites(request.call()))) {
-                // A method that names its manager may begin a transaction of its own.
+            } else if (TransactionState.isJoinedForWritesBy(request.call())) {
                 throw TransactionState.READ_ONLY.refusal(request.call().describe());
             }
         }

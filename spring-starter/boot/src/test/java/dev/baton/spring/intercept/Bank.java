@@ -17,6 +17,7 @@ import jakarta.persistence.Table;
 import java.util.Map;
 import java.util.UUID;
 import javax.sql.DataSource;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.Banner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -101,6 +102,18 @@ class Bank {
     @Bean
     Teller teller() {
         return new Teller();
+    }
+
+    @Bean
+    Reporter reporter() {
+        return new Reporter();
+    }
+
+    @Qualifier("reports")
+    static class Reporter {
+        @ClusterLock(name = "report")
+        @Transactional
+        public void report() {}
     }
 
     @Entity

@@ -104,6 +104,13 @@ class SecondLevelCacheTest {
                     .as("with open-in-view, after the lock")
                     .isEqualTo(cached);
         }
+
+        TransactionTemplate readOnly = new TransactionTemplate(one.transactions.getTransactionManager());
+        readOnly.setReadOnly(true);
+        int committed = one.store.committedBalance();
+        readOnly.executeWithoutResult(status -> one.teller.lockedReadOnly(() -> assertThat(one.store.account().balance)
+                .as("joined to a read-only caller")
+                .isEqualTo(committed)));
     }
 
     private Instance start(EmbeddedBaton server, DataSource source) {

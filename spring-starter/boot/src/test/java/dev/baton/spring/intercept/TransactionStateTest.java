@@ -53,7 +53,7 @@ class TransactionStateTest {
             REGISTRY                   runs  runs     runs       refused
             REGISTRY_REENTRANT         runs  runs     runs       runs
             LEADER                     runs  fence    refused    refused
-            LEADER_WITHOUT_TRANSACTION runs  fence    runs       fence
+            LEADER_WITHOUT_TRANSACTION runs  fence    runs       runs
             PUT                        runs  runs     runs       runs
             """;
 
@@ -146,8 +146,7 @@ class TransactionStateTest {
             Call call = Call.valueOf(cells[0]);
             for (Place place : Place.values()) {
                 String expected = cells[1 + place.state.ordinal()];
-                boolean lacksFence = fence && place != Place.LISTENER_AFTER_READ_ONLY; // that one needs no fence
-                check(call, place, expected.equals("refused") || (expected.equals("fence") && lacksFence));
+                check(call, place, expected.equals("refused") || (expected.equals("fence") && fence));
             }
         }
         WorkQueue<byte[]> items = context.getBean(QueueTemplate.class).queue(queue);
@@ -284,6 +283,20 @@ class TransactionStateTest {
                 () -> assertThatIllegalStateException()
                         .isThrownBy(() -> teller.locked(store::deposit))
                         .withMessageContaining("would commit after the lock")));
+    }
+
+    @Test
+    void aMethodSuspendsOnlyTheTransactionOfItsOwnManager() {
+        start("jdbc");
+        template("reports")
+                .executeWithoutResult(status ->
+                        assertThatIllegalStateException().isThrownBy(() -> teller.lockedAndSuspending(() -> {})));
+    }
+
+    @Test
+    void theQualifierOfAClassSelectsItsManager() {
+        start("jdbc");
+        readOnly("transactions", context.getBean(Bank.Reporter.class)::report);
     }
 
     @Test

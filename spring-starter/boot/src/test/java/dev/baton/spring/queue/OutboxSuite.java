@@ -401,6 +401,11 @@ abstract class OutboxSuite {
                     .withMessageContaining("routing");
             putInTransaction(context);
             awaitItems(queue, 1);
+
+            router.byDefault = new DriverManagerDataSource("jdbc:unavailable");
+            assertThatIllegalStateException()
+                    .as("while the relay cannot look")
+                    .isThrownBy(() -> router.on(tenant, () -> putInTransaction(context)));
         });
     }
 
@@ -413,6 +418,20 @@ abstract class OutboxSuite {
             putInTransaction(context);
             awaitItems(queue, 1);
         });
+    }
+
+    @Test
+    void aPutWorksAfterAFailoverWhileTheRelayHasNoConnection() throws SQLException {
+        DataSource standby = otherDatabase();
+        Router router = new Router(source);
+        application(client, router)
+                .withPropertyValues("baton.outbox.poll-interval=20ms")
+                .run(context -> {
+                    router.byDefault = new DriverManagerDataSource("jdbc:unavailable");
+                    router.on(standby, () -> putInTransaction(context));
+                    router.byDefault = standby;
+                    awaitItems(queue, 1);
+                });
     }
 
     @Test
