@@ -14,7 +14,7 @@
   <artifactId>baton-spring-interop</artifactId>
 
   <name>Baton Spring Interoperability</name>
-  <description>Tests with Spring Cloud Zookeeper and ShedLock, and the examples for the library comparison; not
+  <description>Tests with Spring Cloud Zookeeper, Eureka and ShedLock, and the examples for the library comparison; not
     published</description>
 
   <properties>
@@ -24,6 +24,7 @@
     <spring-boot.version>4.1.3</spring-boot.version>
     <spring-cloud.version>5.0.5</spring-cloud.version>
     <spring-cloud-gateway.version>5.0.5</spring-cloud-gateway.version>
+    <spring-cloud-netflix.version>5.0.4</spring-cloud-netflix.version>
     <jasypt.version>4.0.4</jasypt.version>
     <spring-cloud-zookeeper.version>5.0.1</spring-cloud-zookeeper.version>
     <shedlock.version>7.10.1</shedlock.version>
@@ -129,12 +130,6 @@
       <version>${shedlock.version}</version>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>net.javacrumbs.shedlock</groupId>
-      <artifactId>shedlock-provider-jdbc-template</artifactId>
-      <version>${shedlock.version}</version>
-      <scope>test</scope>
-    </dependency>
     <!-- The locks and elections that applications migrate from. -->
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
@@ -184,6 +179,13 @@
       <groupId>com.github.ulisesbocchio</groupId>
       <artifactId>jasypt-spring-boot-starter</artifactId>
       <version>${jasypt.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- The server and its client, for EurekaMigrationTest. AddOns hides them too. -->
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-starter-netflix-eureka-server</artifactId>
+      <version>${spring-cloud-netflix.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

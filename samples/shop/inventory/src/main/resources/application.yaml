@@ -12,6 +12,8 @@ spring:
 baton:
   connect-string: localhost:2181,localhost:2182,localhost:2183
   session-timeout: 6s # a killed instance keeps its locks and its leadership for this long
+  discovery:
+    enabled: true
   fence:
     enabled: true # the database rejects an instance that has lost its lock or leadership
     initialize-schema: always

@@ -99,7 +99,7 @@ class MetadataTest {
             Map.entry("baton.outbox.transaction-manager", "orders"),
             Map.entry("baton.election.root", "/leaders"),
             Map.entry("baton.election.layout", "selector"),
-            Map.entry("baton.lock.registry-enabled", "false"),
+            Map.entry("baton.lock.registry-enabled", "true"),
             Map.entry("baton.lock.key-mapping", "verbatim"),
             Map.entry("baton.lock.layout", "kazoo"),
             Map.entry("baton.lock.root", "/elsewhere"));

@@ -78,6 +78,7 @@ class SpringPageTest {
             new JobMetrics("/x", Optional::empty).bindTo(registry);
             new OutboxMetrics("x", Optional::empty).bindTo(registry);
             new ApplicationContextRunner()
+                    .withSystemProperties("spring.aot.processing=true") // creates the beans without an import
                     .withConfiguration(AutoConfigurations.of(BatonConfigAutoConfiguration.class))
                     .withBean(BatonClient.class, () -> client, bean -> bean.setDestroyMethodName(""))
                     .run(context -> context.getBean("batonConfigMetrics", MeterBinder.class)

@@ -2,6 +2,7 @@ package dev.baton.spring.actuator;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.ConnectionDiagnostics;
+import dev.baton.client.event.ConnectionState;
 import dev.baton.recipes.discovery.ServiceRegistration;
 import dev.baton.spring.recipes.RecipeSource;
 import java.util.LinkedHashMap;
@@ -13,14 +14,15 @@ import java.util.stream.Stream;
  * The connection state of a client, including the server, the time of the last change and its reason. Shared by the
  * health indicators for all Spring Boot versions.
  *
- * @param isUp whether the client has a session on a server and none of this application's service registrations is
- *     being rejected
+ * @param isUp whether the client has a session, even if it is reconnecting, and none of this application's service
+ *     registrations is being rejected
  * @param details the details by name, in display order
  */
 public record ConnectionReport(boolean isUp, Map<String, Object> details) {
     /** Reports the state of a client and of the service registrations, without contacting a server. */
     public static ConnectionReport of(BatonClient client, Stream<RecipeSource> recipes) {
-        Map<String, Object> details = new LinkedHashMap<>(of(client).details());
+        ConnectionReport connection = of(client);
+        Map<String, Object> details = new LinkedHashMap<>(connection.details());
         Map<String, String> refused = new TreeMap<>();
         recipes.flatMap(RecipeSource::recipes)
                 .filter(ServiceRegistration.class::isInstance)
@@ -31,7 +33,7 @@ public record ConnectionReport(boolean isUp, Map<String, Object> details) {
         if (!refused.isEmpty()) {
             details.put("refusedRegistrations", refused);
         }
-        return new ConnectionReport(client.state().isConnected() && refused.isEmpty(), details);
+        return new ConnectionReport(connection.isUp() && refused.isEmpty(), details);
     }
 
     /** Reports the state of a client, without contacting a server. */
@@ -50,7 +52,9 @@ public record ConnectionReport(boolean isUp, Map<String, Object> details) {
         details.put("sessionId", hex(now.sessionId()));
         details.put("lastZxid", hex(now.lastZxid()));
         details.put("sessionTimeout", now.negotiatedTimeout().toString());
-        return new ConnectionReport(now.state().isConnected(), details);
+        // An election disconnects all instances at once, and a registry that follows their health would remove them
+        // all.
+        return new ConnectionReport(now.state().isConnected() || now.state() == ConnectionState.SUSPENDED, details);
     }
 
     private static String hex(long value) {

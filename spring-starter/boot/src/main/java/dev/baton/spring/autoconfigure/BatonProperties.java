@@ -33,7 +33,7 @@ import org.springframework.util.unit.DataSize;
  * @param ssl TLS settings for connections to the servers.
  * @param startup Whether application startup waits for a session (wait) or not (background).
  * @param startupTimeout Maximum time that startup waits for a session with baton.startup=wait.
- * @param scope Namespace for jobs, elections and ShedLock names. Applications with the same scope share them. The
+ * @param scope Namespace for jobs and elections. Applications with the same scope share them. The
  *     default is spring.application.name. Locks are not scoped.
  */
 @ConfigurationProperties("baton")

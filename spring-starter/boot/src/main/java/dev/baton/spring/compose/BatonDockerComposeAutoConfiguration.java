@@ -14,8 +14,9 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
 
 /**
- * Connects the client to all {@code baton} and {@code zookeeper} services of a Docker Compose file. Multiple services
- * are treated as members of one ensemble.
+ * Connects the client to the Docker Compose services that have a {@code baton} image or the label
+ * {@code org.springframework.boot.service-connection: zookeeper}, or else to those with a {@code zookeeper} image that
+ * publish port 2181. Multiple services are treated as members of one ensemble.
  */
 @AutoConfiguration(before = BatonAutoConfiguration.class)
 @ConditionalOnClass(DockerComposeConnectionDetailsFactory.class)
@@ -26,7 +27,9 @@ public final class BatonDockerComposeAutoConfiguration {
     @Bean
     @Primary
     BatonConnectionDetails batonComposeConnectionDetails(List<ComposeConnectionDetailsFactory.Member> members) {
-        return new Ensemble(members);
+        // A client that moved between two unrelated ensembles would take its locks in either one.
+        var preferred = members.stream().filter(member -> member.meantForBaton).toList();
+        return new Ensemble(preferred.isEmpty() ? members : preferred);
     }
 
     private record Ensemble(List<ComposeConnectionDetailsFactory.Member> members) implements BatonConnectionDetails {

@@ -3,6 +3,8 @@ package dev.baton.spring.compose;
 import dev.baton.spring.autoconfigure.BatonConnectionDetails;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.docker.compose.core.RunningService;
 import org.springframework.boot.docker.compose.service.connection.DockerComposeConnectionDetailsFactory;
 import org.springframework.boot.docker.compose.service.connection.DockerComposeConnectionSource;
@@ -13,6 +15,7 @@ import org.springframework.boot.ssl.SslBundle;
  * another image, set the label {@code org.springframework.boot.service-connection} to {@code zookeeper}.
  */
 final class ComposeConnectionDetailsFactory extends DockerComposeConnectionDetailsFactory<BatonConnectionDetails> {
+    private static final Logger LOG = LoggerFactory.getLogger(ComposeConnectionDetailsFactory.class);
     private static final String LABEL = "org.springframework.boot.service-connection";
 
     /** Spring Boot's own matching compares whole names, but a published Baton image has its owner in the name. */
@@ -25,9 +28,31 @@ final class ComposeConnectionDetailsFactory extends DockerComposeConnectionDetai
     }
 
     private static boolean isServer(RunningService service) {
-        return NAMES.matcher(
-                        service.labels().getOrDefault(LABEL, service.image().getName()))
-                .matches();
+        String name = service.labels().getOrDefault(LABEL, service.image().getName());
+        return NAMES.matcher(name).matches() && (isMeantForBaton(service) || isPublished(service));
+    }
+
+    /** Returns false for a ZooKeeper without the label, which may be there for Kafka, Solr or another container. */
+    private static boolean isMeantForBaton(RunningService service) {
+        return service.labels().containsKey(LABEL) || service.image().getName().endsWith("baton");
+    }
+
+    private static boolean isPublished(RunningService service) {
+        try {
+            var unused = addressOf(service);
+            return true;
+        } catch (IllegalStateException notPublished) {
+            LOG.info(
+                    "not connecting to the Docker Compose service {}, because it does not publish port {}",
+                    service.name(),
+                    CLIENT_PORT);
+            return false;
+        }
+    }
+
+    @SuppressWarnings("removal") // the replacement of get(int) does not exist before Spring Boot 4.2
+    private static String addressOf(RunningService service) {
+        return service.host() + ":" + service.ports().get(CLIENT_PORT);
     }
 
     @Override
@@ -37,15 +62,16 @@ final class ComposeConnectionDetailsFactory extends DockerComposeConnectionDetai
 
     /** The connection details of one server in a Docker Compose file. */
     static final class Member extends DockerComposeConnectionDetails implements BatonConnectionDetails {
+        final boolean meantForBaton;
         private final String name;
         private final String address;
         private final @Nullable SslBundle bundle;
 
-        @SuppressWarnings("removal") // the replacement of get(int) does not exist before Spring Boot 4.2
         Member(RunningService service) {
             super(service);
             this.name = service.name();
-            this.address = service.host() + ":" + service.ports().get(CLIENT_PORT);
+            this.address = addressOf(service);
+            this.meantForBaton = isMeantForBaton(service);
             this.bundle = getSslBundle(service);
         }
 

@@ -3,10 +3,11 @@ package dev.baton.spring.config;
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.config.ConfigStore;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
+import dev.baton.spring.internal.PostProcessorConfiguration;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
@@ -15,8 +16,14 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.cloud.context.scope.refresh.RefreshScope;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Role;
+import org.springframework.context.aot.AbstractAotProcessor;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
  * Watches the configuration imported by {@code spring.config.import=baton:} and updates the environment when it
@@ -29,7 +36,9 @@ import org.springframework.core.env.ConfigurableEnvironment;
 @ConditionalOnBean(BatonClient.class)
 @ConditionalOnBooleanProperty(name = "baton.config.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(BatonConfigProperties.class)
-public final class BatonConfigAutoConfiguration {
+@Conditional(BatonConfigAutoConfiguration.OnImport.class)
+@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+public final class BatonConfigAutoConfiguration extends PostProcessorConfiguration {
     BatonConfigAutoConfiguration() {}
 
     @Bean
@@ -49,9 +58,8 @@ public final class BatonConfigAutoConfiguration {
     }
 
     @Bean
-    static ImportedServersCheck batonImportedServersCheck(
-            ListableBeanFactory beans, ConfigurableEnvironment environment) {
-        return new ImportedServersCheck(beans, environment);
+    ImportedServersCheck batonImportedServersCheck() {
+        return new ImportedServersCheck(beans(), environment());
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -62,6 +70,16 @@ public final class BatonConfigAutoConfiguration {
             return registry -> FunctionCounter.builder("baton.config.refusals", refusals, ConfigRefusals::count)
                     .description("Changes to the imported configuration that this instance has refused")
                     .register(registry);
+        }
+    }
+
+    static final class OnImport implements Condition {
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            // AOT processing fixes the set of beans, but a deployment can still add an import.
+            return Boolean.getBoolean(AbstractAotProcessor.AOT_PROCESSING)
+                    || !BatonPropertySource.in((ConfigurableEnvironment) context.getEnvironment())
+                            .isEmpty();
         }
     }
 

@@ -11,30 +11,32 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.cloud.client.ConditionalOnBlockingDiscoveryEnabled;
 import org.springframework.cloud.client.ConditionalOnDiscoveryEnabled;
 import org.springframework.cloud.client.ConditionalOnReactiveDiscoveryEnabled;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
-import org.springframework.cloud.client.serviceregistry.Registration;
-import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
+import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.cloud.commons.util.InetUtils;
 import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Fallback;
 import org.springframework.core.env.Environment;
 
 /**
- * Registers the application in the service registry, and finds the instances of other services, if Spring Cloud Commons
- * is on the class path. {@code baton.discovery.enabled=false} disables it.
+ * Registers the application in the service registry, and finds the instances of other services, if
+ * {@code baton.discovery.enabled=true}. Requires Spring Cloud Commons, and works beside another registry.
  */
 @AutoConfiguration(
         after = BatonAutoConfiguration.class,
@@ -48,7 +50,7 @@ import org.springframework.core.env.Environment;
 @ConditionalOnClass({ServiceDiscovery.class, DiscoveryClient.class})
 @ConditionalOnBean(BatonClient.class)
 @ConditionalOnDiscoveryEnabled
-@ConditionalOnBooleanProperty(name = "baton.discovery.enabled", matchIfMissing = true)
+@ConditionalOnProperty(name = "baton.discovery.enabled", havingValue = "true")
 @EnableConfigurationProperties(BatonDiscoveryProperties.class)
 public final class BatonDiscoveryAutoConfiguration {
     BatonDiscoveryAutoConfiguration() {}
@@ -61,8 +63,9 @@ public final class BatonDiscoveryAutoConfiguration {
     }
 
     @Bean(destroyMethod = "close")
-    ServiceViews batonServiceViews(ServiceDiscovery discovery, BatonDiscoveryProperties properties) {
-        return new ServiceViews(discovery, properties.readTimeout(), properties.lastKnownDir());
+    ServiceViews batonServiceViews(
+            BatonClient client, ServiceDiscovery discovery, BatonDiscoveryProperties properties) {
+        return new ServiceViews(client, discovery, properties.readTimeout(), properties.lastKnownDir());
     }
 
     @Bean
@@ -93,8 +96,11 @@ public final class BatonDiscoveryAutoConfiguration {
     static class ReactiveConfiguration {
         @Bean
         BatonReactiveDiscoveryClient batonReactiveDiscoveryClient(
-                ServiceViews views, ServiceCatalog catalog, BatonDiscoveryProperties properties) {
-            return new BatonReactiveDiscoveryClient(views, catalog, properties.order());
+                ServiceViews views,
+                ServiceCatalog catalog,
+                BatonDiscoveryProperties properties,
+                ObjectProvider<ReactiveDiscoveryClient> clients) {
+            return new BatonReactiveDiscoveryClient(views, catalog, properties.order(), clients);
         }
     }
 
@@ -105,10 +111,14 @@ public final class BatonDiscoveryAutoConfiguration {
     @LoadBalancerClients(defaultConfiguration = BatonLoadBalancerConfiguration.class)
     static class LoadBalancerConfiguration {}
 
+    /**
+     * These beans are fallbacks, because Spring Cloud and applications inject a single bean of each of their interfaces.
+     * Beside another registry, they keep getting that registry's beans.
+     */
     @Configuration(proxyBeanMethods = false)
-    @ConditionalOnMissingBean(ServiceRegistry.class)
     static class RegistryConfiguration {
         @Bean(destroyMethod = "close")
+        @Fallback
         BatonServiceRegistry batonServiceRegistry(ServiceDiscovery discovery) {
             return new BatonServiceRegistry(discovery);
         }
@@ -119,13 +129,15 @@ public final class BatonDiscoveryAutoConfiguration {
                 matchIfMissing = true)
         static class RegistrationConfiguration {
             @Bean
-            @ConditionalOnMissingBean(Registration.class)
+            @Fallback
+            @ConditionalOnMissingBean
             BatonRegistration batonRegistration(
                     BatonDiscoveryProperties properties, InetUtils network, Environment environment) {
                 return registration(properties, network, environment);
             }
 
             @Bean
+            @Fallback
             @ConditionalOnSingleCandidate(BatonRegistration.class)
             RegistrationLifecycle batonRegistrationLifecycle(
                     ApplicationContext context,

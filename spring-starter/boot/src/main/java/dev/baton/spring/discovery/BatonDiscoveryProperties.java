@@ -25,7 +25,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param metadata Additional metadata that other applications can read.
  * @param initialStatus Status with which this instance registers. With OUT_OF_SERVICE, it receives no requests until an
  *     operator sets the status to UP.
- * @param order Order of Baton among the discovery clients of the application. Lower values are asked first.
+ * @param order Order of Baton among the discovery clients of the application. Lower values are asked first, and other
+ *     registries have 0 by default.
  * @param drainTime How long the instance stays registered as DRAINING during a graceful shutdown. The web server keeps
  *     serving requests in the meantime.
  * @param readTimeout Maximum time that the first lookup of a service waits for its instances.
@@ -44,7 +45,7 @@ public record BatonDiscoveryProperties(
         @Nullable Integer weight,
         @DefaultValue Map<String, String> metadata,
         @DefaultValue("UP") String initialStatus,
-        @DefaultValue("0") int order,
+        @DefaultValue("1") int order,
         @DefaultValue("1s") Duration drainTime,
         @DefaultValue("5s") Duration readTimeout,
         @Nullable Path lastKnownDir) {}

@@ -13,6 +13,7 @@ import org.springframework.cloud.client.discovery.event.InstancePreRegisteredEve
 import org.springframework.cloud.client.discovery.event.InstanceRegisteredEvent;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationEvent;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.ContextRefreshedEvent;
@@ -86,13 +87,19 @@ final class RegistrationLifecycle implements AutoServiceRegistration, SmartLifec
             registration.setPort(port);
         }
         running = true;
-        context.publishEvent(new InstancePreRegisteredEvent(this, registration));
+        announce(new InstancePreRegisteredEvent(this, registration));
         if (register) {
             registry.register(registration);
         }
-        // Always publish the event, as Spring Cloud Zookeeper does, because the discovery health indicators wait for
-        // it.
-        context.publishEvent(new InstanceRegisteredEvent<>(this, registration));
+        // The discovery health indicators wait for this event, even if the instance does not register.
+        announce(new InstanceRegisteredEvent<>(this, registration));
+    }
+
+    /** Beside another registry, listeners expect only that registry's events, and often cast their contents. */
+    private void announce(ApplicationEvent event) {
+        if (context.getBeanNamesForType(AutoServiceRegistration.class).length == 1) {
+            context.publishEvent(event);
+        }
     }
 
     private void logMissingPort() {

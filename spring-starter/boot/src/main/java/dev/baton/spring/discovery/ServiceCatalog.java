@@ -103,8 +103,8 @@ final class ServiceCatalog implements SmartLifecycle {
             return; // skip the heartbeat too: there are no names for its listeners yet
         }
         // Send a new value each time, because listeners such as Spring Cloud Gateway ignore a heartbeat that repeats
-        // the previous one.
-        events.publishEvent(new HeartbeatEvent(this, ++heartbeats));
+        // the previous one. The prefix keeps it apart from the counter of another registry.
+        events.publishEvent(new HeartbeatEvent(this, "baton-" + ++heartbeats));
     }
 
     /** Adds the registry watch, once per session. */

@@ -1,5 +1,7 @@
 package dev.baton.spring.discovery;
 
+import dev.baton.client.BatonClient;
+import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.discovery.ServiceDiscovery;
 import dev.baton.recipes.discovery.ServiceViewOptions;
@@ -22,7 +24,8 @@ import org.springframework.cloud.client.ServiceInstance;
 
 /**
  * Watches each service that the application has looked up. Only the first lookup of a service waits for a server. While
- * disconnected, the last known instances are returned. Thread-safe.
+ * disconnected, the last known instances are returned, and once a lookup has timed out, no other one waits, so that
+ * another registry can answer. Thread-safe.
  *
  * <p>Names can come from untrusted input, such as the URL of a gateway request, and each view holds a watch on the
  * server. Views without instances are therefore closed when they are idle or too numerous. The number of other views is
@@ -34,6 +37,8 @@ final class ServiceViews implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceViews.class);
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
+    private final BatonClient client;
+    private final ListenerRegistration states;
     private final ServiceDiscovery discovery;
     private final Duration readTimeout;
     private final @Nullable Path lastKnownDir;
@@ -44,6 +49,9 @@ final class ServiceViews implements AutoCloseable {
     private final RecipeContext threads = RecipeContext.withoutClient();
     private volatile RecipeContext.Timer eviction = RecipeContext.Timer.NONE;
     private volatile boolean closed;
+
+    /** Whether a lookup has timed out since the client last connected. */
+    private final AtomicBoolean timedOut = new AtomicBoolean();
 
     /**
      * A cached service view, with the usage data that decides whether it can be evicted.
@@ -57,15 +65,26 @@ final class ServiceViews implements AutoCloseable {
         }
     }
 
-    ServiceViews(ServiceDiscovery discovery, Duration readTimeout, @Nullable Path lastKnownDir) {
-        this(discovery, readTimeout, lastKnownDir, IDLE_TIMEOUT);
+    ServiceViews(BatonClient client, ServiceDiscovery discovery, Duration readTimeout, @Nullable Path lastKnownDir) {
+        this(client, discovery, readTimeout, lastKnownDir, IDLE_TIMEOUT);
     }
 
-    ServiceViews(ServiceDiscovery discovery, Duration readTimeout, @Nullable Path lastKnownDir, Duration idleTimeout) {
+    ServiceViews(
+            BatonClient client,
+            ServiceDiscovery discovery,
+            Duration readTimeout,
+            @Nullable Path lastKnownDir,
+            Duration idleTimeout) {
+        this.client = client;
         this.discovery = discovery;
         this.readTimeout = readTimeout;
         this.lastKnownDir = lastKnownDir;
         this.idleTimeout = idleTimeout;
+        this.states = client.addConnectionStateListener(change -> {
+            if (change.state().isConnected()) {
+                timedOut.set(false);
+            }
+        });
     }
 
     /** Sets the listener that is called after the result of {@link #instances} has changed for some service. */
@@ -103,13 +122,22 @@ final class ServiceViews implements AutoCloseable {
     }
 
     private CompletableFuture<List<ServiceInstance>> read(FollowedService service) {
-        if (service.ready().isDone() || !service.instances().isEmpty()) {
+        boolean outage = timedOut.get() && !client.state().isConnected();
+        if (outage || service.ready().isDone() || !service.instances().isEmpty()) {
             return CompletableFuture.completedFuture(service.instances());
         }
         CompletableFuture<Boolean> over = service.ready().handleAsync((snapshot, error) -> true, threads::runOffLoop);
         RecipeContext.Timer timer = threads.scheduleOffLoop(readTimeout.toNanos(), () -> over.complete(false));
         over.thenRun(timer::cancel);
-        return over.thenApply(inTime -> service.instances());
+        return over.thenApply(inTime -> {
+            if (!inTime && timedOut.compareAndSet(false, true)) {
+                LOG.warn(
+                        "a lookup found no instances, because the registry could not be read within baton.discovery.read-timeout root={} state={}",
+                        discovery.path(),
+                        client.state());
+            }
+            return service.instances();
+        });
     }
 
     private FollowedService follow(String service) {
@@ -173,6 +201,7 @@ final class ServiceViews implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
+        states.close();
         eviction.cancel();
         followed.values().forEach(entry -> entry.service().close());
     }

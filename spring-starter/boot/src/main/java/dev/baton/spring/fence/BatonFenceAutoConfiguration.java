@@ -1,7 +1,7 @@
 package dev.baton.spring.fence;
 
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
-import org.springframework.beans.factory.ListableBeanFactory;
+import dev.baton.spring.internal.PostProcessorConfiguration;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
@@ -12,7 +12,6 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
-import org.springframework.core.env.Environment;
 
 /**
  * Fences the JDBC and JPA transactions of {@code @ClusterLock}, {@code @LeaderOnly}, {@code @ClusterScheduled} and
@@ -29,13 +28,13 @@ public final class BatonFenceAutoConfiguration {
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = SPRING_JDBC)
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static class JdbcConfiguration {
+    static class JdbcConfiguration extends PostProcessorConfiguration {
         @Bean
         @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-        static TransactionFences batonTransactionFences(ListableBeanFactory beans, Environment environment) {
+        TransactionFences batonTransactionFences() {
             // Post-processors are created before @ConfigurationProperties beans are available.
             return new TransactionFences(
-                    beans, Binder.get(environment).bindOrCreate("baton.fence", BatonFenceProperties.class));
+                    beans(), Binder.get(environment()).bindOrCreate("baton.fence", BatonFenceProperties.class));
         }
     }
 

@@ -6,6 +6,7 @@ import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.intercept.Fence;
 import dev.baton.spring.intercept.OpenInView;
 import dev.baton.spring.intercept.TrackedTransaction;
+import dev.baton.spring.intercept.TransactionGuard;
 import dev.baton.spring.jdbc.ManagedDataSource;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -89,7 +90,7 @@ final class TransactionFences implements Fence, BeanPostProcessor, SmartInitiali
                     managed.source(),
                     key -> new FenceTable(
                             key, fence, properties.initializeSchema(), tables.values(), () -> locationOf(key)));
-            managed.addListenerOnce(new TransactionFence(managed.manager(), table));
+            TransactionGuard.addListenerOnce(managed.manager(), new TransactionFence(managed.manager(), table));
             fenced.put(name, managed.source());
         }
         return bean;

@@ -11,30 +11,14 @@ import java.util.function.Supplier;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.core.MethodIntrospector;
-import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.annotation.MergedAnnotationPredicates;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.util.ClassUtils;
 
-/** Finds annotated methods and resolves annotation attributes. */
+/** Reads the annotations of methods and resolves their attributes. */
 public final class Annotated {
     private Annotated() {}
-
-    /** Returns the methods of a type that have the given annotation. */
-    public static <A extends Annotation> Map<Method, A> methods(Class<?> type, Class<A> annotation) {
-        // Skip Spring's own beans: they are the majority, and scanning their methods would slow down startup. Spring's
-        // samples, such as PetClinic, count as applications.
-        String name = type.getName();
-        boolean framework = name.startsWith("org.springframework.") && !name.startsWith("org.springframework.samples.");
-        if (framework || !AnnotationUtils.isCandidateClass(type, annotation)) {
-            return Map.of();
-        }
-        return MethodIntrospector.selectMethods(
-                type,
-                (Method method) -> all(method, annotation).stream().findFirst().orElse(null));
-    }
 
     /** Returns all occurrences of a repeatable annotation on a method, falling back to the overridden method. */
     public static <A extends Annotation> List<A> all(Method method, Class<A> annotation) {

@@ -3,13 +3,13 @@ package dev.baton.spring.intercept;
 import dev.baton.client.BatonClient;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import java.lang.annotation.Annotation;
-import java.lang.annotation.Repeatable;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -24,7 +24,6 @@ import org.springframework.aop.interceptor.ExposeInvocationInterceptor;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.StaticMethodMatcherPointcut;
-import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ApplicationListener;
@@ -45,7 +44,11 @@ public final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvis
 
     private final ConfigurableListableBeanFactory beans;
     private final Class<? extends Annotation> annotation;
+    private final AnnotatedMethods<?> annotated;
     private final BiConsumer<Class<?>, Method> methods;
+
+    /** The classes that have passed the checks, which a prototype must not repeat for each instance. */
+    private final Set<Class<?>> checked = ConcurrentHashMap.newKeySet();
 
     /** Proxies that were handed out to resolve a circular reference, by bean name. */
     private final Map<String, Object> earlyProxies = new ConcurrentHashMap<>();
@@ -65,8 +68,9 @@ public final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvis
             int distance) {
         this.beans = beans;
         this.annotation = annotation;
+        this.annotated = new AnnotatedMethods<>(annotation);
         this.methods = methods;
-        this.advisor = new DefaultPointcutAdvisor(pointcutOf(annotation), interceptor);
+        this.advisor = new DefaultPointcutAdvisor(pointcut(), interceptor);
         setBeforeExistingAdvisors(true);
         setOrder(LOWEST_PRECEDENCE - distance);
         // The same setting as for the rest of Spring Boot.
@@ -75,10 +79,7 @@ public final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvis
         setProxyTargetClass(environment.getProperty("spring.aop.proxy-target-class", Boolean.class, true));
     }
 
-    private static Pointcut pointcutOf(Class<? extends Annotation> annotation) {
-        if (!annotation.isAnnotationPresent(Repeatable.class)) {
-            return new AnnotationMatchingPointcut(null, annotation, true);
-        }
+    private Pointcut pointcut() {
         // Spring's pointcut does not look into the container of a repeated annotation.
         StaticMethodMatcherPointcut pointcut = new StaticMethodMatcherPointcut() {
             @Override
@@ -87,7 +88,7 @@ public final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvis
                         .isEmpty();
             }
         };
-        pointcut.setClassFilter(type -> !Annotated.methods(type, annotation).isEmpty());
+        pointcut.setClassFilter(annotated::existIn);
         return pointcut;
     }
 
@@ -97,7 +98,7 @@ public final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvis
      */
     @Override
     public Object getEarlyBeanReference(Object bean, String beanName) {
-        if (!isAnnotated(AopUtils.getTargetClass(bean))) {
+        if (!annotated.existIn(AopUtils.getTargetClass(bean))) {
             return bean;
         }
         Object proxy = advise(bean, beanName);
@@ -130,10 +131,9 @@ public final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvis
 
     private Object advise(Object bean, String beanName) {
         Class<?> type = AopUtils.getTargetClass(bean);
-        ProxyCheck.checkIntroducedInterfaces(bean, type, annotation);
-        if (isAnnotated(type)) {
+        ProxyCheck.checkIntroducedInterfaces(bean, type, annotated);
+        if (annotated.existIn(type)) {
             check(type);
-            ProxyCheck.warnOfSelfInvocations(type, annotation);
             // Register the bean's dependency on the client. The interceptor looks the client up lazily, so Spring would
             // otherwise close the client while other beans can still call this bean during shutdown.
             for (String client : beans.getBeanNamesForType(BatonClient.class, true, false)) {
@@ -195,11 +195,17 @@ public final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvis
     }
 
     private void check(Class<?> type) {
-        for (Method method : Annotated.methods(type, annotation).keySet()) {
+        Set<Method> found = annotated.in(type).keySet();
+        if (found.isEmpty() || checked.contains(type)) {
+            return;
+        }
+        for (Method method : found) {
             ProxyCheck.check(beans, type, method, annotation);
             ResultCheck.check(method, annotation);
             methods.accept(type, method);
         }
+        ProxyCheck.warnOfSelfInvocations(type, found, annotation);
+        checked.add(type);
     }
 
     /**
@@ -234,10 +240,6 @@ public final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvis
                     && !ObjectUtils.containsElement(proxy.getAdvisors(), advisor)
                     && lacksInterceptor(target);
         }
-        return isAnnotated(bean instanceof DecoratingProxy opaque ? opaque.getDecoratedClass() : bean.getClass());
-    }
-
-    private boolean isAnnotated(Class<?> type) {
-        return !Annotated.methods(type, annotation).isEmpty();
+        return annotated.existIn(bean instanceof DecoratingProxy opaque ? opaque.getDecoratedClass() : bean.getClass());
     }
 }

@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs a call under locks. The auto-configuration for locks provides the bean, and jobs use it for direct calls. */
 public interface CallLocks {
+    String BEAN_NAME = "batonCallLocks";
+
     /**
      * Invokes a method while holding the locks at the given paths.
      *

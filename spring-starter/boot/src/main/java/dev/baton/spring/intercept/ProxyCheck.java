@@ -77,16 +77,13 @@ public final class ProxyCheck {
     }
 
     /** Logs the calls of annotated methods that bypass the proxy. */
-    static void warnOfSelfInvocations(Class<?> type, Class<? extends Annotation> annotation) {
-        Set<Method> methods = Annotated.methods(type, annotation).keySet();
-        if (!methods.isEmpty()) {
-            SelfInvocations.find(type, methods)
-                    .forEach(call -> LOG.warn(
-                            "{}: a call from the same object bypasses the proxy, so @{} has no effect on it. Move"
-                                    + " the annotated method to another bean.",
-                            call,
-                            annotation.getSimpleName()));
-        }
+    static void warnOfSelfInvocations(Class<?> type, Set<Method> methods, Class<? extends Annotation> annotation) {
+        SelfInvocations.find(type, methods)
+                .forEach(call -> LOG.warn(
+                        "{}: a call from the same object bypasses the proxy, so @{} has no effect on it. Move"
+                                + " the annotated method to another bean.",
+                        call,
+                        annotation.getSimpleName()));
     }
 
     private static @Nullable String problemOf(Class<?> type, Method method) {
@@ -107,7 +104,7 @@ public final class ProxyCheck {
     }
 
     /** Finds annotations on interfaces that only the proxy implements, such as Spring Data repositories. */
-    static void checkIntroducedInterfaces(Object bean, Class<?> type, Class<? extends Annotation> annotation) {
+    static void checkIntroducedInterfaces(Object bean, Class<?> type, AnnotatedMethods<?> annotated) {
         if (!(bean instanceof Advised proxy)) {
             return;
         }
@@ -115,11 +112,10 @@ public final class ProxyCheck {
             if (introduced.isAssignableFrom(type)) {
                 continue;
             }
-            Optional<Method> method =
-                    Annotated.methods(introduced, annotation).keySet().stream().findFirst();
+            Optional<Method> method = annotated.in(introduced).keySet().stream().findFirst();
             if (method.isPresent()) {
                 throw Annotated.refusal(
-                        annotation,
+                        annotated.annotation(),
                         method.get(),
                         "the interface is implemented by a generated proxy, which ignores the annotation",
                         "Move the annotation to a method of your own bean that calls this one.");

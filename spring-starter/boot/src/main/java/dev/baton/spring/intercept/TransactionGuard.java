@@ -1,6 +1,7 @@
 package dev.baton.spring.intercept;
 
 import jakarta.persistence.FlushModeType;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -22,7 +23,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * the leases of annotated methods, a transaction bypasses the {@link SecondLevelCache}, and commits only if the client
  * can prove that it still holds them.
  */
-final class TransactionGuard implements BeanPostProcessor {
+public final class TransactionGuard implements BeanPostProcessor {
     private final ConfigurableBeanFactory beans;
 
     TransactionGuard(ConfigurableBeanFactory beans) {
@@ -34,12 +35,20 @@ final class TransactionGuard implements BeanPostProcessor {
         Object target = bean instanceof TransactionManager ? AopProxyUtils.getSingletonTarget(bean) : null;
         if (target != null) {
             postProcessAfterInitialization(target, name);
-        } else if (bean instanceof ConfigurableTransactionManager manager
-                // A manager can have several bean names.
-                && manager.getTransactionExecutionListeners().stream().noneMatch(Listener.class::isInstance)) {
-            manager.addListener(new Listener(manager, beans));
+        } else if (bean instanceof ConfigurableTransactionManager manager) {
+            addListenerOnce(manager, new Listener(manager, beans));
         }
         return bean;
+    }
+
+    /** Adds a listener unless the manager has one of its class, since a manager can have several bean names. */
+    public static void addListenerOnce(ConfigurableTransactionManager manager, TransactionExecutionListener listener) {
+        // Copy the application's list, which may be immutable or shared with another manager.
+        List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
+        if (listeners.stream().noneMatch(listener.getClass()::isInstance)) {
+            listeners.add(listener);
+            manager.setTransactionExecutionListeners(listeners);
+        }
     }
 
     private record Listener(ConfigurableTransactionManager manager, ConfigurableBeanFactory beans)

@@ -1,7 +1,7 @@
 package dev.baton.spring.intercept;
 
+import dev.baton.spring.internal.PostProcessorConfiguration;
 import org.springframework.beans.factory.config.BeanDefinition;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -12,10 +12,10 @@ import org.springframework.transaction.TransactionExecutionListener;
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(TransactionExecutionListener.class)
 @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-public class TransactionGuardConfiguration {
+public class TransactionGuardConfiguration extends PostProcessorConfiguration {
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static TransactionGuard batonTransactionGuard(ConfigurableListableBeanFactory beans) {
-        return new TransactionGuard(beans);
+    TransactionGuard batonTransactionGuard() {
+        return new TransactionGuard(beans());
     }
 }

@@ -4,7 +4,7 @@ import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
-/** Builds the paths that keep the jobs, elections and ShedLock names of different applications separate. */
+/** Builds the paths that keep the jobs and elections of different applications separate. */
 public final class ScopedPath {
     private static final String ROOT = "/scopes";
     private static final String NAME = "spring.application.name";
@@ -26,7 +26,7 @@ public final class ScopedPath {
                     scope.isBlank() ? null : scope,
                     user + " needs a scope, but neither baton.scope nor spring.application.name provides one",
                     "Set spring.application.name or baton.scope, to the same value on all instances. Applications with"
-                            + " the same scope share their jobs, elections and ShedLock names.");
+                            + " the same scope share their jobs and elections.");
         }
         return PathNames.child(ROOT, PathNames.encode(scope)) + "/" + kind;
     }

@@ -4,7 +4,6 @@ import java.lang.reflect.Method;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
-import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.util.ReflectionUtils;
@@ -29,12 +28,5 @@ public record ManagedDataSource(AbstractPlatformTransactionManager manager, Data
         return ReflectionUtils.invokeMethod(getter, manager) instanceof DataSource source
                 ? new ManagedDataSource(manager, source)
                 : null;
-    }
-
-    /** Adds a listener unless the manager has one of its class, since a manager can have several bean names. */
-    public void addListenerOnce(TransactionExecutionListener listener) {
-        if (manager.getTransactionExecutionListeners().stream().noneMatch(listener.getClass()::isInstance)) {
-            manager.addListener(listener);
-        }
     }
 }

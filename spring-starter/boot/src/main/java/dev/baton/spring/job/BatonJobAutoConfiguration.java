@@ -9,12 +9,12 @@ import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.intercept.AnnotationPostProcessor;
 import dev.baton.spring.intercept.CallLocks;
 import dev.baton.spring.intercept.TransactionGuardConfiguration;
+import dev.baton.spring.internal.PostProcessorConfiguration;
 import dev.baton.spring.recipes.RecipeLifecycle;
 import dev.baton.spring.recipes.RecipeSource;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -23,7 +23,6 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Role;
-import org.springframework.core.env.Environment;
 
 /**
  * Enables {@code @ClusterScheduled}, creates the {@code BatonJobRegistry}, and registers meters for every job.
@@ -34,24 +33,25 @@ import org.springframework.core.env.Environment;
 @EnableConfigurationProperties(BatonJobProperties.class)
 @Import(TransactionGuardConfiguration.class)
 @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-public final class BatonJobAutoConfiguration {
+public final class BatonJobAutoConfiguration extends PostProcessorConfiguration {
     BatonJobAutoConfiguration() {}
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static ClusterJobs batonClusterJobs(ConfigurableListableBeanFactory beans, Environment environment) {
+    ClusterJobs batonClusterJobs() {
         LockOwner here = LockOwner.UNNAMED.forCurrentThread();
-        return new ClusterJobs(beans, environment, here.host() + "-" + here.pid());
+        return new ClusterJobs(beans(), environment(), here.host() + "-" + here.pid());
     }
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static AnnotationPostProcessor batonJobCalls(
-            ConfigurableListableBeanFactory beans, ClusterJobs jobs, CallLocks locks) {
+    AnnotationPostProcessor batonJobCalls() {
+        ClusterJobs jobs = beans().getBean("batonClusterJobs", ClusterJobs.class);
+        CallLocks locks = beans().getBean(CallLocks.BEAN_NAME, CallLocks.class);
         // Runs before a @ClusterLock on the same method, so that direct calls and scheduled runs lock in the same
         // order.
         AnnotationPostProcessor processor = new AnnotationPostProcessor(
-                beans, ClusterScheduled.class, new JobCallInterceptor(jobs, locks), JobCheck::check, 1);
+                beans(), ClusterScheduled.class, new JobCallInterceptor(jobs, locks), JobCheck::check, 1);
         // An interface-based proxy would hide a job method that no interface declares.
         processor.setProxyTargetClass(true);
         return processor;

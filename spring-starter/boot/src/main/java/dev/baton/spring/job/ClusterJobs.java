@@ -10,6 +10,7 @@ import dev.baton.recipes.scheduler.JobSpec;
 import dev.baton.recipes.scheduler.ScheduledJob;
 import dev.baton.spring.annotation.ClusterScheduled;
 import dev.baton.spring.intercept.Annotated;
+import dev.baton.spring.intercept.AnnotatedMethods;
 import dev.baton.spring.intercept.GuardedCall;
 import dev.baton.spring.intercept.LeaseScope;
 import dev.baton.spring.intercept.ReactiveCalls;
@@ -59,6 +60,7 @@ final class ClusterJobs
     private static final Logger LOG = LoggerFactory.getLogger(ClusterJobs.class);
 
     private final ConfigurableListableBeanFactory beans;
+    private final AnnotatedMethods<ClusterScheduled> annotated = new AnnotatedMethods<>(ClusterScheduled.class);
     private final Supplier<String> root;
     private final String instance;
     private final boolean enabled;
@@ -113,7 +115,7 @@ final class ClusterJobs
         Class<?> type = AopUtils.getTargetClass(bean);
         if (!ScopedProxyUtils.isScopedTarget(beanName)) {
             addJobs(beanName, bean, type);
-        } else if (!Annotated.methods(type, ClusterScheduled.class).isEmpty()) {
+        } else if (annotated.existIn(type)) {
             // For a scoped bean, make its jobs call the scoped proxy, which finds the current instance, for example
             // after a refresh. If the bean's declared type is an interface, its jobs are unknown until the first
             // instance exists.
@@ -127,7 +129,7 @@ final class ClusterJobs
     }
 
     private void addJobs(String beanName, Object bean, Class<?> type) {
-        Map<Method, ClusterScheduled> methods = Annotated.methods(type, ClusterScheduled.class);
+        Map<Method, ClusterScheduled> methods = annotated.in(type);
         for (Method method : methods.keySet()) {
             Annotated.all(method, ClusterScheduled.class)
                     .forEach(annotation -> add(beanName, bean, method, annotation));
@@ -146,7 +148,7 @@ final class ClusterJobs
     @Override
     public void afterSingletonsInstantiated() {
         Annotated.beanTypes(beans).forEach((name, type) -> {
-            if (!Annotated.methods(type, ClusterScheduled.class).isEmpty()) {
+            if (annotated.existIn(type)) {
                 Object bean = beans.getBean(name);
                 // Process the bean explicitly, because post-processors see neither the proxy of a @RefreshScope bean
                 // nor beans that were created before them.

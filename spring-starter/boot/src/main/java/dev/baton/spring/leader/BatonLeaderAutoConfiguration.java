@@ -6,9 +6,9 @@ import dev.baton.spring.annotation.LeaderOnly;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.intercept.AnnotationPostProcessor;
 import dev.baton.spring.intercept.TransactionGuardConfiguration;
+import dev.baton.spring.internal.PostProcessorConfiguration;
 import dev.baton.spring.recipes.RecipeLifecycle;
 import org.springframework.beans.factory.config.BeanDefinition;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -17,7 +17,6 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Role;
-import org.springframework.core.env.Environment;
 import org.springframework.integration.leader.event.DefaultLeaderEventPublisher;
 import org.springframework.integration.leader.event.LeaderEventPublisher;
 
@@ -27,19 +26,20 @@ import org.springframework.integration.leader.event.LeaderEventPublisher;
 @EnableConfigurationProperties(BatonElectionProperties.class)
 @Import(TransactionGuardConfiguration.class)
 @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-public final class BatonLeaderAutoConfiguration {
+public final class BatonLeaderAutoConfiguration extends PostProcessorConfiguration {
     BatonLeaderAutoConfiguration() {}
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static LeaderGates batonLeaderGates(ConfigurableListableBeanFactory beans, Environment environment) {
-        return new LeaderGates(beans, environment);
+    LeaderGates batonLeaderGates() {
+        return new LeaderGates(beans(), environment());
     }
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static AnnotationPostProcessor batonLeaderOnly(ConfigurableListableBeanFactory beans, LeaderGates gates) {
-        return new AnnotationPostProcessor(beans, LeaderOnly.class, gates, (type, method) -> gates.add(method), 1);
+    AnnotationPostProcessor batonLeaderOnly() {
+        LeaderGates gates = beans().getBean("batonLeaderGates", LeaderGates.class);
+        return new AnnotationPostProcessor(beans(), LeaderOnly.class, gates, (type, method) -> gates.add(method), 1);
     }
 
     @Bean

@@ -7,6 +7,7 @@ import dev.baton.recipes.leader.Leadership;
 import dev.baton.spring.annotation.LeaderOnly;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.intercept.Annotated;
+import dev.baton.spring.intercept.AnnotatedMethods;
 import dev.baton.spring.intercept.Fence;
 import dev.baton.spring.intercept.GuardedCall;
 import dev.baton.spring.intercept.LeaseScope;
@@ -99,10 +100,10 @@ final class LeaderGates implements MethodInterceptor, RecipeSource, SmartInitial
     /** Adds the elections of lazy beans, and reports a missing scope before the application accepts requests. */
     @Override
     public void afterSingletonsInstantiated() {
+        var annotated = new AnnotatedMethods<>(LeaderOnly.class);
         Annotated.beanTypes(beans)
                 .values()
-                .forEach(type ->
-                        Annotated.methods(type, LeaderOnly.class).keySet().forEach(this::add));
+                .forEach(type -> annotated.in(type).keySet().forEach(this::add));
         if (names.isEmpty()) {
             return;
         }

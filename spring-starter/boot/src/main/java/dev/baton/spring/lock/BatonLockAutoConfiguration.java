@@ -6,12 +6,13 @@ import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.annotation.ClusterLock;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.intercept.AnnotationPostProcessor;
+import dev.baton.spring.intercept.CallLocks;
 import dev.baton.spring.intercept.TransactionGuardConfiguration;
+import dev.baton.spring.internal.PostProcessorConfiguration;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -22,7 +23,6 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Role;
-import org.springframework.core.env.Environment;
 
 /**
  * Enables {@code @ClusterLock}. Rejects a blocking lock acquisition inside a transaction that would commit only after
@@ -31,25 +31,31 @@ import org.springframework.core.env.Environment;
 @AutoConfiguration(after = BatonAutoConfiguration.class)
 @ConditionalOnClass({BatonClient.class, Mutex.class})
 @EnableConfigurationProperties(BatonLockProperties.class)
-@Import({LockedCalls.class, TransactionGuardConfiguration.class})
+@Import(TransactionGuardConfiguration.class)
 @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-public final class BatonLockAutoConfiguration {
+public final class BatonLockAutoConfiguration extends PostProcessorConfiguration {
     BatonLockAutoConfiguration() {}
 
-    @Bean
+    @Bean(CallLocks.BEAN_NAME)
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static ClusterLockInterceptor batonClusterLockInterceptor(
-            ConfigurableListableBeanFactory beans, Environment environment, LockedCalls locks) {
-        // Post-processors are created before @ConfigurationProperties beans are available.
-        BatonLockProperties properties = Binder.get(environment).bindOrCreate("baton.lock", BatonLockProperties.class);
-        return new ClusterLockInterceptor(beans, properties, locks);
+    LockedCalls batonCallLocks() {
+        return new LockedCalls(beans());
     }
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static AnnotationPostProcessor batonClusterLocks(
-            ConfigurableListableBeanFactory beans, ClusterLockInterceptor interceptor) {
-        return new AnnotationPostProcessor(beans, ClusterLock.class, interceptor, interceptor::check, 2);
+    ClusterLockInterceptor batonClusterLockInterceptor() {
+        // Post-processors are created before @ConfigurationProperties beans are available.
+        BatonLockProperties properties =
+                Binder.get(environment()).bindOrCreate("baton.lock", BatonLockProperties.class);
+        return new ClusterLockInterceptor(beans(), properties, beans().getBean(CallLocks.BEAN_NAME, LockedCalls.class));
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    AnnotationPostProcessor batonClusterLocks() {
+        var interceptor = beans().getBean("batonClusterLockInterceptor", ClusterLockInterceptor.class);
+        return new AnnotationPostProcessor(beans(), ClusterLock.class, interceptor, interceptor::check, 2);
     }
 
     @Bean

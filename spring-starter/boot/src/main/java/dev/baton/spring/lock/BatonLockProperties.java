@@ -16,7 +16,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  */
 @ConfigurationProperties("baton.lock")
 public record BatonLockProperties(
-        @DefaultValue("true") boolean registryEnabled,
+        @DefaultValue("false") boolean registryEnabled,
         @DefaultValue("/locks") String root,
         @Nullable KeyMapping keyMapping,
         @DefaultValue("curator") LockOptions.Layout layout) {

@@ -27,12 +27,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.beans.factory.config.BeanDefinition;
-import org.springframework.context.annotation.Role;
 
 /** Acquires locks, calls a method, and releases the locks when the result is complete. */
-@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 final class LockedCalls implements CallLocks, RecipeSource {
     private static final Duration DELETION_WAIT = Duration.ofSeconds(5);
 
@@ -49,13 +47,10 @@ final class LockedCalls implements CallLocks, RecipeSource {
     private volatile @Nullable Beans beans;
 
     /** Looks up the beans only when a method is first called, because post-processors depend on this one. */
-    LockedCalls(
-            ObjectProvider<BatonClient> clients,
-            ObjectProvider<LockListener> listener,
-            ObjectProvider<ObservationRegistry> observations) {
-        this.clients = clients;
-        this.listener = listener;
-        this.observations = LockObservations.of(observations);
+    LockedCalls(BeanFactory factory) {
+        this.clients = factory.getBeanProvider(BatonClient.class);
+        this.listener = factory.getBeanProvider(LockListener.class);
+        this.observations = LockObservations.of(factory.getBeanProvider(ObservationRegistry.class));
     }
 
     @Override

@@ -6,6 +6,7 @@ import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.intercept.TransactionGuardConfiguration;
+import dev.baton.spring.internal.PostProcessorConfiguration;
 import dev.baton.spring.recipes.RecipeLifecycle;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.beans.factory.ObjectProvider;
@@ -26,7 +27,8 @@ import org.springframework.core.env.Environment;
 @ConditionalOnClass({BatonClient.class, WorkQueue.class})
 @EnableConfigurationProperties(BatonListenerProperties.class)
 @Import(TransactionGuardConfiguration.class)
-public final class BatonQueueAutoConfiguration {
+@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+public final class BatonQueueAutoConfiguration extends PostProcessorConfiguration {
     BatonQueueAutoConfiguration() {}
 
     @Bean
@@ -55,8 +57,8 @@ public final class BatonQueueAutoConfiguration {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static QueueListeners batonQueueListeners(ConfigurableListableBeanFactory beans) {
-        return new QueueListeners(beans);
+    QueueListeners batonQueueListeners() {
+        return new QueueListeners(beans());
     }
 
     @Bean

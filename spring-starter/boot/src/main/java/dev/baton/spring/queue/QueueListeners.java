@@ -5,6 +5,7 @@ import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.recipes.queue.WorkQueueConsumer;
 import dev.baton.spring.annotation.QueueListener;
 import dev.baton.spring.intercept.Annotated;
+import dev.baton.spring.intercept.AnnotatedMethods;
 import dev.baton.spring.internal.AttributeCheck;
 import dev.baton.spring.recipes.RecipeSource;
 import java.time.Duration;
@@ -35,6 +36,7 @@ final class QueueListeners implements AttributeCheck, BeanPostProcessor, SmartIn
     private record Running(WorkQueue<Object> queue, WorkQueueConsumer consumer) {}
 
     private final ConfigurableListableBeanFactory beans;
+    private final AnnotatedMethods<QueueListener> annotated = new AnnotatedMethods<>(QueueListener.class);
     private final Map<String, ListenerMethod> byPath = new LinkedHashMap<>();
 
     /**
@@ -55,7 +57,7 @@ final class QueueListeners implements AttributeCheck, BeanPostProcessor, SmartIn
     @Override
     public Object postProcessAfterInitialization(Object bean, String beanName) {
         Class<?> type = classOf(bean);
-        if (!Annotated.methods(type, QueueListener.class).isEmpty()) {
+        if (annotated.existIn(type)) {
             String name = ScopedProxyUtils.isScopedTarget(beanName)
                     ? ScopedProxyUtils.getOriginalBeanName(beanName)
                     : beanName;
@@ -73,14 +75,11 @@ final class QueueListeners implements AttributeCheck, BeanPostProcessor, SmartIn
         return ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(bean));
     }
 
-    private static void checkListening(Set<String> names, String name, Class<?> type) {
+    private void checkListening(Set<String> names, String name, Class<?> type) {
         if (!names.contains(name)) {
             throw Annotated.refusal(
                     QueueListener.class,
-                    Annotated.methods(type, QueueListener.class)
-                            .keySet()
-                            .iterator()
-                            .next(),
+                    annotated.in(type).keySet().iterator().next(),
                     "the method would never run, because the bean " + name
                             + " is declared with a type that does not have the method",
                     "Make it a singleton bean that is declared as " + type.getSimpleName() + ".");
@@ -96,7 +95,7 @@ final class QueueListeners implements AttributeCheck, BeanPostProcessor, SmartIn
             Class<?> type = singleton != null && AopUtils.isJdkDynamicProxy(singleton)
                     ? classOf(singleton)
                     : created.getOrDefault(name, known);
-            Annotated.methods(type, QueueListener.class).forEach((method, annotation) -> {
+            annotated.in(type).forEach((method, annotation) -> {
                 ListenerMethod listener = new ListenerMethod(beans, queues(), name, type, method, annotation);
                 ListenerMethod other = byPath.putIfAbsent(WorkQueues.pathOf(listener.queue), listener);
                 if (other != null) {

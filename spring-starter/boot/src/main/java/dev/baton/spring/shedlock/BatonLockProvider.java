@@ -42,7 +42,8 @@ public final class BatonLockProvider implements ExtensibleLockProvider {
     /**
      * Creates a provider without contacting a server.
      *
-     * @param root the parent path of all locks
+     * @param root the parent path of all locks, such as {@code /shedlock/orders}. Applications with the same root share
+     *     their lock names
      */
     public BatonLockProvider(BatonClient client, String root) {
         this.client = client;

@@ -135,7 +135,8 @@ class BatonEndpointAutoConfigurationTest {
         try (TestServer server = TestServer.start(dir)) {
             ApplicationContextRunner application = runner.withPropertyValues(
                             "baton.connect-string=" + server.connectString())
-                    .withConfiguration(AutoConfigurations.of(BatonLockRegistryAutoConfiguration.class));
+                    .withConfiguration(AutoConfigurations.of(BatonLockRegistryAutoConfiguration.class))
+                    .withPropertyValues("baton.lock.registry-enabled=true");
             application.run(first -> application.run(second -> {
                 Lock lock = first.getBean(BatonLockRegistry.class).obtain("stock");
                 lock.lock();

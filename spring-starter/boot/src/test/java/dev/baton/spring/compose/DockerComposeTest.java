@@ -20,10 +20,13 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
 
 /** Reports running services to Spring Boot as its Docker Compose support does, so that no Docker engine is needed. */
 class DockerComposeTest {
+    private static final int UNPUBLISHED = 0;
+
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(
                     AutoConfigurations.of(BatonDockerComposeAutoConfiguration.class, BatonAutoConfiguration.class))
@@ -63,6 +66,7 @@ class DockerComposeTest {
                 @Override
                 public int get(int containerPort, String protocol) {
                     assertThat(containerPort).isEqualTo(2181);
+                    Assert.state(port != UNPUBLISHED, "No host port mapping found");
                     return port;
                 }
 
@@ -126,7 +130,8 @@ class DockerComposeTest {
                                 "custom",
                                 32_002,
                                 Map.of("org.springframework.boot.service-connection", "zookeeper")),
-                        new Service("c", "zookeeper", 32_003),
+                        new Service("c", "owner/baton", 32_003),
+                        new Service("for-kafka", "zookeeper", 32_005),
                         new Service("database", "postgres", 32_004))
                 .run(context -> assertThat(
                                 context.getBean(BatonConnectionDetails.class).getConnectString())
@@ -134,8 +139,26 @@ class DockerComposeTest {
     }
 
     @Test
+    void severalZooKeepersAreOneEnsemble() {
+        with(new Service("a", "zookeeper", 32_001), new Service("b", "zookeeper", 32_002))
+                .run(context -> assertThat(
+                                context.getBean(BatonConnectionDetails.class).getConnectString())
+                        .isEqualTo("127.0.0.1:32001,127.0.0.1:32002"));
+    }
+
+    /** Otherwise a developer's machine would connect to the servers in the properties, perhaps those of production. */
+    @Test
+    void aBatonServiceMustPublishItsPort() {
+        with(new Service("a", "baton", UNPUBLISHED))
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("No host port"));
+    }
+
+    @Test
     void otherServicesHaveNoEffect() {
-        with(new Service("database", "postgres", 32_001), new Service("app", "owner/uses-baton", 32_002))
+        with(
+                        new Service("database", "postgres", 32_001),
+                        new Service("app", "owner/uses-baton", 32_002),
+                        new Service("for-kafka", "zookeeper", UNPUBLISHED))
                 .run(context -> assertThat(
                                 context.getBean(BatonConnectionDetails.class).getConnectString())
                         .isEqualTo("127.0.0.1:1"));

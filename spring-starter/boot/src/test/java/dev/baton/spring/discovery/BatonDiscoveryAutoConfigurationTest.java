@@ -20,7 +20,6 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.cloud.client.serviceregistry.Registration;
-import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 import org.springframework.cloud.commons.util.UtilAutoConfiguration;
 import org.springframework.cloud.loadbalancer.config.LoadBalancerAutoConfiguration;
 import org.springframework.cloud.loadbalancer.core.RetryAwareServiceInstanceListSupplier;
@@ -40,7 +39,8 @@ class BatonDiscoveryAutoConfigurationTest {
                     UtilAutoConfiguration.class,
                     LoadBalancerAutoConfiguration.class,
                     BatonDiscoveryAutoConfiguration.class))
-            .withPropertyValues("baton.connect-string=127.0.0.1:1", "baton.close-timeout=100ms");
+            .withPropertyValues(
+                    "baton.discovery.enabled=true", "baton.connect-string=127.0.0.1:1", "baton.close-timeout=100ms");
 
     @Test
     void createsAllBeans() {
@@ -117,17 +117,9 @@ class BatonDiscoveryAutoConfigurationTest {
     }
 
     @Test
-    void usesTheRegistryOfTheApplication() {
-        runner.withBean(ServiceRegistry.class, () -> new BatonServiceRegistry(null))
-                .run(context -> assertThat(context)
-                        .hasSingleBean(ServiceRegistry.class)
-                        .doesNotHaveBean(RegistrationLifecycle.class));
-    }
-
-    @Test
     void usesTheRegistrationOfTheApplication() {
         BatonRegistration own = new BatonRegistration("x", "x-1", "10.0.0.1", 80, false, Map.of());
-        runner.withBean(Registration.class, () -> own)
+        runner.withBean(BatonRegistration.class, () -> own)
                 .run(context -> assertThat(context).getBean(Registration.class).isSameAs(own));
     }
 
@@ -153,7 +145,10 @@ class BatonDiscoveryAutoConfigurationTest {
             new ApplicationContextRunner()
                     .withConfiguration(
                             AutoConfigurations.of(BatonAutoConfiguration.class, BatonDiscoveryAutoConfiguration.class))
-                    .withPropertyValues("baton.connect-string=127.0.0.1:1", "baton.close-timeout=100ms")
+                    .withPropertyValues(
+                            "baton.discovery.enabled=true",
+                            "baton.connect-string=127.0.0.1:1",
+                            "baton.close-timeout=100ms")
                     .withClassLoader(new FilteredClassLoader(missing))
                     .run(context -> assertThat(context)
                             .hasNotFailed()
@@ -169,7 +164,8 @@ class BatonDiscoveryAutoConfigurationTest {
                         BatonAutoConfiguration.class,
                         UtilAutoConfiguration.class,
                         BatonDiscoveryAutoConfiguration.class))
-                .withPropertyValues("baton.connect-string=127.0.0.1:1", "baton.close-timeout=100ms")
+                .withPropertyValues(
+                        "baton.discovery.enabled=true", "baton.connect-string=127.0.0.1:1", "baton.close-timeout=100ms")
                 .withClassLoader(new FilteredClassLoader(Flux.class, ServiceInstanceListSupplier.class))
                 .run(context -> assertThat(context)
                         .hasNotFailed()

@@ -137,6 +137,7 @@ class ServiceDiscoveryTest {
                 .bannerMode(Banner.Mode.OFF)
                 .registerShutdownHook(false)
                 .properties(
+                        "baton.discovery.enabled=true",
                         "baton.connect-string=" + server.connectString(),
                         "spring.application.name=" + name,
                         "baton.discovery.instance-id=" + instance,
@@ -307,6 +308,37 @@ class ServiceDiscoveryTest {
     }
 
     @Test
+    void onlyOneLookupWaitsForAnOutage() {
+        ServiceDiscovery discovery = ServiceDiscovery.on(client, "/services");
+        discovery.put(ServiceInstance.of("stock", "host", 80).withType(ServiceType.STATIC));
+        try (ServiceViews views = new ServiceViews(client, discovery, Duration.ofMillis(200), null)) {
+            server.stop();
+            await().atMost(PATIENCE).until(() -> !client.state().isConnected());
+            assertThat(views.instances("payments").join()).isEmpty();
+
+            assertThat(views.instances("payments")).isCompletedWithValue(List.of());
+            assertThat(views.instances("stock")).isCompletedWithValue(List.of());
+
+            server.restart();
+            await().atMost(PATIENCE).until(() -> views.instances("stock").join().size() == 1);
+        }
+    }
+
+    @Test
+    void theFirstLookupRidesOutAnElection() {
+        ServiceDiscovery discovery = ServiceDiscovery.on(client, "/services");
+        discovery.put(ServiceInstance.of("stock", "host", 80).withType(ServiceType.STATIC));
+        try (ServiceViews views = new ServiceViews(client, discovery, PATIENCE, null)) {
+            server.stop();
+            await().atMost(PATIENCE).until(() -> !client.state().isConnected());
+            var lookup = views.instances("stock");
+            server.restart();
+
+            assertThat(lookup.join()).hasSize(1);
+        }
+    }
+
+    @Test
     void theRegistrySetsTheStatus() {
         try (ConfigurableApplicationContext application = run("orders", "orders-1", 8080)) {
             BatonServiceRegistry registry = application.getBean(BatonServiceRegistry.class);
@@ -456,7 +488,7 @@ class ServiceDiscoveryTest {
         client.exists("/trigger", event -> released.join());
         client.create("/trigger", new byte[0]);
         try (ServiceViews views =
-                new ServiceViews(ServiceDiscovery.on(client, "/services"), Duration.ofDays(1), null)) {
+                new ServiceViews(client, ServiceDiscovery.on(client, "/services"), Duration.ofDays(1), null)) {
             assertThat(views.instances("orders")).succeedsWithin(PATIENCE);
         } finally {
             released.complete(null);

@@ -56,7 +56,7 @@ class ServiceViewsTest {
 
     @Test
     void theNumberOfUnknownNamesIsBounded() throws InterruptedException {
-        try (ServiceViews views = new ServiceViews(discovery, PATIENCE, null, Duration.ofDays(1));
+        try (ServiceViews views = new ServiceViews(client, discovery, PATIENCE, null, Duration.ofDays(1));
                 ServiceRegistration orders = discovery.register(ServiceInstance.of("orders", "host", 80))) {
             assertThat(orders.awaitRegistered(PATIENCE)).isTrue();
             assertThat(views.instances("orders").join()).hasSize(1);
@@ -72,7 +72,7 @@ class ServiceViewsTest {
 
     @Test
     void anIdleNameIsForgottenAndFoundAgain() throws InterruptedException {
-        try (ServiceViews views = new ServiceViews(discovery, PATIENCE, null, Duration.ofMillis(20))) {
+        try (ServiceViews views = new ServiceViews(client, discovery, PATIENCE, null, Duration.ofMillis(20))) {
             assertThat(views.instances("unknown").join()).isEmpty();
             await().atMost(PATIENCE).until(() -> unknownNames() == 0);
 

@@ -11,7 +11,6 @@ import dev.baton.spring.internal.BaseInAnotherPackage;
 import dev.baton.spring.job.BatonJobAutoConfiguration;
 import dev.baton.spring.leader.BatonLeaderAutoConfiguration;
 import dev.baton.spring.lock.BatonLockAutoConfiguration;
-import dev.baton.spring.shedlock.BatonLockProviderAutoConfiguration;
 import java.time.LocalDate;
 import java.util.List;
 import java.util.Optional;
@@ -537,31 +536,29 @@ class StartupChecksTest {
         public void run() {}
     }
 
-    private static ApplicationContextRunner withShedLock(ApplicationContextRunner runner) {
-        return runner.withConfiguration(
-                        AutoConfigurations.of(BatonAutoConfiguration.class, BatonLockProviderAutoConfiguration.class))
+    private static ApplicationContextRunner withJob(ApplicationContextRunner runner) {
+        return runner.withBean(Job.class)
+                .withConfiguration(AutoConfigurations.of(BatonAutoConfiguration.class))
                 .withPropertyValues("baton.connect-string=127.0.0.1:1", "baton.close-timeout=10ms");
     }
 
     @Test
     void aRandomApplicationNameIsNotAScope() {
         ApplicationContextRunner random =
-                withShedLock(runner).withPropertyValues("spring.application.name=shop-${random.uuid}");
+                withJob(runner).withPropertyValues("spring.application.name=shop-${random.uuid}");
 
-        assertFails(random, "different each time");
+        random.run(context -> assertThat(context).getFailure().hasMessageContaining("different each time"));
         random.withPropertyValues("baton.scope=${random.uuid}")
                 .run(context -> assertThat(context).hasNotFailed());
     }
 
     @Test
-    void jobsElectionsAndShedLockNeedAScope() {
+    void jobsAndElectionsNeedAScope() {
         ApplicationContextRunner nameless = runner.withConfiguration(
                         AutoConfigurations.of(BatonAutoConfiguration.class))
                 .withPropertyValues("baton.connect-string=127.0.0.1:1", "baton.close-timeout=10ms");
-        for (ApplicationContextRunner application : List.of(
-                nameless.withBean(Job.class),
-                nameless.withBean(Billing.class),
-                nameless.withConfiguration(AutoConfigurations.of(BatonLockProviderAutoConfiguration.class)))) {
+        for (ApplicationContextRunner application :
+                List.of(nameless.withBean(Job.class), nameless.withBean(Billing.class))) {
             application.run(context -> assertThat(context)
                     .getFailure()
                     .hasStackTraceContaining("neither baton.scope nor spring.application.name"));

@@ -17,19 +17,15 @@ import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.leader.BatonLeaderAutoConfiguration;
 import dev.baton.spring.lock.BatonLockAutoConfiguration;
 import dev.baton.spring.recipes.RecipeSource;
-import dev.baton.spring.shedlock.BatonLockProviderAutoConfiguration;
 import dev.baton.testing.BatonTest;
 import dev.baton.testing.ConnectString;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import net.javacrumbs.shedlock.core.LockConfiguration;
-import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -77,8 +73,7 @@ class ElectionsAndJobsTest {
         BatonAutoConfiguration.class,
         BatonJobAutoConfiguration.class,
         BatonLeaderAutoConfiguration.class,
-        BatonLockAutoConfiguration.class,
-        BatonLockProviderAutoConfiguration.class
+        BatonLockAutoConfiguration.class
     })
     @Import(Runs.class)
     static class Base {}
@@ -211,11 +206,6 @@ class ElectionsAndJobsTest {
         return application.getBean(ClusterJobs.class).recipes().map(JobControl::path);
     }
 
-    private static boolean takesShedLock(ConfigurableApplicationContext application) {
-        LockConfiguration task = new LockConfiguration(Instant.now(), "report", Duration.ofMinutes(10), Duration.ZERO);
-        return application.getBean(LockProvider.class).lock(task).isPresent();
-    }
-
     @Test
     void onlyApplicationsWithTheSameScopeShareNames() {
         try (ConfigurableApplicationContext orders = start(Shared.class, "spring.application.name=orders");
@@ -224,7 +214,6 @@ class ElectionsAndJobsTest {
                         start(Shared.class, "spring.application.name=batch", "baton.scope=orders")) {
             List<ConfigurableApplicationContext> all = List.of(orders, stock, batch);
 
-            assertThat(all.stream().map(ElectionsAndJobsTest::takesShedLock)).containsExactly(true, true, false);
             assertThat(all.stream().map(one -> runs(one).contains("bill"))).containsExactly(true, true, false);
             assertThat(all.stream().flatMap(ElectionsAndJobsTest::jobs))
                     .containsExactly(

@@ -24,6 +24,7 @@ class BatonLockRegistryAutoConfigurationTest {
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(
                     AutoConfigurations.of(BatonAutoConfiguration.class, BatonLockRegistryAutoConfiguration.class))
+            .withPropertyValues("baton.lock.registry-enabled=true")
             .withPropertyValues("baton.connect-string=127.0.0.1:1", "baton.close-timeout=100ms");
 
     @Test
@@ -113,6 +114,15 @@ class BatonLockRegistryAutoConfigurationTest {
         BatonClient right() {
             return BatonClient.connect(ClientOptions.of("127.0.0.1:1").withCloseTimeout(Duration.ofMillis(100)));
         }
+    }
+
+    @Test
+    void openInViewNeedsAnExplicitChoice() {
+        ApplicationContextRunner web = runner.withBean("openEntityManagerInViewInterceptor", Object.class);
+
+        web.run(context -> assertThat(context).getFailure().hasStackTraceContaining("spring.jpa.open-in-view"));
+        web.withPropertyValues("spring.jpa.open-in-view=true")
+                .run(context -> assertThat(context).hasSingleBean(LockRegistry.class));
     }
 
     @Test

@@ -160,6 +160,7 @@ class LockObservationsTest {
                 .web(WebApplicationType.NONE)
                 .run(
                         "--baton.scope=shop",
+                        "--baton.lock.registry-enabled=true",
                         "--baton.connect-string=" + server.connectString(),
                         "--baton.startup=wait",
                         "--baton.startup-timeout=60s");

@@ -96,6 +96,7 @@ class BatonRequestMetricsAutoConfigurationTest {
     void theKeysOfTheRegistryCreateNoMeters(@TempDir Path dir) {
         try (TestServer server = TestServer.start(dir)) {
             runner.withConfiguration(AutoConfigurations.of(BatonLockRegistryAutoConfiguration.class))
+                    .withPropertyValues("baton.lock.registry-enabled=true")
                     .withPropertyValues("baton.connect-string=" + server.connectString(), "baton.metrics.detailed=true")
                     .withBean(MeterRegistry.class, SimpleMeterRegistry::new)
                     .withBean(Shop.class)

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
 import dev.baton.spring.TestServer;
-import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,19 +16,11 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.test.context.FilteredClassLoader;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** Checks the lock provider with ShedLock's own types. */
 @Timeout(180)
 class BatonLockProviderTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-
-    private final ApplicationContextRunner runner = new ApplicationContextRunner()
-            .withConfiguration(
-                    AutoConfigurations.of(BatonAutoConfiguration.class, BatonLockProviderAutoConfiguration.class))
-            .withPropertyValues("baton.connect-string=127.0.0.1:1", "baton.close-timeout=100ms", "baton.scope=shop");
 
     private static LockConfiguration task(String name, Duration atMost, Duration atLeast) {
         return new LockConfiguration(Instant.now(), name, atMost, atLeast);
@@ -126,21 +117,5 @@ class BatonLockProviderTest {
                     .as("a released lock")
                     .isEmpty();
         }
-    }
-
-    @Test
-    void createsAProviderForShedLock() {
-        runner.run(context -> assertThat(context).hasSingleBean(BatonLockProvider.class));
-        runner.withClassLoader(new FilteredClassLoader(LockProvider.class))
-                .run(context -> assertThat(context).hasNotFailed().hasSingleBean(BatonClient.class));
-        runner.withPropertyValues("baton.enabled=false")
-                .run(context -> assertThat(context).hasNotFailed().doesNotHaveBean(LockProvider.class));
-    }
-
-    @Test
-    void backsOffForTheUsersProvider() {
-        runner.withBean(LockProvider.class, () -> task -> Optional.empty())
-                .run(context ->
-                        assertThat(context).hasSingleBean(LockProvider.class).doesNotHaveBean(BatonLockProvider.class));
     }
 }

@@ -77,6 +77,7 @@ final class Deployment implements AutoCloseable {
                         "management.endpoints.web.exposure.include=*",
                         "management.endpoint.health.show-details=always",
                         "baton.config.read-timeout=60s",
+                        "baton.discovery.enabled=true",
                         "baton.discovery.read-timeout=60s",
                         "baton.discovery.drain-time=0s");
     }

@@ -114,6 +114,7 @@ class OrderlyStopTest {
                         "spring.cloud.zookeeper.enabled=false",
                         "server.port=0",
                         "server.address=127.0.0.1",
+                        "baton.discovery.enabled=true",
                         "baton.connect-string=" + servers,
                         "baton.discovery.address=127.0.0.1",
                         // On a busy machine, callers can need longer than the default to learn of a stop.

@@ -120,6 +120,7 @@ class SpringCloudZookeeperTest {
                 "--spring.application.name=" + name,
                 "--spring.cloud.zookeeper.enabled=false",
                 "--baton.connect-string=" + servers,
+                "--baton.discovery.enabled=true",
                 "--baton.discovery.address=127.0.0.1");
     }
 

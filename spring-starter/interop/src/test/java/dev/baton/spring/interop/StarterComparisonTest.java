@@ -309,8 +309,8 @@ class StarterComparisonTest {
                 "spring.cloud.discovery.client.simple.instances.legacy[0].uri=http://fixed:80");
 
         assertThat(onlyInstance(shop, "shop").getHost()).isEqualTo("fixed");
-        // With either starter, the default load balancer ignores instances that are not registered in the ensemble.
-        assertThat(choices(shop, "legacy", 1)).containsExactly("none");
+        // Spring Cloud Zookeeper's load balancer ignores instances that are not registered in the ensemble.
+        assertThat(choices(shop, "legacy", 1)).containsExactly(starter.either("none", "fixed"));
     }
 
     static class Suppliers {

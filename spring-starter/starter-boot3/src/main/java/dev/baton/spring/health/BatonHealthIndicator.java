@@ -9,9 +9,9 @@ import org.springframework.boot.actuate.health.AbstractHealthIndicator;
 import org.springframework.boot.actuate.health.Health;
 
 /**
- * Reports UP while the client has a session on a server and none of this application's service registrations is being
- * rejected, and DOWN otherwise. A read-only server counts as UP if the application allows such servers; the
- * {@code state} detail shows the difference. Thread-safe.
+ * Reports UP while the client has a session and none of this application's service registrations is being rejected, and
+ * DOWN otherwise. Reconnecting within the session counts as UP, as does a read-only server if the application allows such
+ * servers; the {@code state} detail shows the difference. Thread-safe.
  *
  * <p>The details are those of {@link ConnectionReport}.
  */

@@ -132,10 +132,13 @@ class BatonHealthTest {
             long session = client.sessionId();
 
             server.stop();
-            Health down = become(indicator, Status.DOWN);
-            assertThat(down.getDetails()).containsEntry("state", ConnectionState.SUSPENDED.name());
+            await().atMost(PATIENCE).until(() -> client.state() == ConnectionState.SUSPENDED);
+            Health reconnecting = indicator.health();
+            assertThat(reconnecting.getStatus()).isEqualTo(Status.UP);
+            assertThat(reconnecting.getDetails()).containsEntry("state", "SUSPENDED");
 
             server.restart();
+            await().atMost(PATIENCE).until(() -> client.state().isConnected());
             Health again = become(indicator, Status.UP);
             assertThat(again.getDetails()).containsEntry("sessionId", "0x" + Long.toHexString(session));
             await("the listener runs after the state has changed")
@@ -191,6 +194,19 @@ class BatonHealthTest {
                     .contains("/services/shop/shop-1", "NoAuthException");
             assertThat(down.getDetails()).containsEntry("state", "CONNECTED");
             registration.close();
+        }
+    }
+
+    @Test
+    void anOutageThatOutlastsTheSessionIsDown(@TempDir Path dir) {
+        try (TestServer server = TestServer.start(dir);
+                BatonClient client = BatonClient.connect(ClientOptions.of(server.connectString())
+                        .withSessionTimeout(Duration.ofSeconds(1))
+                        .withCloseTimeout(Duration.ofMillis(100)))) {
+            BatonHealthIndicator indicator = new BatonHealthIndicator(client, Stream::empty);
+            become(indicator, Status.UP);
+            server.stop();
+            become(indicator, Status.DOWN);
         }
     }
 

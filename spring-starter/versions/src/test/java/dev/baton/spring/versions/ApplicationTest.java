@@ -69,7 +69,7 @@ class ApplicationTest {
                 ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class)
                         .web(WebApplicationType.NONE)
                         .run(
-                                "--baton.connect-string=" + server.connectString(),
+                                "--baton.lock.registry-enabled=true", "--baton.connect-string=" + server.connectString(),
                                 "--spring.application.name=orders",
                                 "--management.endpoints.web.exposure.include=baton")) {
             BatonClient client = context.getBean(BatonClient.class);

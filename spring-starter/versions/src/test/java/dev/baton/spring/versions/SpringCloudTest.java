@@ -64,7 +64,7 @@ class SpringCloudTest {
                     .run(
                             "--spring.config.import=baton:",
                             "--spring.application.name=orders",
-                            "--baton.discovery.address=10.0.0.7",
+                            "--baton.discovery.enabled=true", "--baton.discovery.address=10.0.0.7",
                             "--baton.discovery.port=8080",
                             "--baton.connect-string=" + server.connectString())) {
                 Greeting greeting = context.getBean(Greeting.class);

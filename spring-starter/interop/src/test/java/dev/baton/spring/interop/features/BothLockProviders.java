@@ -15,7 +15,7 @@ class BothLockProviders {
     @Bean
     LockProvider lockProvider(CuratorFramework curator, BatonClient client) {
         LockProvider before = new ZookeeperCuratorLockProvider(curator);
-        LockProvider after = new BatonLockProvider(client, "/scopes/shop/shedlock");
+        LockProvider after = new BatonLockProvider(client, "/shedlock/shop");
         return task -> before.lock(task).flatMap(oldLock -> {
             Optional<SimpleLock> newLock = Optional.empty();
             try {

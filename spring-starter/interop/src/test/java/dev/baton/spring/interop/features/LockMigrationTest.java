@@ -14,7 +14,6 @@ import dev.baton.spring.leader.BatonLeaderAutoConfiguration;
 import dev.baton.spring.lock.BatonLockAutoConfiguration;
 import dev.baton.spring.lock.BatonLockRegistry;
 import dev.baton.spring.lock.BatonLockRegistryAutoConfiguration;
-import dev.baton.spring.shedlock.BatonLockProviderAutoConfiguration;
 import dev.baton.testing.BatonTest;
 import dev.baton.testing.ConnectString;
 import java.time.Duration;
@@ -68,8 +67,7 @@ class LockMigrationTest {
         BatonAutoConfiguration.class,
         BatonLeaderAutoConfiguration.class,
         BatonLockAutoConfiguration.class,
-        BatonLockRegistryAutoConfiguration.class,
-        BatonLockProviderAutoConfiguration.class
+        BatonLockRegistryAutoConfiguration.class
     })
     static class Application {}
 
@@ -186,7 +184,8 @@ class LockMigrationTest {
         LockProvider before = new ZookeeperCuratorLockProvider(curator);
         LockProvider both =
                 new BothLockProviders().lockProvider(curator, start(Map.of()).getBean(BatonClient.class));
-        LockProvider after = start(Map.of()).getBean(LockProvider.class);
+        LockProvider after =
+                new WithShedLock.Provider().lockProvider(start(Map.of()).getBean(BatonClient.class));
 
         for (String name : KEYS) {
             assertThat(excludes(name, before, after)).as(name).isFalse();
@@ -236,6 +235,7 @@ class LockMigrationTest {
 
     private AnnotationConfigApplicationContext start(Map<String, String> settings) {
         Map<String, Object> properties = new HashMap<>(settings);
+        properties.put("baton.lock.registry-enabled", "true");
         properties.put("baton.connect-string", servers);
         properties.put("baton.scope", "shop");
         var application = new AnnotationConfigApplicationContext();

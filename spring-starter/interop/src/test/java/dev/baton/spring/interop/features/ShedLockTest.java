@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
-import dev.baton.spring.shedlock.BatonLockProviderAutoConfiguration;
 import dev.baton.testing.BatonTest;
 import dev.baton.testing.ConnectString;
 import java.time.Duration;
@@ -29,7 +28,7 @@ class ShedLockTest {
 
     @Configuration(proxyBeanMethods = false)
     @EnableSchedulerLock(defaultLockAtMostFor = "10m")
-    @ImportAutoConfiguration({BatonAutoConfiguration.class, BatonLockProviderAutoConfiguration.class})
+    @ImportAutoConfiguration(BatonAutoConfiguration.class)
     static class Application {}
 
     @Test
@@ -72,9 +71,8 @@ class ShedLockTest {
         AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
         context.getEnvironment()
                 .getPropertySources()
-                .addFirst(
-                        new MapPropertySource("test", Map.of("baton.connect-string", servers, "baton.scope", "shop")));
-        context.register(Application.class);
+                .addFirst(new MapPropertySource("test", Map.of("baton.connect-string", servers)));
+        context.register(Application.class, WithShedLock.Provider.class);
         context.registerBean(WithShedLock.class, () -> new WithShedLock(orders));
         context.refresh();
         return context;

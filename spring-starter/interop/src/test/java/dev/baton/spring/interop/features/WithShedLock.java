@@ -1,9 +1,9 @@
 package dev.baton.spring.interop.features;
 
+import dev.baton.client.BatonClient;
+import dev.baton.spring.shedlock.BatonLockProvider;
 import java.util.concurrent.TimeUnit;
-import javax.sql.DataSource;
 import net.javacrumbs.shedlock.core.LockProvider;
-import net.javacrumbs.shedlock.provider.jdbctemplate.JdbcTemplateLockProvider;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 import org.springframework.context.annotation.Bean;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -19,15 +19,11 @@ class WithShedLock {
         this.orders = orders;
     }
 
-    /**
-     * The lock provider that keeps locks in the application's database. Baton's starter provides one for its own
-     * servers.
-     */
-    static class Database {
+    static class Provider {
         // tag::provider[]
         @Bean
-        LockProvider lockProvider(DataSource database) {
-            return new JdbcTemplateLockProvider(database);
+        LockProvider lockProvider(BatonClient client) {
+            return new BatonLockProvider(client, "/shedlock/shop");
         }
         // end::provider[]
     }

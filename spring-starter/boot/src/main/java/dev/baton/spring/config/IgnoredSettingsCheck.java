@@ -6,8 +6,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.StreamSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -17,13 +21,16 @@ import org.springframework.core.env.PropertySource;
 import org.springframework.util.ClassUtils;
 
 /**
- * Warns about settings that worked with Spring Cloud Zookeeper and have no effect with Baton. They do not fail startup,
- * because migrated applications can share their configuration with others that still need them.
+ * Warns about settings that have no effect: those of a feature that was never switched on, and those that are left over
+ * from Spring Cloud Zookeeper. They do not fail startup, because an application can share its configuration with others
+ * that need them.
  */
-final class MigrationCheck implements ApplicationContextInitializer<ConfigurableApplicationContext> {
-    private static final Logger LOG = LoggerFactory.getLogger(MigrationCheck.class);
+final class IgnoredSettingsCheck implements ApplicationContextInitializer<ConfigurableApplicationContext> {
+    private static final Logger LOG = LoggerFactory.getLogger(IgnoredSettingsCheck.class);
     private static final String PREFIX = "spring.cloud.zookeeper.";
     private static final String METADATA = PREFIX + "discovery.metadata";
+    private static final String DISCOVERY = "baton.discovery";
+    private static final String CONFIG_DISCOVERY = "spring.cloud.config.discovery.enabled";
     private static final String BOOTSTRAP = "bootstrap";
 
     /**
@@ -38,7 +45,6 @@ final class MigrationCheck implements ApplicationContextInitializer<Configurable
             "config.name",
             "config.default-context",
             "config.profile-separator",
-            "discovery.enabled",
             "discovery.root",
             "discovery.register",
             "discovery.instance-id",
@@ -68,14 +74,48 @@ final class MigrationCheck implements ApplicationContextInitializer<Configurable
     @Override
     public void initialize(ConfigurableApplicationContext context) {
         ConfigurableEnvironment environment = context.getEnvironment();
-        boolean stillInUse = ClassUtils.isPresent(
-                "org.springframework.cloud.zookeeper.ZookeeperProperties", context.getClassLoader());
         // The bootstrap context passes its properties on to the application's context, which is checked later.
-        if (stillInUse
-                || ManualRefresh.followerOf(environment) != null
+        if (ManualRefresh.followerOf(environment) != null
                 || environment.getPropertySources().contains(BOOTSTRAP)
                 || !environment.getProperty("baton.enabled", Boolean.class, true)) {
             return;
+        }
+        for (String feature : List.of(DISCOVERY, "baton.fence", "baton.outbox")) {
+            warnOfMissingSwitch(environment, feature, feature);
+        }
+        ClassLoader loader = context.getClassLoader();
+        if (environment.getProperty(DISCOVERY + ".enabled", Boolean.class, false)
+                && !ClassUtils.isPresent("org.springframework.cloud.client.discovery.DiscoveryClient", loader)) {
+            LOG.warn(
+                    "baton.discovery.enabled has no effect without Spring Cloud. Add spring-cloud-starter-loadbalancer");
+        }
+        if (!ClassUtils.isPresent("org.springframework.cloud.zookeeper.ZookeeperProperties", loader)) {
+            warnOfLeftovers(context);
+        }
+    }
+
+    /** Warns if there are properties below a prefix, although their feature is neither switched on nor off. */
+    private static void warnOfMissingSwitch(ConfigurableEnvironment environment, String prefix, String feature) {
+        if (hasProperties(environment, prefix) && !environment.containsProperty(feature + ".enabled")) {
+            LOG.warn(
+                    "{}.* is configured, but the feature is off by default. Set {}.enabled=true, or set it to false to"
+                            + " silence this warning",
+                    prefix,
+                    feature);
+        }
+    }
+
+    private static boolean hasProperties(ConfigurableEnvironment environment, String prefix) {
+        ConfigurationPropertyName name = ConfigurationPropertyName.of(prefix);
+        return StreamSupport.stream(
+                        ConfigurationPropertySources.get(environment).spliterator(), false)
+                .anyMatch(source -> source.containsDescendantOf(name) == ConfigurationPropertyState.PRESENT);
+    }
+
+    private static void warnOfLeftovers(ConfigurableApplicationContext context) {
+        ConfigurableEnvironment environment = context.getEnvironment();
+        if (environment.getProperty(PREFIX + "discovery.enabled", Boolean.class, true)) {
+            warnOfMissingSwitch(environment, PREFIX + "discovery", DISCOVERY);
         }
         Set<String> problems = new TreeSet<>();
         for (PropertySource<?> source : environment.getPropertySources()) {
@@ -85,8 +125,15 @@ final class MigrationCheck implements ApplicationContextInitializer<Configurable
                 }
             }
         }
+        // Applications on Eureka, Consul or Nacos use the following settings too.
+        boolean migrated = hasProperties(environment, "spring.cloud.zookeeper");
+        if (migrated && environment.getProperty(CONFIG_DISCOVERY, Boolean.class, false)) {
+            problems.add(CONFIG_DISCOVERY
+                    + ": set spring.cloud.config.uri, unless another registry finds the Config Server");
+        }
         ApplicationContext parent = context.getParent();
-        if (parent != null
+        if ((migrated || hasProperties(environment, "baton.config"))
+                && parent != null
                 && BOOTSTRAP.equals(parent.getId())
                 && environment.getProperty("baton.config.enabled", Boolean.class, true)
                 && BatonPropertySource.in(environment).isEmpty()) {
@@ -106,9 +153,8 @@ final class MigrationCheck implements ApplicationContextInitializer<Configurable
                 && String.valueOf(source.getProperty(name)).matches("(.*[,;\\s])?(optional:)?zookeeper:.*")) {
             return Optional.of("replace zookeeper: with baton:");
         }
-        if (key.equals("springcloudconfigdiscoveryenabled")
-                && Boolean.parseBoolean(String.valueOf(source.getProperty(name)))) {
-            return Optional.of("set spring.cloud.config.uri, unless another registry finds the Config Server");
+        if (key.equals("springcloudzookeeperdiscoveryenabled")) {
+            return Optional.empty(); // true has its own warning, and false is Baton's default
         }
         if (!key.startsWith("springcloudzookeeper") && !key.startsWith("managementhealthzookeeper")) {
             return Optional.empty();
