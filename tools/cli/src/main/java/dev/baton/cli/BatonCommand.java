@@ -165,6 +165,22 @@ public final class BatonCommand implements AutoCloseable {
     }
 
     /**
+     * Returns the beginning of a suggested command that reaches the same servers as this one. It leaves out
+     * {@code --auth}, because the output may end up in a build log.
+     */
+    public String commandPrefix() {
+        if (shell != null) {
+            return "";
+        }
+        return "baton " + (connect == null ? "" : "--connect " + Printer.quoted(connect) + " ") + (tls ? "--tls " : "");
+    }
+
+    /** Returns a line that asks for the credentials that {@link #commandPrefix} leaves out, if there are any. */
+    public String credentialsReminder() {
+        return auth == null ? "" : "\nSet BATON_AUTH first, or add your --auth option.";
+    }
+
+    /**
      * Looks up a setting in the options, the shell's options, the environment and the configuration file; null if
      * unset.
      */

@@ -155,7 +155,7 @@ public final class LogCommand {
         if (burst.zxidBefore() < history.range().snapshotZxid()) {
             return size + "; reverting them requires an older backup";
         }
-        return size + "; to revert: baton undo " + Source.quoted(burst.path()) + " --at "
+        return size + "; to revert: baton undo " + Printer.quoted(burst.path()) + " --at "
                 + BackupCommand.hex(burst.zxidBefore()) + " " + source.options();
     }
 

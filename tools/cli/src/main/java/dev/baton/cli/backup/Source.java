@@ -3,6 +3,7 @@ package dev.baton.cli.backup;
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.output.Printer;
 import dev.baton.server.backup.History;
 import dev.baton.server.backup.PastTree;
 import dev.baton.server.backup.ProgressListener;
@@ -47,16 +48,8 @@ final class Source {
 
     /** Returns the options that name the same files in another command, quoted for a shell. */
     String options() {
-        return "--from " + quoted(String.valueOf(from))
-                + (logs == null ? "" : " --from-logs " + quoted(logs.toString()));
-    }
-
-    /**
-     * Quotes a word for a shell. Clients choose the names of znodes, and operators paste the commands that this tool
-     * prints.
-     */
-    static String quoted(String word) {
-        return word.matches("[\\w/.:@%+,=-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+        return "--from " + Printer.quoted(String.valueOf(from))
+                + (logs == null ? "" : " --from-logs " + Printer.quoted(logs.toString()));
     }
 
     static long parseZxid(String text) {

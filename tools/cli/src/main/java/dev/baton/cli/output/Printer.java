@@ -66,6 +66,14 @@ public final class Printer {
         return text.replaceAll("\\p{Cc}", " ");
     }
 
+    /**
+     * Quotes a word for a shell. Clients choose the names of znodes, and operators paste the commands that this tool
+     * prints.
+     */
+    public static String quoted(String word) {
+        return word.matches("[\\w/.:@%+,=-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+    }
+
     /** Fails if any output could not be written. Commands with long or unbounded output call this method. */
     public void checkWritten() throws IOException {
         if (out.checkError()) {

@@ -22,11 +22,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Publishes, lists, shows and rolls back the versions of a {@link ConfigStore}. */
 @Command(
@@ -51,6 +53,9 @@ public final class SettingsCommand {
 
     private final BatonCommand baton;
 
+    @Spec
+    private @Nullable CommandSpec spec;
+
     public SettingsCommand(BatonCommand baton) {
         this.baton = baton;
     }
@@ -74,6 +79,14 @@ public final class SettingsCommand {
             @Option(names = "--file", paramLabel = "FILE", description = "Read values from a YAML or properties file.")
                     @Nullable
                     Path file,
+            @Option(
+                            names = "--profile",
+                            paramLabel = "NAME",
+                            description = "Read only the file's sections for this Spring profile.")
+                    @Nullable
+                    String profile,
+            @Option(names = "--no-profile", description = "Read only the file's sections that have no profile.")
+                    boolean noProfile,
             @Option(names = "--remove", paramLabel = "KEY", description = "Remove a key. Can be repeated.") @Nullable
                     List<String> removed,
             @Option(names = "--replace", description = "Remove all keys that this command does not set.")
@@ -87,7 +100,13 @@ public final class SettingsCommand {
             @Option(names = "--author", paramLabel = "NAME", description = AUTHOR_HELP) @Nullable String author,
             @Option(names = "--no-wait", description = NO_WAIT_HELP) boolean noWait)
             throws IOException, InterruptedException {
-        Map<String, String> fromFile = file == null ? Map.of() : SettingsFile.read(file);
+        if ((profile != null && noProfile) || (file == null && (profile != null || noProfile))) {
+            throw new CommandException(
+                    ExitCode.USAGE, "Options --profile and --no-profile need --file, and are mutually exclusive.");
+        }
+        Map<String, String> fromFile = file == null
+                ? Map.of()
+                : new ProfileSelection(baton, path, file, argumentsToRepeat()).values(profile, noProfile);
         Map<String, String> changes = new TreeMap<>(fromFile);
         changes.putAll(Objects.requireNonNullElse(values, Map.of()));
         if (changes.isEmpty() && (removed == null || replace)) {
@@ -99,22 +118,34 @@ public final class SettingsCommand {
         refusePlainSubtree(path);
         ConfigStore store = ConfigStore.on(baton.client(), path);
         Set<String> obsolete = new TreeSet<>(Objects.requireNonNullElse(removed, List.of()));
-        // A list in the file replaces the published list as a whole. Indexed keys without an element 0 form a map, not
-        // a list.
-        Set<String> replaced = fromFile.keySet().stream()
-                .map(key -> key.replaceFirst("\\[0].*", ""))
-                .collect(Collectors.toSet());
         store.current().values().keySet().stream()
-                .filter(key -> isElementOfAny(replaced, key) && !changes.containsKey(key))
+                .filter(SettingsFile.replacedBy(fromFile.keySet()))
+                .filter(key -> !changes.containsKey(key))
                 .forEach(obsolete::add);
         ConfigUpdate complete = update.withRemoved(obsolete.toArray(String[]::new));
         return new Publication(baton, path, authorOr(author)).run(to -> to.publish(complete), !noWait);
     }
 
-    private static boolean isElementOfAny(Set<String> lists, String key) {
-        return lists.stream()
-                .anyMatch(list ->
-                        key.startsWith(list) && key.substring(list.length()).matches("(\\[\\d+].*)?"));
+    /** Returns the arguments of the running {@code publish}, except for the path, the file and the global options. */
+    private List<String> argumentsToRepeat() {
+        CommandSpec publish = Objects.requireNonNull(
+                        Objects.requireNonNull(spec).subcommands().get("publish"))
+                .getCommandSpec();
+        List<String> words =
+                new ArrayList<>(publish.positionalParameters().get(1).originalStringValues());
+        for (OptionSpec option : publish.options()) {
+            String name = option.longestName();
+            if (!option.inherited() && !name.equals("--file")) {
+                for (String value : option.originalStringValues()) {
+                    if (option.typeInfo().isBoolean()) {
+                        words.add(value.equals("true") ? name : name + "=" + value);
+                    } else {
+                        words.addAll(List.of(name, value));
+                    }
+                }
+            }
+        }
+        return words;
     }
 
     /**

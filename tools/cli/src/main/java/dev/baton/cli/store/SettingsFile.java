@@ -9,41 +9,183 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Reads a YAML or properties file. The keys are those that Spring Boot uses, such as {@code shop.cities[0]}. */
+/**
+ * A YAML or properties file, whose sections can be limited to Spring profiles. The keys are those that Spring Boot uses,
+ * such as {@code shop.cities[0]}.
+ */
 final class SettingsFile {
-    private SettingsFile() {}
+    /** Matches the key that limits a section to profiles. Before Spring Boot 2.4, it was {@code spring.profiles}. */
+    private static final Pattern ON_PROFILE =
+            Pattern.compile("spring\\.(config\\.activate\\.onprofile|profiles)(\\[\\d+])?");
 
-    static Map<String, String> read(Path file) throws IOException {
+    private static final Pattern ONLY_LOCAL = Pattern.compile("spring\\.(config\\.import|profiles\\.).*");
+
+    /**
+     * One document of the file.
+     *
+     * @param profiles the alternatives under which it applies; empty if it always does
+     */
+    private record Section(Set<String> profiles, Map<String, String> values) {}
+
+    private final List<Section> sections = new ArrayList<>();
+
+    SettingsFile(Path file) throws IOException {
         String name = file.toString();
-        Map<String, String> values = new TreeMap<>();
         if (name.endsWith(".yaml") || name.endsWith(".yml")) {
-            try (YAMLParser parser = new YAMLFactory().createParser(Files.readString(file))) {
-                if (parser.nextToken() != JsonToken.START_OBJECT) {
-                    throw unsupported(file, "no keys");
-                }
-                flatten(file, parser, "", values);
-                if (parser.nextToken() != null) {
-                    throw unsupported(file, "several documents");
-                }
-            }
+            readYaml(file);
         } else if (name.endsWith(".properties")) {
-            // some Windows editors write a byte order mark, which would become part of the first key
-            String text = Files.readString(file).replaceFirst("^\uFEFF", "");
-            if (text.lines().anyMatch(line -> line.strip().matches("[#!]---"))) {
-                throw unsupported(file, "several documents");
-            }
-            Properties properties = new Properties();
-            properties.load(new StringReader(text));
-            properties.stringPropertyNames().forEach(key -> values.put(key, properties.getProperty(key)));
+            readProperties(file);
         } else {
             throw new CommandException(
                     ExitCode.USAGE, "The name of " + file + " must end in .yaml, .yml or .properties.");
         }
+    }
+
+    /** Returns the profiles that have sections, in the order of the file. */
+    List<String> profiles() {
+        return sections.stream()
+                .flatMap(section -> section.profiles().stream())
+                .distinct()
+                .toList();
+    }
+
+    /** Returns a condition such as {@code !prod} that is more than a choice of profiles, if there is one. */
+    Optional<String> findExpression() {
+        return profiles().stream()
+                .filter(profile -> !profile.matches("[\\p{L}\\p{N}_.+@-]+"))
+                .findFirst();
+    }
+
+    /** Returns the keys that Spring Boot reads only from local files, such as {@code spring.profiles.active}. */
+    List<String> localKeys() {
+        return sections.stream()
+                .flatMap(section -> section.values().keySet().stream())
+                .filter(ONLY_LOCAL.asMatchPredicate())
+                .distinct()
+                .toList();
+    }
+
+    /**
+     * Merges the sections of a profile. Later ones take precedence.
+     *
+     * @param profile null for the sections that have no profile
+     */
+    Map<String, String> valuesOf(@Nullable String profile) {
+        Map<String, String> merged = new TreeMap<>();
+        for (Section section : sections) {
+            boolean common = section.profiles().isEmpty();
+            boolean selected = profile == null ? common : section.profiles().contains(profile);
+            // A later common section overrides a profile in the file. Once published, the profile's path takes
+            // precedence, so it must not have those keys.
+            if (selected || common) {
+                Predicate<String> replaced = replacedBy(section.values().keySet().stream()
+                        .map(SettingsFile::relaxed)
+                        .toList());
+                merged.keySet().removeIf(key -> replaced.test(relaxed(key)));
+            }
+            if (selected) {
+                merged.putAll(section.values());
+            }
+        }
+        return merged;
+    }
+
+    /**
+     * Returns a test for the keys that newer ones replace. A list is replaced as a whole. Indexed keys without an element
+     * 0 form a map, not a list.
+     */
+    static Predicate<String> replacedBy(Collection<String> newer) {
+        Set<String> names =
+                newer.stream().map(key -> key.replaceFirst("\\[0].*", "")).collect(Collectors.toSet());
+        return key -> names.stream()
+                .anyMatch(name ->
+                        key.startsWith(name) && key.substring(name.length()).matches("(\\[\\d+].*)?"));
+    }
+
+    /** Returns the same text for spellings such as {@code pool-size} and {@code poolSize}. Text in brackets is literal. */
+    private static String relaxed(String key) {
+        int end = key.contains("[") ? key.indexOf('[') : key.length();
+        return key.substring(0, end).replaceAll("[-_]", "").toLowerCase(Locale.ROOT) + key.substring(end);
+    }
+
+    private void readYaml(Path file) throws IOException {
+        try (YAMLParser parser = new YAMLFactory().createParser(Files.readString(file))) {
+            while (parser.nextToken() != null) {
+                if (parser.currentToken() == JsonToken.START_OBJECT) {
+                    Map<String, String> values = new TreeMap<>();
+                    flatten(file, parser, "", values);
+                    addSection(file, values);
+                } else if (parser.currentToken() != JsonToken.VALUE_NULL
+                        && !parser.getText().isEmpty()) {
+                    throw unsupported(file, "a document with no keys");
+                }
+            }
+        }
+        if (sections.isEmpty()) {
+            throw unsupported(file, "no keys");
+        }
+    }
+
+    private void readProperties(Path file) throws IOException {
+        // some Windows editors write a byte order mark, which would become part of the first key
+        String text = Files.readString(file).replaceFirst("^\uFEFF", "");
+        StringBuilder section = new StringBuilder();
+        String previous = "";
+        for (String line : text.lines().toList()) {
+            // As in Spring Boot, a separator that follows a comment is part of that comment.
+            if (line.matches("[#!]---\\s*") && !previous.startsWith(line.substring(0, 1))) {
+                addSection(file, parseProperties(section.toString()));
+                section.setLength(0);
+                previous = "";
+            } else {
+                section.append(line).append('\n');
+                previous = line.strip();
+            }
+        }
+        addSection(file, parseProperties(section.toString()));
+    }
+
+    private static Map<String, String> parseProperties(String text) throws IOException {
+        Properties properties = new Properties();
+        properties.load(new StringReader(text));
+        Map<String, String> values = new TreeMap<>();
+        properties.stringPropertyNames().forEach(key -> values.put(key, properties.getProperty(key)));
         return values;
+    }
+
+    private void addSection(Path file, Map<String, String> document) {
+        Section section = new Section(new LinkedHashSet<>(), new TreeMap<>());
+        document.forEach((key, value) -> {
+            if (ON_PROFILE.matcher(relaxed(key)).matches()) {
+                // Without "not" and "and", an expression is just a list of alternatives.
+                Stream.of(value.split(value.contains("!") || value.contains("&") ? "," : "[,|()]"))
+                        .map(String::strip)
+                        .filter(profile -> !profile.isEmpty())
+                        .forEach(section.profiles()::add);
+            } else if (key.startsWith("spring.config.activate.")) {
+                throw unsupported(
+                        file, key + ", which works only in a local file. Give that section a profile instead");
+            } else {
+                section.values().put(key, value);
+            }
+        });
+        sections.add(section);
     }
 
     /** Adds the value at the parser's current token, flattening any nested values into separate keys. */

@@ -388,7 +388,8 @@ class RunningServerTest {
     void settingsRejectWhatWouldLoseValues() throws Exception {
         create("/plain", "");
         create("/plain/url", "jdbc:mysql://db");
-        Files.writeString(dir.resolve("two.yaml"), "a: 1\n---\na: 2\n");
+        Files.writeString(
+                dir.resolve("two.yaml"), "a: 1\n---\nspring.config.activate.on-cloud-platform: kubernetes\na: 2\n");
         Files.writeString(dir.resolve("alias.yaml"), "a: &x 1\nb: *x\n");
 
         run(ExitCode.FAILED, "settings publish /plain a=1 --reason test");
@@ -418,6 +419,91 @@ class RunningServerTest {
         create("/shop.yaml", "a: 0");
 
         run(ExitCode.FAILED, "settings publish /shop.yaml a=1 --reason test");
+    }
+
+    private Map<String, String> published(String path) {
+        return ConfigStore.on(client, path).current().values();
+    }
+
+    private void runSuggestedCommands() {
+        err.toString()
+                .lines()
+                .filter(line -> line.startsWith("  baton "))
+                .forEach(line -> run(0, line.substring("  baton ".length())));
+    }
+
+    @Test
+    void settingsSuggestCommandsThatPublishEveryProfile() throws Exception {
+        Files.writeString(dir.resolve("profiles.yml"), """
+                ---
+                # empty
+                ---
+                url: common
+                ---
+                spring.config.activate.on-profile: [prod, default]
+                hosts: [a, b]
+                pool-size: 1
+                ---
+                spring:
+                  profiles: prod | stage, test
+                hosts: [c]
+                ---
+                spring.config.activate.onProfile: unused
+                ---
+                poolSize: 2
+                ---
+                """);
+
+        run(ExitCode.USAGE, "settings publish /profiles/shop --file DIR/profiles.yml --reason test --no-wait");
+        assertThat(err.toString())
+                .contains("import=baton:\n", "baton.config.root=/profiles\n", "baton.config.name=shop");
+        runSuggestedCommands();
+
+        assertThat(client.getChildren("/profiles").names())
+                .containsExactlyInAnyOrder("shop", "shop,prod", "shop,default", "shop,stage", "shop,test");
+        assertThat(published("/profiles/shop")).isEqualTo(Map.of("url", "common", "poolSize", "2"));
+        assertThat(published("/profiles/shop,default")).isEqualTo(Map.of("hosts[0]", "a", "hosts[1]", "b"));
+        assertThat(published("/profiles/shop,prod")).isEqualTo(Map.of("hosts[0]", "c"));
+        run(ExitCode.USAGE, "settings publish /profiles/shop a=1 --file DIR/profiles.yml --profile typo --reason test");
+        run(ExitCode.USAGE, "settings publish /profiles/shop a=1 --profile prod --reason test");
+    }
+
+    @Test
+    void settingsSplitAPropertiesFileAsSpringBootDoes() throws Exception {
+        Files.writeString(
+                dir.resolve("split.properties"),
+                "a=1\r\n#---\r\nspring.config.activate.on-profile=prod\na=2\n# title\n#---\nb=3\n!---\nc=4\n");
+
+        run(ExitCode.USAGE, "settings publish /split,prod --file DIR/split.properties --reason test --no-wait");
+        runSuggestedCommands();
+
+        assertThat(published("/split")).isEqualTo(Map.of("a", "1", "c", "4"));
+        assertThat(published("/split,prod")).isEqualTo(Map.of("a", "2", "b", "3"));
+    }
+
+    @Test
+    void suggestedCommandsKeepTheArgumentsExceptForCredentials() throws Exception {
+        Files.writeString(dir.resolve("prod.yml"), "spring.profiles: prod\na: 1\n");
+
+        run(
+                ExitCode.USAGE,
+                "settings publish /shop b=$2 --file DIR/prod.yml --replace --reason it's --connect zk:1 --auth digest:ann:secret");
+
+        assertThat(err.toString())
+                .contains(
+                        "baton --connect zk:1 settings publish /shop,prod ",
+                        " 'b=$2' --replace --reason 'it'\\''s'\n",
+                        "BATON_AUTH")
+                .doesNotContain("secret", "--no-profile");
+    }
+
+    @Test
+    void settingsSuggestADocumentForAProfileExpression() throws Exception {
+        Files.writeString(dir.resolve("not.yml"), "a: 1\n---\nspring.config.activate.on-profile: '!prod'\na: 2\n");
+
+        run(ExitCode.USAGE, "settings publish /not --file DIR/not.yml --no-profile --reason test");
+
+        assertThat(err.toString()).contains("'!prod'", "baton create -p -- /not.yml", "import=baton:/not.yml");
     }
 
     @Test
