@@ -46,6 +46,11 @@ public final class SafeLogger {
         log(Level.ERROR, format, arguments);
     }
 
+    /** Logs an error if the condition is true, and otherwise a warning. */
+    public void errorOrWarn(boolean isError, String format, @Nullable Object... arguments) {
+        log(isError ? Level.ERROR : Level.WARN, format, arguments);
+    }
+
     private void log(Level level, String format, @Nullable Object[] arguments) {
         try {
             if (!isEnabled(level)) {

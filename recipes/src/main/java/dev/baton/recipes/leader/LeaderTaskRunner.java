@@ -105,7 +105,9 @@ final class LeaderTaskRunner implements LeaderListener {
                 if (stopped && (e instanceof InterruptedException || e instanceof RequestInterruptedException)) {
                     LOG.debug("leader's task interrupted {}", leadership);
                 } else {
-                    LOG.warn("leader's task failed, resigning {}", leadership, e);
+                    // Once the leadership is ending, the exception is most likely the task's reaction to that.
+                    LOG.errorOrWarn(
+                            !stopped && leadership.isHeld(), "leader's task failed, resigning {}", leadership, e);
                     pause = PAUSE_AFTER_FAILURE;
                 }
             } finally {

@@ -124,8 +124,12 @@ final class DeadLetterStore<T> {
         return OPERATIONS * (layout.parentBytes() + OPERATION_BYTES) + ACL_BYTES + ERROR_BYTES_MIN;
     }
 
-    /** Makes a claimed item a dead letter, and ends its claim. If the item cannot be moved, it is parked. */
-    CompletableFuture<Void> add(ItemClaim claim, Attempts last) {
+    /**
+     * Makes a claimed item a dead letter, and ends its claim. If the item cannot be moved, it is parked.
+     *
+     * @param reported whether the last failure has been logged as an error, so that another would alert twice
+     */
+    CompletableFuture<Void> add(ItemClaim claim, Attempts last, boolean reported) {
         String item = ZnodePath.name(claim.itemPath);
         byte[] data = Objects.requireNonNull(claim.node().data());
         return Requests.retry(client, ItemClaim.SETTLE_TIMEOUT, () -> creation(item, claim.token(), last, data))
@@ -147,7 +151,8 @@ final class DeadLetterStore<T> {
                             + context.serverPath(layout.path) + "'");
                     return claim.park(last);
                 })
-                .thenRun(() -> LOG.warn(
+                .thenRun(() -> LOG.errorOrWarn(
+                        !reported,
                         "an item has used up its attempts and is now a dead letter item={} attempts={} error={}",
                         claim.itemPath,
                         last.count(),

@@ -195,14 +195,15 @@ final class ItemDispatcher<T> {
 
         /** Dead-letters an item that had no attempts left when it was claimed. The call waits for the next item. */
         private void deadLetterExhausted() {
-            settle(() -> deadLetters.add(claim, claim.attempts())).whenComplete((done, error) -> {
-                if (error == null || error instanceof LockLostException || Failed.isTransient(error)) {
-                    calls.enqueue(call);
-                } else {
-                    chooser.defer(choice);
-                    call.stop(error);
-                }
-            });
+            settle(() -> deadLetters.add(claim, claim.attempts(), /* reported= */ false))
+                    .whenComplete((done, error) -> {
+                        if (error == null || error instanceof LockLostException || Failed.isTransient(error)) {
+                            calls.enqueue(call);
+                        } else {
+                            chooser.defer(choice);
+                            call.stop(error);
+                        }
+                    });
         }
 
         // ---- 4. settle: the WorkItem calls at most one of the next four methods ----
@@ -218,10 +219,10 @@ final class ItemDispatcher<T> {
         }
 
         /** Schedules a retry, or dead-letters the item if this was its last attempt. */
-        CompletableFuture<Void> fail(String error) {
+        CompletableFuture<Void> fail(String error, boolean reported) {
             Attempts failed = claim.attempts().failed(error);
             if (failed.isExhausted(options.maxAttempts())) {
-                return settle(() -> deadLetters.add(claim, failed));
+                return settle(() -> deadLetters.add(claim, failed, reported));
             }
             Duration backoff = options.backoff(failed.count());
             long dueMillis = clock.dueMillisAfter(backoff);

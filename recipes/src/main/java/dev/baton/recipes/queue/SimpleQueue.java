@@ -346,7 +346,7 @@ public final class SimpleQueue<T> implements AutoCloseable {
                         patient, view -> writer.restore(view, view.transaction(), entry, CreateMode.PERSISTENT))
                 .whenComplete((done, error) -> {
                     if (error != null) {
-                        LOG.warn(
+                        LOG.error(
                                 "a cancelled call has removed an item, which may now be lost path={} name={}",
                                 path,
                                 restored,

@@ -50,6 +50,8 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
     /** Whether a shutdown has stopped the handler. The item will be redelivered, so its work must not commit. */
     private volatile boolean stopped;
 
+    private volatile boolean acknowledged;
+
     /** The handler that is processing the item, if it runs transactions. */
     private volatile @Nullable TransactionalHandler handler;
 
@@ -225,11 +227,16 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
         TransactionalHandler running = handler;
         BooleanSupplier commit = running == null || hasEnded() ? null : running.pendingCommit(this);
         if (commit == null) {
-            return ackAsync(false);
+            return settle(() -> delivery.ack(false).thenRun(() -> acknowledged = true));
         }
         // The future cannot wait for the commit, because the transaction may be waiting for the future.
         deferredAck = commit;
         return CompletableFuture.completedFuture(null);
+    }
+
+    /** Returns whether the application's own acknowledgement has removed the item from the queue. */
+    boolean isAcknowledged() {
+        return acknowledged;
     }
 
     /** Defers an acknowledgement in the handler's transactions, until {@link #endDeferral}. */
@@ -266,8 +273,13 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
     /** Asynchronous version of {@link #fail}. */
     @CheckReturnValue
     public CompletableFuture<Void> failAsync(Throwable error) {
+        return failAsync(error, /* reported= */ false);
+    }
+
+    /** See {@link DeadLetterStore#add}. */
+    CompletableFuture<Void> failAsync(Throwable error, boolean reported) {
         String description = ErrorText.describe(Objects.requireNonNull(error, "error"), Attempts.ERROR_BYTES_MAX);
-        return settle(() -> delivery.fail(description));
+        return settle(() -> delivery.fail(description, reported));
     }
 
     /**

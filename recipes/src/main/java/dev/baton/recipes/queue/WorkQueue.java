@@ -130,7 +130,7 @@ public final class WorkQueue<T> implements AutoCloseable {
      * Starts a consumer that processes the queue's items until it is closed.
      *
      * <p>The consumer acknowledges an item when the handler returns. If the handler throws an exception, the consumer
-     * logs a warning and {@linkplain WorkItem#fail fails} the item, which is retried after a backoff or becomes a dead
+     * logs it and {@linkplain WorkItem#fail fails} the item, which is retried after a backoff or becomes a dead
      * letter. The consumer survives disconnections and session expiry, and starts a handler only on an item that is
      * held. If the session expires during {@code handle}, another consumer can get the same item immediately, so call
      * {@link WorkItem#requireHeld()} before steps that must not happen twice.

@@ -10,6 +10,7 @@ import dev.baton.client.internal.FailureLog;
 import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.client.internal.recipe.TracedHandler;
 import dev.baton.client.internal.recipe.TransactionalHandler;
 import dev.baton.recipes.internal.node.RetryBackoff;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -164,21 +166,33 @@ public final class WorkQueueConsumer implements AutoCloseable {
         if (handler instanceof TransactionalHandler transactional) {
             item.beginDeferral(transactional);
         }
+        AtomicReference<CompletableFuture<Void>> finishedInTrace = new AtomicReference<>();
         Throwable failure = null;
         try {
-            handler.handle(item);
+            if (handler instanceof TracedHandler traced) {
+                traced.handleInTrace(item, e -> finishedInTrace.set(finish(item, e)));
+            } else {
+                handler.handle(item);
+            }
         } catch (Throwable e) {
             failure = e;
         }
+        CompletableFuture<Void> finished = finishedInTrace.get();
+        return finished != null ? finished : finish(item, failure);
+    }
+
+    /** Logs how the handler has ended, and settles or releases its item. */
+    private CompletableFuture<Void> finish(WorkItem<?> item, @Nullable Throwable failure) {
         // Neither the exception nor the interrupt flag tells whether a shutdown has cut the work short, because the
         // handler may have swallowed both. A closing client also makes isHeld() false before the interrupt arrives.
         boolean cutShort = aborted || context.isClosing();
         boolean unused = Thread.interrupted(); // the flag must not disturb a log appender, or the next item
         activeItems.remove(item);
         BooleanSupplier ackCommitted = item.endDeferral();
-        if (ackCommitted != null && ackCommitted.getAsBoolean()) {
+        if (item.isAcknowledged() || (ackCommitted != null && ackCommitted.getAsBoolean())) {
             if (failure != null) {
-                LOG.warn("a queue handler failed after it had acknowledged its item item={}", item, failure);
+                LOG.errorOrWarn(
+                        !cutShort, "a queue handler failed after it had acknowledged its item item={}", item, failure);
             }
             return settle(item, null);
         }
@@ -245,15 +259,23 @@ public final class WorkQueueConsumer implements AutoCloseable {
 
     /** Acknowledges or fails an item whose handler has run its course. */
     private CompletableFuture<Void> settle(WorkItem<?> item, @Nullable Throwable failure) {
+        boolean last = !item.hasEnded() && item.attempt() >= options.maxAttempts();
         if (failure != null) {
             String attempt = RetryBackoff.describeAttempt(item.attempt(), options.maxAttempts());
-            LOG.warn("a queue handler failed on {}; {} item={}", attempt, consequenceOfFailure(item), item, failure);
+            LOG.errorOrWarn(
+                    last,
+                    "a queue handler failed on {}; {} item={}",
+                    attempt,
+                    consequenceOfFailure(item),
+                    item,
+                    failure);
         }
         if (item.hasEnded()) {
             // The handler has already acknowledged, failed, postponed or released the item.
             return CompletableFuture.completedFuture(null);
         }
-        return CallbackFuture.awaited(failure == null ? item.ackAsync(!isClosed()) : item.failAsync(failure))
+        return CallbackFuture.awaited(
+                        failure == null ? item.ackAsync(!isClosed()) : item.failAsync(failure, /* reported= */ last))
                 .exceptionally(error -> {
                     LOG.warn(
                             failure == null
@@ -271,7 +293,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
         }
         return item.attempt() < options.maxAttempts()
                 ? "the item will be retried in " + Durations.format(options.backoff(item.attempt()))
-                : "the item will not be retried";
+                : "the item will not be retried and becomes a dead letter";
     }
 
     /**

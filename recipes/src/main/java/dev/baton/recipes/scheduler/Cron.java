@@ -4,8 +4,6 @@ import dev.baton.client.internal.Arguments;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
-import java.time.Month;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -51,13 +49,6 @@ final class Cron {
         this.daysOfMonth = field("day of month", fields[first + 2], 1, DAY_OF_MONTH_MAX, List.of());
         this.months = field("month", fields[first + 3], 1, 12, MONTHS);
         this.daysOfWeek = field("day of week", fields[first + 4], 0, 7, DAYS);
-        // Every date falls on every day of the week in some year, so only the day of month and the month can contradict
-        // each other.
-        if (Arrays.stream(Month.values())
-                .noneMatch(month -> has(months, month.getValue()) && first(daysOfMonth) <= month.maxLength())) {
-            throw new IllegalArgumentException("cron expression '" + text
-                    + "' never matches: the day of month must exist in at least one of the months");
-        }
     }
 
     private static long field(String name, String field, int min, int max, List<String> names) {

@@ -6,6 +6,7 @@ import dev.baton.client.internal.Durations;
 import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.client.internal.recipe.TracedHandler;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.internal.node.ErrorText;
@@ -21,6 +22,9 @@ import java.util.concurrent.CompletableFuture;
 final class JobAttempt {
     private static final SafeLogger LOG = SafeLogger.of(ScheduledJob.class);
     private static final String OPERATION = "job";
+
+    /** The reason for aborting an attempt at an operator's request. */
+    static final String CANCELLED = "the run was cancelled";
 
     final JobRun run;
 
@@ -43,10 +47,13 @@ final class JobAttempt {
     private final String path;
     private final JobSpec spec;
     private final Thread thread;
+    private final JobLog log;
+    private boolean exceptionLogged; // confined to the attempt's thread
 
-    JobAttempt(RecipeContext context, String path, JobSpec spec, JobRun run, LockHandle lock, JobTask task) {
+    JobAttempt(RecipeContext context, JobLog log, JobSpec spec, JobRun run, LockHandle lock, JobTask task) {
         this.context = context;
-        this.path = path;
+        this.log = log;
+        this.path = log.path;
         this.spec = spec;
         this.run = run;
         this.thread = new Thread(() -> work(lock, task), "baton-job-" + spec.name());
@@ -151,7 +158,7 @@ final class JobAttempt {
                 }
                 lock.run(lease -> {
                     lease.onCancel(() -> cancelling.complete(null));
-                    task.run(new JobContext(this, lease));
+                    runTask(task, new JobContext(this, lease));
                     return true;
                 });
             }
@@ -163,7 +170,7 @@ final class JobAttempt {
                     : ErrorText.describe(e, JobJson.MESSAGE_CHARS_MAX);
             // Log it now, because recording the outcome can take long or fail.
             if (!isStopped()) {
-                LOG.warn("a job's task ended with an exception path={} attempt={}", path, run.attempt(), e);
+                logOnce(e);
             } else if (e instanceof LockLostException lost && lost.operation().equals(OPERATION)) {
                 // Leave out the message, which would blame the lock.
                 LOG.info(
@@ -174,6 +181,26 @@ final class JobAttempt {
         } finally {
             // A task that was told to stop has failed even if it returns normally, since it may have left work undone.
             finish(stopped.getNow(failure));
+        }
+    }
+
+    private void runTask(JobTask task, JobContext current) throws Exception {
+        if (task instanceof TracedHandler traced) {
+            traced.handleInTrace(current, e -> {
+                // A cancelled task only reacts to its interrupt, so leave it to work() to log the real reason.
+                if (!current.isCancelled()) {
+                    logOnce(e);
+                }
+            });
+        } else {
+            task.run(current);
+        }
+    }
+
+    private void logOnce(Throwable e) {
+        if (!exceptionLogged) {
+            exceptionLogged = true;
+            log.threw(run, e);
         }
     }
 

@@ -5,12 +5,34 @@ import dev.baton.client.internal.SafeLogger;
 import dev.baton.recipes.internal.node.RetryBackoff;
 import java.time.Duration;
 
-/** Logs the attempts of a job, so that the log alone says how each one ended and what follows. */
-record JobLog(String path, int maxAttempts) {
+/**
+ * Logs the attempts of a job, so that the log alone says how each one ended and what follows. People alert on errors, so
+ * a run that is lost gets one error, while an attempt that is retried or that an operator cancelled only gets warnings.
+ */
+final class JobLog {
     private static final SafeLogger LOG = SafeLogger.of(ScheduledJob.class);
+
+    final String path;
+    private final int maxAttempts;
+
+    /** The fencing token of the latest attempt whose exception was logged as an error. */
+    private volatile long reportedToken;
+
+    JobLog(String path, int maxAttempts) {
+        this.path = path;
+        this.maxAttempts = maxAttempts;
+    }
 
     void starting(JobRun run) {
         LOG.info("starting {} of a job {} token={}", attempt(run), fields(run), run.fencingToken());
+    }
+
+    void threw(JobRun run, Throwable e) {
+        boolean last = run.attempt() >= maxAttempts;
+        if (last) {
+            reportedToken = run.fencingToken();
+        }
+        LOG.errorOrWarn(last, "a job's task ended with an exception path={} attempt={}", path, run.attempt(), e);
     }
 
     /** Logs the outcome that is first in the history of a state. */
@@ -24,7 +46,9 @@ record JobLog(String path, int maxAttempts) {
             LOG.warn("a job skipped a run that was too late; {} {}", nextRun(status), fields(run));
         } else {
             String outcome = run.outcome() == JobOutcome.FAILED ? "failed" : "was abandoned";
-            LOG.warn(
+            boolean lost = !hasRetry(status) && !run.message().startsWith(JobAttempt.CANCELLED);
+            LOG.errorOrWarn(
+                    lost && run.fencingToken() != reportedToken,
                     "a job {} on {} and {} {} reason={}",
                     outcome,
                     attempt(run),
@@ -45,10 +69,7 @@ record JobLog(String path, int maxAttempts) {
     /** Logs if a change of the state drops a pending retry, which an earlier line has announced. */
     void changed(JobState before, JobState now) {
         JobRun current = now.running();
-        if (before.control().retryMillis() != 0
-                && now.control().retryMillis() == 0
-                && (current == null || current.attempt() == 1)
-                && now.history().equals(before.history())) {
+        if (dropsRetry(before, now) && now.history().equals(before.history())) {
             LOG.info(
                     "the pending retry of a job was cancelled; {} {}",
                     current == null ? nextRun(now.toStatus(path)) : "a new run takes its place",
@@ -56,8 +77,31 @@ record JobLog(String path, int maxAttempts) {
         }
     }
 
+    /** Logs if this instance has given up a pending retry, for example because no instance was running at its time. */
+    void wrote(JobState before, JobState now) {
+        if (dropsRetry(before, now) && !before.control().runRequested()) {
+            JobRun run = before.history().get(0);
+            LOG.error(
+                    "a job will not be retried after {}, because its next run is due first {} reason={}",
+                    attempt(run),
+                    fields(run),
+                    run.message());
+        }
+    }
+
+    private static boolean dropsRetry(JobState before, JobState now) {
+        JobRun current = now.running();
+        return before.control().retryMillis() != 0
+                && now.control().retryMillis() == 0
+                && (current == null || current.attempt() == 1);
+    }
+
+    private static boolean hasRetry(JobStatus status) {
+        return status.nextAttempt().isPresent() && !status.runRequested();
+    }
+
     private static String retry(JobRun run, JobStatus status) {
-        if (status.nextAttempt().isEmpty() || status.runRequested()) {
+        if (!hasRetry(status)) {
             return "will not be retried; " + nextRun(status);
         }
         return status.paused() && !run.manual()

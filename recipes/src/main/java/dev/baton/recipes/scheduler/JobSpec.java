@@ -70,10 +70,10 @@ public final class JobSpec {
      * Returns a job with a cron schedule and {@link MisfirePolicy#RUN_ONCE}.
      *
      * @param name the job's name, which must be unique within the scheduler's path and a valid path segment
-     * @param cron five fields ({@code minute hour day-of-month month day-of-week}), or six with seconds first
+     * @param cron five fields ({@code minute hour day-of-month month day-of-week}), or six with seconds first. With
+     *     a date that never comes, such as February 31, the scheduler logs a warning and starts only manual runs
      * @param zone the time zone of the expression
-     * @throws IllegalArgumentException if the expression is invalid or never matches, like February 30; the message
-     *     names the offending field
+     * @throws IllegalArgumentException if the expression is invalid; the message names the offending field
      */
     public static JobSpec of(String name, String cron, ZoneId zone) {
         Objects.requireNonNull(zone, "zone");
@@ -89,7 +89,7 @@ public final class JobSpec {
      * applies, and the intervals stay the same.
      *
      * @param nextTime returns the first time after its argument, in whole seconds, or null if there is none. It runs on
-     *     a worker thread. If it fails, the scheduler logs a warning, starts no run, and calls it again within ten
+     *     a worker thread. If it fails, the scheduler logs an error, starts no run, and calls it again within ten
      *     minutes
      * @param description the text by which the scheduler compares schedules, for example a cron expression. It
      *     must change whenever the times change, and be the same on

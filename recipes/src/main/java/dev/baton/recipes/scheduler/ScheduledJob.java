@@ -78,6 +78,7 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
     private final JobMachine machine;
     private int version;
     private boolean exists;
+    private JobState lastRead = JobState.NEW;
     private @Nullable LockHandle lock;
     private Timer timer = Timer.NONE;
     private Timer initialDelay = Timer.NONE;
@@ -205,7 +206,7 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
                 && current != null
                 && known.control().cancelRequested()
                 && current.run.equals(known.running())) {
-            current.abort("the run was cancelled");
+            current.abort(JobAttempt.CANCELLED);
         }
     }
 
@@ -377,6 +378,7 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
         private void seen(NodeSnapshot snapshot, @Nullable JobState read, boolean scheduleInUse) {
             version = snapshot.version();
             exists = snapshot.exists();
+            lastRead = read == null ? JobState.NEW : read;
             if (readRefused) {
                 // refresh the observed state: the server sent no watch events while the znode was unreadable
                 observed = read;
@@ -442,6 +444,7 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
                 steps.execute(machine::uncertain);
                 return;
             }
+            JobState before = lastRead;
             byte[] json = JobJson.write(next);
             Transaction change = exists
                     ? client.transaction().setData(state, json, version)
@@ -450,6 +453,7 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
                     .commitAsync()
                     .whenComplete((done, error) -> steps.execute(() -> {
                         if (error == null) {
+                            log.wrote(before, next);
                             machine.committed();
                         } else {
                             failed("cannot write the state of a job", error, machine::uncertain);
@@ -488,7 +492,7 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
                 return;
             }
             log.starting(run);
-            JobAttempt started = new JobAttempt(context, path, spec, run, held, task);
+            JobAttempt started = new JobAttempt(context, log, spec, run, held, task);
             attempt = started;
             tasks++;
             started.returned.thenRun(() -> steps.execute(() -> tasks--));

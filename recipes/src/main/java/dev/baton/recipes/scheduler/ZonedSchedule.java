@@ -31,7 +31,7 @@ record ZonedSchedule(String job, Function<LocalDateTime, @Nullable LocalDateTime
             }
             return next;
         } catch (Throwable e) { // an error would stop the job's state machine, possibly while it holds the lock
-            LOG.warn("a job will not run because its schedule function failed name={}", job, e);
+            LOG.error("a job will not run because its schedule function failed name={}", job, e);
             return Long.MAX_VALUE;
         }
     }

@@ -8,6 +8,7 @@ import dev.baton.recipes.HealthCheck;
 import dev.baton.recipes.RecipeSuite;
 import dev.baton.testing.FaultProxy;
 import dev.baton.testing.harness.BackEnd;
+import dev.baton.testing.harness.CapturedLog;
 import dev.baton.testing.harness.OnBackEnds;
 import java.time.Duration;
 import java.util.List;
@@ -304,5 +305,35 @@ class LeaderTaskIT extends RecipeSuite {
         awaitChildren(kind, path, 2);
         get(other.closeAsync());
         assertThat(get(work.begun).isHeld()).isTrue();
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void aFailedTaskIsAnErrorUnlessItWasToldToStop(BackEnd kind) throws Exception {
+        CapturedLog log = closing(new CapturedLog(LeaderLatch.class.getPackageName()));
+        BatonClient client = client(kind);
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        LeaderLatch stopping = closing(LeaderLatch.on(client, path, LeaderOptions.of("stopping")));
+        stopping.runWhileLeader(
+                leadership -> {
+                    begun.complete(null);
+                    try {
+                        new CompletableFuture<Void>().get();
+                    } catch (InterruptedException e) {
+                        throw new IllegalStateException(e);
+                    }
+                },
+                threads());
+        get(begun);
+        get(stopping.closeAsync());
+        assertThat(log.errorsWith(path)).isEmpty();
+
+        closing(LeaderLatch.on(client, path, LeaderOptions.of("failing")))
+                .runWhileLeader(
+                        leadership -> {
+                            throw new IllegalStateException("thrown by the test");
+                        },
+                        threads());
+        await().atMost(LIMIT).until(() -> !log.errorsWith(path).isEmpty());
     }
 }

@@ -485,4 +485,31 @@ class QueueAttemptsIT extends RecipeSuite {
         assertThat(attempts).containsExactly(1, 2);
         assertThat(queue.deadLetters().get(0).lastError()).contains("NumberFormatException");
     }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void eachItemThatWillNotBeRetriedIsOneError(BackEnd kind) throws Exception {
+        CapturedLog log = closing(new CapturedLog(WorkQueue.class.getPackageName()));
+        WorkQueue<String> queue = queue(client(kind), attempts(2));
+        queue.putAll(List.of("throws", "fails itself", "acknowledges", "recovers"));
+
+        WorkQueueConsumer consumer = closing(queue.consume(1, item -> {
+            if (item.value().equals("fails itself")) {
+                item.fail(BROKEN);
+            } else if (item.value().equals("acknowledges")) {
+                item.ack();
+            } else if (item.value().equals("recovers") && item.attempt() == 2) {
+                return;
+            }
+            throw BROKEN;
+        }));
+        await().atMost(LIMIT).until(() -> queue.size() == 0);
+        consumer.close();
+
+        assertThat(log.errorsWith(path + "/"))
+                .satisfiesExactlyInAnyOrder(
+                        line -> assertThat(line).contains("failed on attempt 2 of 2"),
+                        line -> assertThat(line).contains("is now a dead letter"),
+                        line -> assertThat(line).contains("after it had acknowledged"));
+    }
 }

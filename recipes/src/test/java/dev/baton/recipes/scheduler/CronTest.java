@@ -152,8 +152,6 @@ class CronTest {
                 "0 */25 * * *",
                 "0 0 */31 * *",
                 "0 0 1 */13 *",
-                "0 0 30 2 *",
-                "0 0 31 APR,JUN *",
                 "0 0 * * */8",
                 "0 9-17/12 * * *",
                 "50/20 * * * *",
@@ -164,6 +162,12 @@ class CronTest {
             })
     void rejectsInvalidExpressions(String cron) {
         assertThatThrownBy(() -> JobSpec.of("job", cron, UTC)).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0 0 0 31 2 ?", "0 0 31 APR,JUN *"})
+    void aDateThatNeverComesHasNoNextTime(String cron) {
+        assertThat(JobSpec.of("job", cron, BERLIN).nextAfter(0)).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test

@@ -259,6 +259,7 @@ class JobAttemptsIT extends RecipeSuite {
                                                 "failed on attempt 2 of 2 and will not be retried",
                                                 "the next run is due",
                                                 "the mail server is down")));
+        assertThat(log.errorsWith(job.path())).singleElement().asString().contains("exception", "attempt=2");
     }
 
     @ParameterizedTest
@@ -285,5 +286,23 @@ class JobAttemptsIT extends RecipeSuite {
         await().atMost(LIMIT)
                 .untilAsserted(() -> assertThat(log.warningsWith(job.path()))
                         .anyMatch(line -> line.contains("task finished on attempt 1")));
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void aCancellationAndAGracefulShutdownAreNoErrors(BackEnd kind) throws Exception {
+        CapturedLog log = closing(new CapturedLog(ScheduledJob.class));
+        ScheduledJob job = schedule(client(kind), "a", ONCE, run -> released.get());
+        job.runNow();
+        nextAttempt();
+        job.cancel();
+        job.runNow();
+        nextAttempt();
+
+        CompletableFuture<Void> closed = job.closeAsync(LIMIT);
+        releaseHungTasks();
+        get(closed);
+
+        assertThat(log.errorsWith(job.path())).isEmpty();
     }
 }

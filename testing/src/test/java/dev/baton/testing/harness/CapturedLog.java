@@ -36,9 +36,18 @@ public final class CapturedLog implements AutoCloseable {
 
     /** Returns the warnings and errors that contain the given text. */
     public List<String> warningsWith(String text) {
+        return atLeast(Level.WARN, text);
+    }
+
+    /** Returns the errors that contain the given text. */
+    public List<String> errorsWith(String text) {
+        return atLeast(Level.ERROR, text);
+    }
+
+    private List<String> atLeast(Level level, String text) {
         synchronized (events) { // the appender adds events under this lock
             return events.list.stream()
-                    .filter(event -> event.getLevel().isGreaterOrEqual(Level.WARN))
+                    .filter(event -> event.getLevel().isGreaterOrEqual(level))
                     .map(ILoggingEvent::getFormattedMessage)
                     .filter(message -> message.contains(text))
                     .toList();

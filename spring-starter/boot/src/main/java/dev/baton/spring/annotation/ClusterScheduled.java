@@ -30,7 +30,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  *       {@link #timeout()}, or when the job's lock may be lost. It then also cancels a future, a publisher or a
  *       coroutine. Publishers and coroutines start on Reactor's {@code boundedElastic} scheduler. Like
  *       {@code @Scheduled}, a job keeps the JVM alive until the context is closed.
- *   <li><b>Errors:</b> the scheduler logs an exception and adds it to the history of the job.
+ *   <li><b>Errors:</b> the scheduler logs an exception and adds it to the history of the job. A run that fails and
+ *       will not be retried is logged at ERROR, unless an operator has cancelled it.
  *   <li><b>Fencing token:</b> available from {@link CurrentLease#fencingToken()}. It increases with each attempt.
  *   <li><b>Switch:</b> with {@code baton.jobs.enabled=false}, this instance schedules nothing. Direct calls still work.
  * </ul>
@@ -65,7 +66,9 @@ public @interface ClusterScheduled {
 
     /**
      * A cron expression in the syntax of Spring's {@link org.springframework.scheduling.support.CronExpression}. With
-     * five fields, the seconds field is 0. The value {@code -} disables the job.
+     * five fields, the seconds field is 0. The value {@code -} disables the job on this instance, and so does a date
+     * that never comes, such as February 31. When the job is enabled again, {@link #misfire()} applies to the times that
+     * it has missed.
      */
     String cron() default "";
 

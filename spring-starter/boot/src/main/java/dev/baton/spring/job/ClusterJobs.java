@@ -1,12 +1,14 @@
 package dev.baton.spring.job;
 
 import dev.baton.client.BatonClient;
+import dev.baton.client.internal.recipe.TracedHandler;
 import dev.baton.recipes.FencedLease;
 import dev.baton.recipes.scheduler.DistributedScheduler;
 import dev.baton.recipes.scheduler.JobContext;
 import dev.baton.recipes.scheduler.JobControl;
 import dev.baton.recipes.scheduler.JobInspector;
 import dev.baton.recipes.scheduler.JobSpec;
+import dev.baton.recipes.scheduler.JobTask;
 import dev.baton.recipes.scheduler.ScheduledJob;
 import dev.baton.spring.annotation.ClusterScheduled;
 import dev.baton.spring.intercept.Annotated;
@@ -32,6 +34,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -176,6 +179,11 @@ final class ClusterJobs
         JobSpecReader reader = new JobSpecReader(annotation, new EmbeddedValueResolver(beans));
         Optional<JobSpec> spec = specOf(reader, method);
         if (spec.isEmpty()) {
+            if (!names.containsKey(method)) { // only for the first instance of a prototype
+                LOG.info(
+                        "a job is disabled, because its cron expression is \"-\" or never matches name={}",
+                        reader.name());
+            }
             return;
         }
         String name = Annotated.name(ClusterScheduled.class, method, reader::name);
@@ -279,7 +287,7 @@ final class ClusterJobs
                 found.forEach((name, job) -> scheduled.computeIfAbsent(
                         name,
                         absent -> enabled
-                                ? scheduler.schedule(job.spec(), run -> run(job, run))
+                                ? scheduler.schedule(job.spec(), new Task(job))
                                 : JobInspector.on(client).job(root.get() + "/" + name)));
             }
         }
@@ -287,7 +295,25 @@ final class ClusterJobs
                 .forEach(listener -> recipes().forEach(listener::onStarted));
     }
 
-    private void run(Job job, JobContext run) throws Exception {
+    private final class Task implements JobTask, TracedHandler {
+        private final Job job;
+
+        Task(Job job) {
+            this.job = job;
+        }
+
+        @Override
+        public void run(JobContext run) throws Exception {
+            handleInTrace(run, failure -> {});
+        }
+
+        @Override
+        public void handleInTrace(Object work, Consumer<Throwable> onFailure) throws Exception {
+            observe(job, (JobContext) work, onFailure);
+        }
+    }
+
+    private void observe(Job job, JobContext run, Consumer<Throwable> onFailure) throws Exception {
         Observation observation = Observation.createNotStarted("baton.job.run", observations.get())
                 .contextualName("run job " + job.name())
                 .lowCardinalityKeyValue("job", job.name());
@@ -295,7 +321,14 @@ final class ClusterJobs
         starting.add(run);
         try {
             LeaseScope.call(run, null, () -> {
-                observation.observeChecked(() -> invoke(job, run, observation));
+                observation.observeChecked(() -> {
+                    try {
+                        invoke(job, run, observation);
+                    } catch (Throwable e) {
+                        onFailure.accept(e);
+                        throw e;
+                    }
+                });
                 return null;
             });
         } catch (Exception | Error e) {

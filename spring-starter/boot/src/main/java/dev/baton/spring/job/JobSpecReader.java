@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,9 @@ import org.springframework.util.StringValueResolver;
 
 /** Reads a {@link ClusterScheduled} with the parsers that Spring uses for {@link Scheduled}. */
 record JobSpecReader(ClusterScheduled annotation, StringValueResolver resolver) {
+    /** For the schedules that {@code @Scheduled} accepts, but that instances cannot share. */
+    private static final String ALTERNATIVE = "use @Scheduled with @LeaderOnly";
+
     String name() {
         return resolve(annotation.name());
     }
@@ -41,26 +45,37 @@ record JobSpecReader(ClusterScheduled annotation, StringValueResolver resolver) 
                         .filter(Objects::nonNull)
                         .count()
                 != 1) {
-            throw new IllegalArgumentException("a job needs exactly one of cron, fixedRate and fixedDelay");
+            throw new IllegalArgumentException("a job needs exactly one of cron, fixedRate and fixedDelay"
+                    + (initial == null ? "" : "; for a one-time task, " + ALTERNATIVE));
         }
         if (cron.equals(Scheduled.CRON_DISABLED)) {
             return Optional.empty();
         }
         JobSpec spec;
         if (rate != null) {
-            spec = JobSpec.of(name(), rate);
+            spec = periodic(rate, JobSpec::of);
         } else if (delay != null) {
-            spec = JobSpec.ofFixedDelay(name(), delay);
+            spec = periodic(delay, JobSpec::ofFixedDelay);
         } else {
             boolean hasNoSeconds = StringUtils.tokenizeToStringArray(cron, " ").length == 5;
             CronExpression times = CronExpression.parse(hasNoSeconds ? "0 " + cron : cron);
             if (times.next(LocalDateTime.now(zone())) == null) {
-                throw new IllegalArgumentException("the cron expression " + cron + " never matches");
+                // A date such as February 31 is a common way to switch a job off. Do not register it as a schedule,
+                // because it would replace that of the instances on which the job is enabled.
+                return Optional.empty();
             }
             spec = JobSpec.of(name(), times::next, cron, zone());
         }
         spec = withAttempts(spec.withMisfire(annotation.misfire()));
         return Optional.of(initial == null || initial.isNegative() ? spec : spec.withInitialDelay(initial));
+    }
+
+    private JobSpec periodic(Duration interval, BiFunction<String, Duration, JobSpec> factory) {
+        try {
+            return factory.apply(name(), interval);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(e.getMessage() + "; alternatively, " + ALTERNATIVE, e);
+        }
     }
 
     private JobSpec withAttempts(JobSpec schedule) {

@@ -249,7 +249,7 @@ final class LeaderGate {
             try {
                 event.accept(receiver);
             } catch (RuntimeException e) {
-                LOG.warn("an election listener failed election={}", name, e);
+                LOG.error("an election listener failed election={}", name, e);
             }
         }
     }

@@ -1,6 +1,7 @@
 package dev.baton.spring.queue;
 
 import dev.baton.client.DataCodec;
+import dev.baton.client.internal.recipe.TracedHandler;
 import dev.baton.client.internal.recipe.TransactionalHandler;
 import dev.baton.recipes.queue.ItemHandler;
 import dev.baton.recipes.queue.WorkItem;
@@ -14,7 +15,6 @@ import dev.baton.spring.intercept.ProxyCheck;
 import dev.baton.spring.intercept.TrackedTransaction;
 import dev.baton.spring.intercept.Transactions;
 import dev.baton.spring.internal.AttributeCheck;
-import io.micrometer.observation.Observation;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.InvocationTargetException;
@@ -33,6 +33,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
@@ -48,7 +49,7 @@ import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringValueResolver;
 
 /** A {@link QueueListener} method. The constructor validates everything that can be checked before the first item. */
-final class ListenerMethod implements ItemHandler<Object>, TransactionalHandler {
+final class ListenerMethod implements ItemHandler<Object>, TracedHandler, TransactionalHandler {
     private static final Duration MAX_BACKOFF = Duration.ofMinutes(1);
 
     final String queue;
@@ -287,23 +288,30 @@ final class ListenerMethod implements ItemHandler<Object>, TransactionalHandler 
         return Annotated.refusal(QueueListener.class, method, wrong, action);
     }
 
-    /** Processes an item on a consumer thread. */
     @Override
     public void handle(WorkItem<Object> item) throws Exception {
-        Observation observation = queues.observeHandler(queue, item).start();
-        try (Observation.Scope scope = observation.openScope()) {
+        handleInTrace(item, failure -> {});
+    }
+
+    /** Processes an item on a consumer thread. */
+    @Override
+    public void handleInTrace(Object work, Consumer<Throwable> onFailure) throws Exception {
+        WorkItem<?> item = (WorkItem<?>) work;
+        queues.observeHandler(queue, item).observeChecked(() -> invoke(item, onFailure));
+    }
+
+    private void invoke(WorkItem<?> item, Consumer<Throwable> onFailure) throws Exception {
+        try {
             await(LeaseScope.call(item, null, () -> invocable.invoke(bean, arguments(item))));
         } catch (Throwable thrown) {
             Throwable error = thrown instanceof InvocationTargetException || thrown instanceof ExecutionException
                     ? Objects.requireNonNullElse(thrown.getCause(), thrown)
                     : thrown;
-            observation.error(error);
+            onFailure.accept(error);
             if (error instanceof Error fatal) {
                 throw fatal;
             }
             throw error instanceof Exception exception ? exception : new UndeclaredThrowableException(error);
-        } finally {
-            observation.stop();
         }
     }
 
@@ -315,8 +323,8 @@ final class ListenerMethod implements ItemHandler<Object>, TransactionalHandler 
                 : null;
     }
 
-    private Object[] arguments(WorkItem<Object> item) {
-        List<Object> values = item.values();
+    private Object[] arguments(WorkItem<?> item) {
+        List<?> values = item.values();
         if (values.size() > 1 && Arrays.stream(method.getParameterTypes()).noneMatch(WorkItem.class::equals)) {
             throw new IllegalStateException("the item has " + values.size() + " values from Curator's putMulti, and all"
                     + " but the first would be lost; declare a WorkItem parameter and call values()");

@@ -237,11 +237,6 @@ class StartupChecksTest {
 
     static class InheritedPackagePrivate extends BaseInAnotherPackage {}
 
-    static class ImpossibleDate {
-        @ClusterScheduled(name = "x", cron = "0 0 30 2 *")
-        void work() {}
-    }
-
     static class ArrayOfFutures {
         @ClusterLock(name = "x")
         CompletableFuture<?>[] work() {
@@ -294,7 +289,6 @@ class StartupChecksTest {
         "LeaderOnlyInitializer, bypasses the annotation",
         "LeaderOnlyAtClose, no longer the leader",
         "InheritedPackagePrivate, package-private",
-        "ImpossibleDate, never matches",
         "ArrayOfFutures, returns a CompletableFuture",
         "ChannelResult, returns a ReceiveChannel",
         "LockedRunnerFactory, only while the CommandLineRunner is created",

@@ -183,8 +183,19 @@ class ClusterScheduledTest {
 
     @Test
     void aJobNeedsTimesThatTheInstancesCanShare() {
-        assertThatThrownBy(() -> ofBaton(Map.of("fixedDelay", 999L))).hasMessageContaining("must be between 1s and");
-        assertThatThrownBy(() -> ofBaton(Map.of("initialDelay", 5000L))).hasMessageContaining("exactly one of");
+        assertThatThrownBy(() -> ofBaton(Map.of("fixedDelay", 999L)))
+                .hasMessageContainingAll("must be between 1s and", "@LeaderOnly");
+        assertThatThrownBy(() -> ofBaton(Map.of("initialDelay", 5000L)))
+                .hasMessageContainingAll("exactly one of", "@LeaderOnly");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-", "0 0 0 31 2 ?", "0 0 30 2 *"})
+    void aDashOrADateThatNeverComesDisablesAJob(String cron) {
+        ClusterScheduled annotation = MergedAnnotation.of(ClusterScheduled.class, Map.of("name", "job", "cron", cron))
+                .synthesize();
+
+        assertThat(new JobSpecReader(annotation, text -> text).spec()).isEmpty();
     }
 
     @Test
