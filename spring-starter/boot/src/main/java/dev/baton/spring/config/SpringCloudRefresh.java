@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -39,11 +40,15 @@ final class SpringCloudRefresh implements RefreshListener {
     private final RefreshScope scope;
     private final Object monitor;
 
+    /** Null if the application imports nothing, in which case its refreshes are left alone. */
+    private final @Nullable LogLevels logLevels;
+
     SpringCloudRefresh(ConfigurableApplicationContext context, RefreshScope scope) {
         this.context = context;
         this.scope = scope;
         this.monitor = Objects.requireNonNullElse(
                 context.getBeanProvider(ContextRefresher.class).getIfUnique(), this);
+        this.logLevels = BatonPropertySource.in(context.getEnvironment()).isEmpty() ? null : new LogLevels(context);
     }
 
     @Override
@@ -78,12 +83,16 @@ final class SpringCloudRefresh implements RefreshListener {
         }
     }
 
-    /** Decrypts the imported values before beans are rebound, whether Baton or Spring Cloud started the refresh. */
+    /**
+     * Decrypts the imported values and updates the log levels before beans are rebound, whether Baton or Spring Cloud
+     * started the refresh.
+     */
     @EventListener(EnvironmentChangeEvent.class)
     @Order(Ordered.HIGHEST_PRECEDENCE)
     void onRefresh() {
-        if (!BatonPropertySource.in(context.getEnvironment()).isEmpty()) {
+        if (logLevels != null) {
             decrypt(context.getEnvironment());
+            logLevels.update();
         }
     }
 

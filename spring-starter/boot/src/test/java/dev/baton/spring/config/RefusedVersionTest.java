@@ -35,6 +35,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
@@ -46,6 +48,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBinding;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.boot.logging.logback.LogbackLoggingSystem;
 import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
@@ -54,6 +57,7 @@ import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Primary;
 import org.springframework.core.convert.converter.Converter;
 import org.springframework.core.io.ResourceLoader;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -218,6 +222,13 @@ class RefusedVersionTest {
             return new Pool("main");
         }
 
+        /** Changes the levels of the real loggers, which this test does not let Spring Boot reconfigure. */
+        @Bean
+        @Primary
+        LoggingSystem logback() {
+            return new LogbackLoggingSystem(getClass().getClassLoader());
+        }
+
         @Bean
         Work work() {
             return new Work();
@@ -363,6 +374,7 @@ class RefusedVersionTest {
         "retries, 5",
         "mail.template, welcome.txt",
         "work.job, @daily",
+        "work.job, 0 0 0 31 2 ?",
         "work.cron, -"
     })
     void aGoodVersionFollowsARefusedOne(String key, String value) {
@@ -372,6 +384,21 @@ class RefusedVersionTest {
         assertThat(answerTo("/shared", inYen(key, value)).message()).isEmpty();
 
         assertThat(shared.getBean(Price.class).getCurrency()).isEqualTo("JPY");
+    }
+
+    @Test
+    void aLogLevelGoesWithItsVersion() {
+        Logger logger = LoggerFactory.getLogger("incident");
+        Map<String, String> tracing = inYen("logging.level.incident", "trace");
+        answerTo("/shared", tracing);
+        assertThat(logger.isTraceEnabled()).isTrue();
+
+        answerTo("/shared", GOOD);
+        assertThat(logger.isTraceEnabled()).isFalse();
+
+        tracing.put("limit", "0");
+        assertThat(answerTo("/shared", tracing).applied()).isFalse();
+        assertThat(logger.isTraceEnabled()).isFalse();
     }
 
     @Test
