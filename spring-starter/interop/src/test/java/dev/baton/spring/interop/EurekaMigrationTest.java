@@ -148,6 +148,7 @@ class EurekaMigrationTest {
                             "spring.cloud.loadbalancer.cache.ttl=" + CACHE_TTL,
                             "eureka.client.service-url.defaultZone=http://127.0.0.1:" + portOf(eureka) + "/eureka/",
                             "eureka.client.registry-fetch-interval-seconds=1",
+                            "eureka.client.jersey.enabled=false", // Jersey is on the class path only for the server
                             "eureka.instance.instance-id=" + UUID.randomUUID(),
                             "baton.discovery.address=127.0.0.1",
                             "baton.discovery.drain-time=" + CACHE_TTL.multipliedBy(4))
