@@ -106,7 +106,7 @@
 
     <!-- Only the Spring modules import this BOM, so no other module ever sees Spring. -->
     <spring-boot.version>4.2.1</spring-boot.version>
-    <!-- For the Spring Boot 3.5 starter. -->
+    <!-- For the Spring Boot 3 starter. -->
     <spring-boot3.version>3.5.16</spring-boot3.version>
 
     <junit.version>6.1.3</junit.version>
@@ -851,6 +851,7 @@
         <module>verification/release</module>
         <module>verification/oldest-dependencies</module>
         <module>spring-starter/versions</module>
+        <module>spring-starter/versions/boot-3.4</module>
         <module>spring-starter/versions/boot-3.5</module>
         <module>spring-starter/versions/boot-4.0</module>
         <module>spring-starter/versions/boot-4.1</module>

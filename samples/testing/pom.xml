@@ -20,8 +20,8 @@
     <skipITs>true</skipITs>
     <maven.deploy.skip>true</maven.deploy.skip>
     <baton.module.name>dev.baton.samples.testing</baton.module.name>
-    <!-- The oldest version that baton-testing supports: that of Spring Boot 3.5. The other modules use JUnit 6. -->
-    <junit.version>5.12.2</junit.version>
+    <!-- The oldest version that baton-testing supports: that of Spring Boot 3.4. The other modules use JUnit 6. -->
+    <junit.version>5.11.3</junit.version>
   </properties>
 
   <dependencies>

@@ -14,7 +14,7 @@
   <artifactId>baton-spring-boot3-starter</artifactId>
 
   <name>Baton Spring Boot 3 Starter</name>
-  <description>Baton starter for Spring Boot 3.5</description>
+  <description>Baton starter for Spring Boot 3.4 and 3.5</description>
 
   <properties>
     <baton.module.name>dev.baton.spring.starter3</baton.module.name>

@@ -86,12 +86,17 @@
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-test</artifactId>
+      <artifactId>spring-boot-test-autoconfigure</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-testkit</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -107,6 +112,21 @@
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-webflux</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>jakarta.persistence</groupId>
+      <artifactId>jakarta.persistence-api</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.jetbrains.kotlinx</groupId>
+      <artifactId>kotlinx-coroutines-core-jvm</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -134,7 +154,7 @@
           <configuration>
             <parameters>true</parameters>
             <proc>none</proc>
-            <!-- For TestServer. -->
+            <!-- For helpers such as TestServer. -->
             <compilerArgs>
               <arg>-sourcepath</arg>
               <arg>${project.basedir}/../../boot/src/test/java</arg>
@@ -157,6 +177,8 @@
           <version>3.6.1</version>
           <configuration>
             <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+            <!-- For the recorded failure analyses. -->
+            <workingDirectory>${project.basedir}/../../boot</workingDirectory>
             <trimStackTrace>false</trimStackTrace>
             <forkedProcessTimeoutInSeconds>1800</forkedProcessTimeoutInSeconds>
             <systemPropertyVariables>
@@ -171,6 +193,9 @@
           <version>3.12.0</version>
           <configuration>
             <java>
+              <includes>
+                <include>src/test/java/**/*.java</include>
+              </includes>
               <palantirJavaFormat>
                 <version>2.103.0</version>
               </palantirJavaFormat>
@@ -179,5 +204,63 @@
         </plugin>
       </plugins>
     </pluginManagement>
+    <plugins>
+      <!-- These tests of baton-spring-boot also run with the libraries of each version. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-resources-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>shared-tests</id>
+            <phase>generate-test-sources</phase>
+            <goals>
+              <goal>copy-resources</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/shared-tests</outputDirectory>
+              <resources>
+                <resource>
+                  <directory>${project.basedir}/../../boot/src/test/java</directory>
+                  <includes>
+                    <include>**/ClosedPort.java</include>
+                    <include>**/annotation/*.java</include>
+                    <include>**/BaseInAnotherPackage.java</include>
+                    <include>**/PackagePrivateListener.java</include>
+                    <include>**/Reminders.java</include>
+                    <include>**/*AutoConfigurationTest.java</include>
+                    <include>**/FailureAnalysesTest.java</include>
+                    <include>**/BatonMetricsTest.java</include>
+                    <include>**/RefusedVersionTest.java</include>
+                    <include>**/SslBundleTest.java</include>
+                    <include>**/DockerComposeTest.java</include>
+                    <include>**/ServiceConnection*Test.java</include>
+                    <include>**/BatonTestWithSpringTest.java</include>
+                  </includes>
+                </resource>
+              </resources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <version>3.6.2</version>
+        <executions>
+          <execution>
+            <id>shared-tests</id>
+            <phase>generate-test-sources</phase>
+            <goals>
+              <goal>add-test-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>${project.build.directory}/shared-tests</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
   </build>
 </project>

@@ -11,12 +11,12 @@
   <xsl:strip-space elements="*"/>
 
   <!-- The oldest Spring Boot of each starter. -->
-  <xsl:variable name="spring-boot3">3.5.0</xsl:variable>
+  <xsl:variable name="spring-boot3">3.4.0</xsl:variable>
   <xsl:variable name="spring-boot4">4.0.0</xsl:variable>
   <!-- What the older of the two has. Take a newer patch release only to avoid a known vulnerability. -->
-  <xsl:variable name="jackson">2.19.0</xsl:variable>
+  <xsl:variable name="jackson">2.18.1</xsl:variable>
   <xsl:variable name="jspecify">1.0.0</xsl:variable>
-  <xsl:variable name="slf4j2">2.0.17</xsl:variable>
+  <xsl:variable name="slf4j2">2.0.16</xsl:variable>
   <xsl:variable name="slf4j1">1.7.36</xsl:variable>
 
   <xsl:template match="@* | node()">

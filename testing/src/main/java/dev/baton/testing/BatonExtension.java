@@ -74,7 +74,7 @@ final class BatonExtension
         return ConditionEvaluationResult.disabled("no container can start: " + reason.get());
     }
 
-    /** Scopes constructor parameters to the test rather than the class. */
+    /** Scopes constructor parameters to the test rather than the class. JUnit 5.11 does not call this method. */
     @Override
     public ExtensionContextScope getTestInstantiationExtensionContextScope(ExtensionContext root) {
         return ExtensionContextScope.TEST_METHOD;
@@ -252,7 +252,7 @@ final class BatonExtension
         try {
             return context.getStore(StoreScope.LAUNCHER_SESSION, NAMESPACE);
         } catch (LinkageError e) {
-            // JUnit 5.12 has no store for the launcher session, so use the root context's store.
+            // JUnit before 5.13 has no store for the launcher session, so use the root context's store.
             return context.getRoot().getStore(NAMESPACE);
         }
     }

@@ -10,7 +10,7 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Starts servers for a JUnit Jupiter test class and injects them, along with connected clients. Requires JUnit 5.12 or
+ * Starts servers for a JUnit Jupiter test class and injects them, along with connected clients. Requires JUnit 5.11 or
  * later.
  *
  * <pre>{@code
@@ -40,7 +40,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  *
  * <p>Clients injected into a test, a {@code @BeforeEach} method or the constructor are closed after the test. Clients
  * injected into {@code @BeforeAll} are closed after the class, as are those of the constructor with the per-class test
- * instance lifecycle. The servers stop after the clients are closed.
+ * instance lifecycle or with JUnit 5.11. The servers stop after the clients are closed.
  *
  * <p>After each test, the extension heals the faults that the test injected through {@link TestEnsemble} or
  * {@link TestMember}, but does not restart stopped members. If the test failed, the extension writes the faults, each

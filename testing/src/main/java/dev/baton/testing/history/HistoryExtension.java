@@ -1,10 +1,13 @@
 package dev.baton.testing.history;
 
+import java.lang.reflect.Constructor;
 import java.util.Objects;
+import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ParameterContext;
+import org.junit.jupiter.api.extension.ParameterResolutionException;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
@@ -35,6 +38,14 @@ public final class HistoryExtension implements ParameterResolver, AfterEachCallb
     @Override
     @SuppressWarnings("deprecation") // JUnit 5 has no Store.computeIfAbsent
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
+        // JUnit 5.11 passes the class's context to every constructor. All tests would then share one history, and
+        // only the first would be checked.
+        if (parameter.getDeclaringExecutable() instanceof Constructor
+                && context.getTestMethod().isEmpty()
+                && context.getTestInstanceLifecycle().orElse(null) == Lifecycle.PER_METHOD) {
+            throw new ParameterResolutionException(
+                    "a History in a constructor requires JUnit 5.12 or later. Move the parameter to @BeforeEach or to the test.");
+        }
         return Objects.requireNonNull(
                 context.getStore(NAMESPACE).getOrComputeIfAbsent(History.class, key -> new History(), History.class));
     }

@@ -3,9 +3,9 @@ package dev.baton.spring.autoconfigure;
 import dev.baton.client.BatonClient;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.ssl.SslBundles;
@@ -18,7 +18,7 @@ import org.springframework.context.annotation.Configuration;
  */
 @AutoConfiguration(after = SslAutoConfiguration.class)
 @ConditionalOnClass(BatonClient.class)
-@ConditionalOnBooleanProperty(name = "baton.enabled", matchIfMissing = true)
+@ConditionalOnProperty(name = "baton.enabled", havingValue = "true", matchIfMissing = true)
 @EnableConfigurationProperties(BatonProperties.class)
 public final class BatonAutoConfiguration {
     BatonAutoConfiguration() {}
@@ -41,9 +41,13 @@ public final class BatonAutoConfiguration {
         BatonClient batonClient(
                 BatonProperties properties,
                 BatonConnectionDetails details,
+                ObjectProvider<SslBundles> bundles,
                 ObjectProvider<BatonClientCustomizer> customizers) {
             return ClientFactory.connect(
-                    properties, details, customizers.orderedStream().toList());
+                    properties,
+                    details,
+                    bundles.getIfAvailable(),
+                    customizers.orderedStream().toList());
         }
 
         @Bean

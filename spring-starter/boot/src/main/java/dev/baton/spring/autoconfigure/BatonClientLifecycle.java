@@ -64,7 +64,7 @@ final class BatonClientLifecycle implements SmartLifecycle {
                 waited,
                 details.getConnectString(),
                 details.describeSource(),
-                details.getSslBundle() != null,
+                ClientFactory.tlsFromProperties(properties, details) || details.getSslBundle() != null,
                 new ServerProbe(PROBE_TIMEOUT).look(details.getConnectString(), PROBED_SERVERS_MAX));
     }
 

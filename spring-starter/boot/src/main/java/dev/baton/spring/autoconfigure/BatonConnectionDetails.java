@@ -34,6 +34,11 @@ public interface BatonConnectionDetails extends ConnectionDetails {
         return null;
     }
 
+    /** Returns whether {@code baton.ssl}, if it enables TLS, takes precedence over {@link #getSslBundle()}. */
+    default boolean usesSslProperties() {
+        return false;
+    }
+
     /** Describes where the connect string comes from. Error messages show this text after "set by". */
     default String describeSource() {
         return "a bean of type " + getClass().getName();

@@ -14,7 +14,9 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.SslBundles;
 
 /** Creates the client from the properties, the connection details and the customizers. */
 final class ClientFactory {
@@ -30,8 +32,14 @@ final class ClientFactory {
     private ClientFactory() {}
 
     static BatonClient connect(
-            BatonProperties properties, BatonConnectionDetails details, List<BatonClientCustomizer> customizers) {
-        ClientOptions options = options(properties, details);
+            BatonProperties properties,
+            BatonConnectionDetails details,
+            @Nullable SslBundles bundles,
+            List<BatonClientCustomizer> customizers) {
+        BatonConnectionDetails tls = tlsFromProperties(properties, details)
+                ? new PropertiesBatonConnectionDetails(properties, bundles)
+                : details;
+        ClientOptions options = encrypted(options(properties, details), properties, tls);
         for (BatonClientCustomizer customizer : customizers) {
             options = customizer.customize(options);
         }
@@ -77,7 +85,7 @@ final class ClientFactory {
             List<Acl> acl = p.acl().stream().map(ClientFactory::parseAcl).toList();
             options = options.withAclProvider(path -> acl);
         }
-        return encrypted(options, p, details);
+        return options;
     }
 
     private static Acl parseAcl(String entry) {
@@ -96,6 +104,10 @@ final class ClientFactory {
             perms |= PERMISSIONS.getOrDefault(letter, 0);
         }
         return new Acl(perms, new AclId(parts.group(1), parts.group(2)));
+    }
+
+    static boolean tlsFromProperties(BatonProperties properties, BatonConnectionDetails details) {
+        return details.usesSslProperties() && properties.ssl().isOn();
     }
 
     /** Enables TLS. The bundle is looked up for each connection, so a reloaded bundle applies to the next one. */

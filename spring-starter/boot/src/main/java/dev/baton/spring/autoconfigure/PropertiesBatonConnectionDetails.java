@@ -97,7 +97,7 @@ final class PropertiesBatonConnectionDetails implements BatonConnectionDetails {
             return known;
         }
         String name = properties.ssl().bundle();
-        SslBundle found = name == null ? SslBundle.systemDefault() : named(name);
+        SslBundle found = name == null ? SystemSslManagers.bundle() : named(name);
         bundle = found;
         return found;
     }

@@ -10,20 +10,21 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.SpringBootVersion;
-import org.springframework.context.ApplicationContextInitializer;
-import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
+import org.springframework.context.ApplicationListener;
+import org.springframework.core.Ordered;
 
 /**
  * Fails startup if the starter does not support the application's Spring Boot version. Otherwise classes or the health
  * indicator would be missing. Each starter contains a resource with its artifact name.
  */
-final class SpringBootVersionCheck implements ApplicationContextInitializer<ConfigurableApplicationContext> {
+final class SpringBootVersionCheck implements ApplicationListener<ApplicationEnvironmentPreparedEvent>, Ordered {
     static final String STARTER_FILE = "META-INF/baton-starter";
 
-    /** The starters and the version prefixes that they support. */
+    /** The starters, each with a regular expression for the versions that it supports. */
     private enum Starter {
-        BOOT3("baton-spring-boot3-starter", "3.5."),
-        BOOT4("baton-spring-boot-starter", "4.");
+        BOOT3("baton-spring-boot3-starter", "3\\.[45]\\..*"),
+        BOOT4("baton-spring-boot-starter", "4\\..*");
 
         private final String artifact;
         private final String versions;
@@ -35,7 +36,7 @@ final class SpringBootVersionCheck implements ApplicationContextInitializer<Conf
 
         static @Nullable Starter of(String springBoot) {
             for (Starter starter : values()) {
-                if (springBoot.startsWith(starter.versions)) {
+                if (springBoot.matches(starter.versions)) {
                     return starter;
                 }
             }
@@ -43,8 +44,14 @@ final class SpringBootVersionCheck implements ApplicationContextInitializer<Conf
         }
     }
 
+    /** Runs before {@code spring.config.import}, which could otherwise fail first with a misleading error. */
     @Override
-    public void initialize(ConfigurableApplicationContext context) {
+    public int getOrder() {
+        return HIGHEST_PRECEDENCE;
+    }
+
+    @Override
+    public void onApplicationEvent(ApplicationEnvironmentPreparedEvent event) {
         check(SpringBootVersion.getVersion(), starters(SpringBootVersionCheck.class.getClassLoader()));
     }
 

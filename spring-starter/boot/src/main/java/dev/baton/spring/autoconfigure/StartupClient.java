@@ -18,6 +18,7 @@ import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 public final class StartupClient {
     private final BatonProperties properties;
     private final BatonConnectionDetails details;
+    private final DefaultSslBundleRegistry bundles = new DefaultSslBundleRegistry();
     private final Set<String> encrypted = new TreeSet<>();
 
     /**
@@ -33,7 +34,6 @@ public final class StartupClient {
             }
         });
         properties = binder.bindOrCreate("baton", Bindable.of(BatonProperties.class), findEncrypted);
-        DefaultSslBundleRegistry bundles = new DefaultSslBundleRegistry();
         SslProperties.Bundles configured =
                 binder.bindOrCreate("spring.ssl", SslProperties.class).getBundle();
         configured.getPem().forEach((name, pem) -> bundles.registerBundle(name, PropertiesSslBundle.get(pem)));
@@ -61,6 +61,6 @@ public final class StartupClient {
 
     /** Returns a new client, which the caller must close. */
     public BatonClient connect() {
-        return ClientFactory.connect(properties, details, List.of());
+        return ClientFactory.connect(properties, details, bundles, List.of());
     }
 }

@@ -2,6 +2,7 @@ package dev.baton.spring.compose;
 
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.autoconfigure.BatonConnectionDetails;
+import dev.baton.spring.internal.ServiceConnectionDetails;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +30,7 @@ public final class BatonDockerComposeAutoConfiguration {
         return new Ensemble(members);
     }
 
-    private record Ensemble(List<ComposeConnectionDetailsFactory.Member> members) implements BatonConnectionDetails {
+    private record Ensemble(List<ComposeConnectionDetailsFactory.Member> members) implements ServiceConnectionDetails {
         @Override
         public String getConnectString() {
             return members.stream()

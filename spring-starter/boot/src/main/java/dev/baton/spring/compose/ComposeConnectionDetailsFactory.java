@@ -1,6 +1,8 @@
 package dev.baton.spring.compose;
 
+import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.autoconfigure.BatonConnectionDetails;
+import dev.baton.spring.internal.ServiceConnectionDetails;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.docker.compose.core.RunningService;
@@ -14,6 +16,7 @@ import org.springframework.boot.ssl.SslBundle;
  */
 final class ComposeConnectionDetailsFactory extends DockerComposeConnectionDetailsFactory<BatonConnectionDetails> {
     private static final String LABEL = "org.springframework.boot.service-connection";
+    private static final String SSL_LABELS = "org.springframework.boot.sslbundle.";
 
     /** Spring Boot's own matching compares whole names, but a published Baton image has its owner in the name. */
     private static final Pattern NAMES = Pattern.compile("(.+/)?baton|((library|bitnami|bitnamilegacy)/)?zookeeper");
@@ -36,17 +39,19 @@ final class ComposeConnectionDetailsFactory extends DockerComposeConnectionDetai
     }
 
     /** The connection details of one server in a Docker Compose file. */
-    static final class Member extends DockerComposeConnectionDetails implements BatonConnectionDetails {
+    static final class Member extends DockerComposeConnectionDetails implements ServiceConnectionDetails {
         private final String name;
         private final String address;
         private final @Nullable SslBundle bundle;
+        private final boolean hasSslLabels;
 
         @SuppressWarnings("removal") // the replacement of get(int) does not exist before Spring Boot 4.2
         Member(RunningService service) {
             super(service);
             this.name = service.name();
             this.address = service.host() + ":" + service.ports().get(CLIENT_PORT);
-            this.bundle = getSslBundle(service);
+            this.bundle = usesSslProperties() ? null : getSslBundle(service);
+            this.hasSslLabels = service.labels().keySet().stream().anyMatch(label -> label.startsWith(SSL_LABELS));
         }
 
         @Override
@@ -56,6 +61,13 @@ final class ComposeConnectionDetailsFactory extends DockerComposeConnectionDetai
 
         @Override
         public @Nullable SslBundle getSslBundle() {
+            if (hasSslLabels && usesSslProperties()) {
+                throw new BatonConfigurationException(
+                        "baton.ssl.bundle",
+                        null,
+                        describeSource() + " asks for TLS, but Spring Boot 3.4 ignores the labels " + SSL_LABELS + "*",
+                        "Set baton.ssl.bundle to an SSL bundle with the same certificates, or use Spring Boot 3.5.");
+            }
             return bundle;
         }
 

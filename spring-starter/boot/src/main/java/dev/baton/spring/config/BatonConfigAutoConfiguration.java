@@ -9,8 +9,8 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.cloud.context.scope.refresh.RefreshScope;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -27,7 +27,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
         afterName = "org.springframework.cloud.autoconfigure.RefreshAutoConfiguration")
 @ConditionalOnClass(ConfigStore.class)
 @ConditionalOnBean(BatonClient.class)
-@ConditionalOnBooleanProperty(name = "baton.config.enabled", matchIfMissing = true)
+@ConditionalOnProperty(name = "baton.config.enabled", havingValue = "true", matchIfMissing = true)
 @EnableConfigurationProperties(BatonConfigProperties.class)
 public final class BatonConfigAutoConfiguration {
     BatonConfigAutoConfiguration() {}

@@ -13,9 +13,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.cloud.client.ConditionalOnBlockingDiscoveryEnabled;
@@ -48,7 +48,7 @@ import org.springframework.core.env.Environment;
 @ConditionalOnClass({ServiceDiscovery.class, DiscoveryClient.class})
 @ConditionalOnBean(BatonClient.class)
 @ConditionalOnDiscoveryEnabled
-@ConditionalOnBooleanProperty(name = "baton.discovery.enabled", matchIfMissing = true)
+@ConditionalOnProperty(name = "baton.discovery.enabled", havingValue = "true", matchIfMissing = true)
 @EnableConfigurationProperties(BatonDiscoveryProperties.class)
 public final class BatonDiscoveryAutoConfiguration {
     BatonDiscoveryAutoConfiguration() {}
@@ -101,7 +101,7 @@ public final class BatonDiscoveryAutoConfiguration {
     /** Configures load balancing if Spring Cloud LoadBalancer is on the class path. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(ServiceInstanceListSupplier.class)
-    @ConditionalOnBooleanProperty(name = "spring.cloud.loadbalancer.enabled", matchIfMissing = true)
+    @ConditionalOnProperty(name = "spring.cloud.loadbalancer.enabled", havingValue = "true", matchIfMissing = true)
     @LoadBalancerClients(defaultConfiguration = BatonLoadBalancerConfiguration.class)
     static class LoadBalancerConfiguration {}
 
@@ -114,8 +114,9 @@ public final class BatonDiscoveryAutoConfiguration {
         }
 
         @Configuration(proxyBeanMethods = false)
-        @ConditionalOnBooleanProperty(
+        @ConditionalOnProperty(
                 name = "spring.cloud.service-registry.auto-registration.enabled",
+                havingValue = "true",
                 matchIfMissing = true)
         static class RegistrationConfiguration {
             @Bean

@@ -7,10 +7,10 @@ import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.autoconfigure.BatonConnectionDetails;
 import java.util.List;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.BindResult;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -28,8 +28,7 @@ import org.springframework.core.env.Profiles;
  */
 @AutoConfiguration(before = BatonAutoConfiguration.class)
 @ConditionalOnClass(BatonClient.class)
-@ConditionalOnBooleanProperty(name = "baton.enabled", matchIfMissing = true)
-@ConditionalOnBooleanProperty("baton.embedded.enabled")
+@ConditionalOnProperty(name = "baton.embedded.enabled", havingValue = "true")
 @ConditionalOnMissingBean({BatonConnectionDetails.class, BatonClient.class})
 @EnableConfigurationProperties(BatonEmbeddedProperties.class)
 public final class BatonEmbeddedAutoConfiguration {
@@ -37,8 +36,10 @@ public final class BatonEmbeddedAutoConfiguration {
 
     BatonEmbeddedAutoConfiguration() {}
 
+    // The nested classes check baton.enabled, because @ConditionalOnProperty is not repeatable in Spring Boot 3.4.
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(BatonServer.class)
+    @ConditionalOnProperty(name = "baton.enabled", havingValue = "true", matchIfMissing = true)
     static class ServerConfiguration {
         @Bean(destroyMethod = "close")
         EmbeddedBatonServer embeddedBatonServer(BatonEmbeddedProperties properties, Environment environment) {
@@ -83,6 +84,7 @@ public final class BatonEmbeddedAutoConfiguration {
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnMissingClass("dev.baton.server.BatonServer")
+    @ConditionalOnProperty(name = "baton.enabled", havingValue = "true", matchIfMissing = true)
     static class NoServerConfiguration {
         @Bean
         BatonConnectionDetails embeddedBatonConnectionDetails() {

@@ -4,9 +4,9 @@ import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -19,7 +19,7 @@ import org.springframework.core.env.Environment;
  * {@code @QueueListener} if {@code baton.fence.enabled=true}.
  */
 @AutoConfiguration
-@ConditionalOnBooleanProperty(TransactionFences.ENABLED)
+@ConditionalOnProperty(name = TransactionFences.ENABLED, havingValue = "true")
 @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 public final class BatonFenceAutoConfiguration {
     private static final String SPRING_JDBC = "org.springframework.jdbc.datasource.DataSourceUtils";

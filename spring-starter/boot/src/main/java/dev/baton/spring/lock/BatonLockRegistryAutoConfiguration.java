@@ -9,9 +9,9 @@ import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import io.micrometer.observation.ObservationRegistry;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
@@ -21,7 +21,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 @AutoConfiguration(after = BatonAutoConfiguration.class)
 @ConditionalOnClass({BatonClient.class, Mutex.class, LockRegistry.class})
 @ConditionalOnSingleCandidate(BatonClient.class)
-@ConditionalOnBooleanProperty(name = "baton.lock.registry-enabled", matchIfMissing = true)
+@ConditionalOnProperty(name = "baton.lock.registry-enabled", havingValue = "true", matchIfMissing = true)
 @EnableConfigurationProperties(BatonLockProperties.class)
 public final class BatonLockRegistryAutoConfiguration {
     BatonLockRegistryAutoConfiguration() {}

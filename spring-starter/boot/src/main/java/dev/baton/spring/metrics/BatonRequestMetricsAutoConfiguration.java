@@ -9,8 +9,8 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
@@ -27,7 +27,7 @@ public final class BatonRequestMetricsAutoConfiguration {
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(MeterRegistry.class)
-    @ConditionalOnBooleanProperty("baton.metrics.detailed")
+    @ConditionalOnProperty(name = "baton.metrics.detailed", havingValue = "true")
     static class MetricsConfiguration {
         @Bean
         BatonClientCustomizer batonRequestMetrics(ObjectProvider<MeterRegistry> registry) {
@@ -39,7 +39,7 @@ public final class BatonRequestMetricsAutoConfiguration {
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(ObservationRegistry.class)
-    @ConditionalOnBooleanProperty("baton.tracing.enabled")
+    @ConditionalOnProperty(name = "baton.tracing.enabled", havingValue = "true")
     static class TracingConfiguration {
         @Bean
         BatonClientCustomizer batonRequestObservations(ObjectProvider<ObservationRegistry> registry) {

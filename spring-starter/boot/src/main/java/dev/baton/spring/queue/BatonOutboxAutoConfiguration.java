@@ -4,8 +4,8 @@ import dev.baton.bindings.metrics.OutboxMetrics;
 import dev.baton.recipes.queue.WorkQueue;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -13,7 +13,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Makes {@code putAfterCommit} use a transactional outbox if {@code baton.outbox.enabled=true}. */
 @AutoConfiguration
-@ConditionalOnBooleanProperty(TransactionalOutbox.ENABLED)
+@ConditionalOnProperty(name = TransactionalOutbox.ENABLED, havingValue = "true")
 @ConditionalOnClass({WorkQueue.class, JdbcTemplate.class})
 @EnableConfigurationProperties(BatonOutboxProperties.class)
 public final class BatonOutboxAutoConfiguration {

@@ -1,6 +1,7 @@
 package dev.baton.spring.testcontainers;
 
 import dev.baton.spring.autoconfigure.BatonConnectionDetails;
+import dev.baton.spring.internal.ServiceConnectionDetails;
 import dev.baton.testing.containers.BatonContainer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundle;
@@ -20,7 +21,7 @@ final class BatonContainerConnectionDetailsFactory
     }
 
     private static final class Details extends ContainerConnectionDetails<BatonContainer>
-            implements BatonConnectionDetails {
+            implements ServiceConnectionDetails {
         Details(ContainerConnectionSource<BatonContainer> source) {
             super(source);
         }
@@ -32,7 +33,7 @@ final class BatonContainerConnectionDetailsFactory
 
         @Override
         public @Nullable SslBundle getSslBundle() {
-            return super.getSslBundle();
+            return usesSslProperties() ? null : super.getSslBundle();
         }
 
         @Override

@@ -1,6 +1,7 @@
 package dev.baton.spring.testcontainers;
 
 import dev.baton.spring.autoconfigure.BatonConnectionDetails;
+import dev.baton.spring.internal.ServiceConnectionDetails;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.testcontainers.service.connection.ContainerConnectionDetailsFactory;
@@ -20,7 +21,7 @@ final class EnsembleConnectionDetailsFactory
     }
 
     private static final class Details extends ContainerConnectionDetails<EnsembleContainer>
-            implements BatonConnectionDetails {
+            implements ServiceConnectionDetails {
         Details(ContainerConnectionSource<EnsembleContainer> source) {
             super(source);
         }
@@ -32,7 +33,7 @@ final class EnsembleConnectionDetailsFactory
 
         @Override
         public @Nullable SslBundle getSslBundle() {
-            return super.getSslBundle();
+            return usesSslProperties() ? null : super.getSslBundle();
         }
 
         @Override

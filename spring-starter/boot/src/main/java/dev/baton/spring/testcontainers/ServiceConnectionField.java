@@ -1,6 +1,7 @@
 package dev.baton.spring.testcontainers;
 
 import dev.baton.spring.autoconfigure.BatonConnectionDetails;
+import dev.baton.spring.internal.ServiceConnectionDetails;
 import dev.baton.testing.containers.BatonContainer;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -42,7 +43,7 @@ public final class ServiceConnectionField {
             if (ReflectionUtils.getField(field, null) instanceof GenericContainer<?> container) {
                 Supplier<String> address = addressOf(container, annotation.name());
                 if (address != null) {
-                    return () -> {
+                    return (ServiceConnectionDetails) () -> {
                         container.start(); // has no effect on a running container
                         return address.get();
                     };

@@ -1,6 +1,7 @@
 package dev.baton.spring.testcontainers;
 
 import dev.baton.spring.autoconfigure.BatonConnectionDetails;
+import dev.baton.spring.internal.ServiceConnectionDetails;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundle;
@@ -32,7 +33,7 @@ final class ZooKeeperContainerConnectionDetailsFactory
     }
 
     private static final class Details extends ContainerConnectionDetails<Container<?>>
-            implements BatonConnectionDetails {
+            implements ServiceConnectionDetails {
         Details(ContainerConnectionSource<Container<?>> source) {
             super(source);
         }
@@ -44,7 +45,7 @@ final class ZooKeeperContainerConnectionDetailsFactory
 
         @Override
         public @Nullable SslBundle getSslBundle() {
-            return super.getSslBundle();
+            return usesSslProperties() ? null : super.getSslBundle();
         }
 
         @Override

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -42,7 +43,7 @@ class SslBundleTest {
                     "baton.startup-timeout=60s",
                     "baton.close-timeout=100ms",
                     "spring.ssl.bundle.jks.servers.truststore.password=" + TlsFront.PASSWORD,
-                    "spring.ssl.bundle.jks.servers.truststore.location=" + front.keyStore());
+                    "spring.ssl.bundle.jks.servers.truststore.location=file:" + front.keyStore());
 
     @BeforeAll
     static void start() throws Exception {
@@ -74,10 +75,22 @@ class SslBundleTest {
     }
 
     @Test
+    void usesTheJvmDefaultsWithoutABundle() {
+        new ApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(BatonAutoConfiguration.class))
+                .withPropertyValues(
+                        "baton.connect-string=127.0.0.1:1", "baton.close-timeout=100ms", "baton.ssl.enabled=true")
+                .run(context -> assertThat(
+                                context.getBean(BatonConnectionDetails.class).getSslBundle())
+                        .extracting(SslBundle::createSslContext)
+                        .isSameAs(SSLContext.getDefault()));
+    }
+
+    @Test
     void verifiesTheHostNameUnlessDisabled() {
         ApplicationContextRunner elsewhere = runner.withPropertyValues(
                 "baton.connect-string=127.0.0.1:" + stranger.port(),
-                "spring.ssl.bundle.jks.servers.truststore.location=" + stranger.keyStore());
+                "spring.ssl.bundle.jks.servers.truststore.location=file:" + stranger.keyStore());
         elsewhere
                 .withPropertyValues("baton.startup-timeout=500ms")
                 .run(context -> assertThat(context).hasFailed());
@@ -98,7 +111,7 @@ class SslBundleTest {
         Files.copy(stranger.keyStore(), store);
         runner.withPropertyValues(
                         "baton.startup=background",
-                        "spring.ssl.bundle.jks.servers.truststore.location=" + store,
+                        "spring.ssl.bundle.jks.servers.truststore.location=file:" + store,
                         "spring.ssl.bundle.jks.servers.reload-on-update=true",
                         "spring.ssl.bundle.watch.file.quiet-period=100ms")
                 .run(context -> {

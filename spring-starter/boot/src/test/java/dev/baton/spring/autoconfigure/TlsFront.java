@@ -18,8 +18,8 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
 /** Terminates TLS connections with its own certificate, and forwards their data to a plaintext server. */
-final class TlsFront implements AutoCloseable {
-    static final String PASSWORD = "changeit";
+public final class TlsFront implements AutoCloseable {
+    public static final String PASSWORD = "changeit";
 
     private final Path keyStore;
     private final ServerSocket listener;
@@ -37,7 +37,7 @@ final class TlsFront implements AutoCloseable {
     }
 
     /** Creates a certificate for a subject alternative name, in a store that is also the trust store. */
-    static TlsFront start(Path keyStore, String name, int target)
+    public static TlsFront start(Path keyStore, String name, int target)
             throws IOException, InterruptedException, GeneralSecurityException {
         Process keytool = new ProcessBuilder(List.of(
                         Path.of(System.getProperty("java.home"), "bin", "keytool")
@@ -93,11 +93,11 @@ final class TlsFront implements AutoCloseable {
         return context;
     }
 
-    int port() {
+    public int port() {
         return listener.getLocalPort();
     }
 
-    Path keyStore() {
+    public Path keyStore() {
         return keyStore;
     }
 

@@ -30,8 +30,7 @@ class DockerComposeTest {
             .withPropertyValues("baton.connect-string=127.0.0.1:1", "baton.close-timeout=100ms");
 
     /** A service that Docker Compose has started. */
-    private record Service(String name, String imageName, int port, Map<String, String> labels)
-            implements RunningService {
+    record Service(String name, String imageName, int port, Map<String, String> labels) implements RunningService {
         Service(String name, String imageName, int port) {
             this(name, imageName, port, Map.of());
         }
@@ -60,7 +59,7 @@ class DockerComposeTest {
                     return get(containerPort, "tcp");
                 }
 
-                @Override
+                @SuppressWarnings({"MissingOverride", "UnusedMethod"}) // also compiled with Spring Boot before 4.2
                 public int get(int containerPort, String protocol) {
                     assertThat(containerPort).isEqualTo(2181);
                     return port;
@@ -85,7 +84,7 @@ class DockerComposeTest {
 
     /** Uses reflection, because the event and its listener are not public. */
     @SuppressWarnings("unchecked")
-    private static void report(ConfigurableApplicationContext context, List<RunningService> services) {
+    static void report(ConfigurableApplicationContext context, List<RunningService> services) {
         try {
             Constructor<DockerComposeServicesReadyEvent> event =
                     DockerComposeServicesReadyEvent.class.getDeclaredConstructor(ApplicationContext.class, List.class);
@@ -127,7 +126,7 @@ class DockerComposeTest {
                                 32_002,
                                 Map.of("org.springframework.boot.service-connection", "zookeeper")),
                         new Service("c", "zookeeper", 32_003),
-                        new Service("database", "postgres", 32_004))
+                        new Service("proxy", "nginx", 32_004))
                 .run(context -> assertThat(
                                 context.getBean(BatonConnectionDetails.class).getConnectString())
                         .isEqualTo("127.0.0.1:32001,127.0.0.1:32002,127.0.0.1:32003"));
@@ -135,7 +134,7 @@ class DockerComposeTest {
 
     @Test
     void otherServicesHaveNoEffect() {
-        with(new Service("database", "postgres", 32_001), new Service("app", "owner/uses-baton", 32_002))
+        with(new Service("proxy", "nginx", 32_001), new Service("app", "owner/uses-baton", 32_002))
                 .run(context -> assertThat(
                                 context.getBean(BatonConnectionDetails.class).getConnectString())
                         .isEqualTo("127.0.0.1:1"));

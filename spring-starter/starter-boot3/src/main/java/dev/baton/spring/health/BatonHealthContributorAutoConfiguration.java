@@ -3,6 +3,9 @@ package dev.baton.spring.health;
 import dev.baton.client.BatonClient;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.recipes.RecipeSource;
+import java.util.Map;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.actuate.autoconfigure.health.CompositeHealthContributorConfiguration;
@@ -30,6 +33,10 @@ public final class BatonHealthContributorAutoConfiguration
     @Bean
     @ConditionalOnMissingBean(name = {"batonHealthIndicator", "batonHealthContributor"})
     HealthContributor batonHealthContributor(ConfigurableListableBeanFactory beanFactory) {
-        return createContributor(beanFactory, BatonClient.class);
+        // Spring Boot 3.4.0 cannot look up the beans itself, and an injected map would lack non-default candidates.
+        Map<String, BatonClient> clients =
+                BeanFactoryUtils.beansOfTypeIncludingAncestors(beanFactory, BatonClient.class);
+        clients.keySet().removeIf(ScopedProxyUtils::isScopedTarget);
+        return createContributor(clients);
     }
 }

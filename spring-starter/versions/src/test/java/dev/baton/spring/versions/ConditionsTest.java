@@ -26,9 +26,9 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.condition.ConditionEvaluationReport;
 import org.springframework.boot.autoconfigure.condition.ConditionEvaluationReport.ConditionAndOutcomes;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.context.annotation.ImportCandidates;
 import org.springframework.boot.test.context.FilteredClassLoader;
@@ -55,7 +55,10 @@ import org.springframework.util.ClassUtils;
 class ConditionsTest {
     /** Auto-configurations that need an in-process server, Docker Compose or a database. Separate tests check them. */
     private static final List<String> OTHERS = List.of(
-            "BatonEmbeddedAutoConfiguration", "BatonDockerComposeAutoConfiguration", "BatonFenceAutoConfiguration", "BatonOutboxAutoConfiguration");
+            "BatonEmbeddedAutoConfiguration",
+            "BatonDockerComposeAutoConfiguration",
+            "BatonFenceAutoConfiguration",
+            "BatonOutboxAutoConfiguration");
 
     /** Conditions from other libraries, each with a property that makes it fail. */
     private static final Map<String, String> PROPERTIES = Map.of(
@@ -117,15 +120,13 @@ class ConditionsTest {
     }
 
     private static void addConditions(AnnotatedElement element, String source, Class<?> bean, List<Unmet> found) {
-        for (ConditionalOnBooleanProperty one :
-                AnnotatedElementUtils.findMergedRepeatableAnnotations(element, ConditionalOnBooleanProperty.class)) {
-            for (String name : values(one, "value", "name")) {
-                found.add(new Unmet(source, name, runner -> runner.withPropertyValues(name + "=false")));
-            }
-        }
         for (Annotation one : element.getAnnotations()) {
             String kind = one.annotationType().getSimpleName();
-            if (one instanceof ConditionalOnClass) {
+            if (one instanceof ConditionalOnProperty) {
+                for (String name : values(one, "name")) {
+                    found.add(new Unmet(source, name, runner -> runner.withPropertyValues(name + "=false")));
+                }
+            } else if (one instanceof ConditionalOnClass) {
                 values(one, "value", "name")
                         .forEach(type -> found.add(new Unmet(
                                 source,
@@ -145,8 +146,7 @@ class ConditionsTest {
                 }
                 types.forEach(type -> found.add(new Unmet(source, "own " + type, withBean("own", type))));
                 names.forEach(name -> found.add(new Unmet(source, "own " + name, withBean(name, "java.lang.Object"))));
-            } else if (AnnotatedElementUtils.isAnnotated(one.annotationType(), Conditional.class)
-                    && !kind.startsWith("ConditionalOnBooleanPropert")) {
+            } else if (AnnotatedElementUtils.isAnnotated(one.annotationType(), Conditional.class)) {
                 assertThat(PROPERTIES).containsKey(kind);
                 found.add(new Unmet(source, kind, runner -> runner.withPropertyValues(PROPERTIES.get(kind))));
             }
