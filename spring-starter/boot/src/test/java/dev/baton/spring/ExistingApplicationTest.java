@@ -108,6 +108,7 @@ class ExistingApplicationTest {
             assertThat(after).containsAllEntriesOf(before);
             after.keySet().removeAll(before.keySet());
             after.keySet().removeIf(name -> name.matches(".*dev[.]baton[.].*(Configuration|Properties)"));
+            after.remove("batonHealthContributor"); // comes with the starters, which depend on this module
             assertThat(after)
                     .containsOnlyKeys(
                             // the client

@@ -1,6 +1,8 @@
 package dev.baton.spring.compose;
 
+import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.autoconfigure.BatonConnectionDetails;
+import dev.baton.spring.internal.ServiceConnectionDetails;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -17,6 +19,7 @@ import org.springframework.boot.ssl.SslBundle;
 final class ComposeConnectionDetailsFactory extends DockerComposeConnectionDetailsFactory<BatonConnectionDetails> {
     private static final Logger LOG = LoggerFactory.getLogger(ComposeConnectionDetailsFactory.class);
     private static final String LABEL = "org.springframework.boot.service-connection";
+    private static final String SSL_LABELS = "org.springframework.boot.sslbundle.";
 
     /** Spring Boot's own matching compares whole names, but a published Baton image has its owner in the name. */
     private static final Pattern NAMES = Pattern.compile("(.+/)?baton|((library|bitnami|bitnamilegacy)/)?zookeeper");
@@ -61,18 +64,20 @@ final class ComposeConnectionDetailsFactory extends DockerComposeConnectionDetai
     }
 
     /** The connection details of one server in a Docker Compose file. */
-    static final class Member extends DockerComposeConnectionDetails implements BatonConnectionDetails {
+    static final class Member extends DockerComposeConnectionDetails implements ServiceConnectionDetails {
         final boolean meantForBaton;
         private final String name;
         private final String address;
         private final @Nullable SslBundle bundle;
+        private final boolean hasSslLabels;
 
         Member(RunningService service) {
             super(service);
             this.name = service.name();
             this.address = addressOf(service);
             this.meantForBaton = isMeantForBaton(service);
-            this.bundle = getSslBundle(service);
+            this.bundle = usesSslProperties() ? null : getSslBundle(service);
+            this.hasSslLabels = service.labels().keySet().stream().anyMatch(label -> label.startsWith(SSL_LABELS));
         }
 
         @Override
@@ -82,6 +87,13 @@ final class ComposeConnectionDetailsFactory extends DockerComposeConnectionDetai
 
         @Override
         public @Nullable SslBundle getSslBundle() {
+            if (hasSslLabels && usesSslProperties()) {
+                throw new BatonConfigurationException(
+                        "baton.ssl.bundle",
+                        null,
+                        describeSource() + " asks for TLS, but Spring Boot 3.4 ignores the labels " + SSL_LABELS + "*",
+                        "Set baton.ssl.bundle to an SSL bundle with the same certificates, or use Spring Boot 3.5.");
+            }
             return bundle;
         }
 

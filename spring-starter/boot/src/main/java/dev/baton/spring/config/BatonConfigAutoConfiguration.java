@@ -10,8 +10,8 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.cloud.context.scope.refresh.RefreshScope;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -34,7 +34,7 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
         afterName = "org.springframework.cloud.autoconfigure.RefreshAutoConfiguration")
 @ConditionalOnClass(ConfigStore.class)
 @ConditionalOnBean(BatonClient.class)
-@ConditionalOnBooleanProperty(name = "baton.config.enabled", matchIfMissing = true)
+@ConditionalOnProperty(name = "baton.config.enabled", havingValue = "true", matchIfMissing = true)
 @EnableConfigurationProperties(BatonConfigProperties.class)
 @Conditional(BatonConfigAutoConfiguration.OnImport.class)
 @Role(BeanDefinition.ROLE_INFRASTRUCTURE)

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -107,7 +106,7 @@ public final class BatonDiscoveryAutoConfiguration {
     /** Configures load balancing if Spring Cloud LoadBalancer is on the class path. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(ServiceInstanceListSupplier.class)
-    @ConditionalOnBooleanProperty(name = "spring.cloud.loadbalancer.enabled", matchIfMissing = true)
+    @ConditionalOnProperty(name = "spring.cloud.loadbalancer.enabled", havingValue = "true", matchIfMissing = true)
     @LoadBalancerClients(defaultConfiguration = BatonLoadBalancerConfiguration.class)
     static class LoadBalancerConfiguration {}
 
@@ -124,8 +123,9 @@ public final class BatonDiscoveryAutoConfiguration {
         }
 
         @Configuration(proxyBeanMethods = false)
-        @ConditionalOnBooleanProperty(
+        @ConditionalOnProperty(
                 name = "spring.cloud.service-registry.auto-registration.enabled",
+                havingValue = "true",
                 matchIfMissing = true)
         static class RegistrationConfiguration {
             @Bean
