@@ -9,14 +9,15 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.cloud.context.scope.refresh.RefreshScope;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
@@ -73,13 +74,14 @@ public final class BatonConfigAutoConfiguration extends PostProcessorConfigurati
         }
     }
 
-    static final class OnImport implements Condition {
+    static final class OnImport extends SpringBootCondition {
         @Override
-        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+        public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
             // AOT processing fixes the set of beans, but a deployment can still add an import.
-            return Boolean.getBoolean(AbstractAotProcessor.AOT_PROCESSING)
+            boolean needed = Boolean.getBoolean(AbstractAotProcessor.AOT_PROCESSING)
                     || !BatonPropertySource.in((ConfigurableEnvironment) context.getEnvironment())
                             .isEmpty();
+            return new ConditionOutcome(needed, "requires spring.config.import=baton:");
         }
     }
 

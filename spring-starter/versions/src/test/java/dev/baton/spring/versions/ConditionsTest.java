@@ -34,7 +34,6 @@ import org.springframework.boot.context.annotation.ImportCandidates;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
-import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.commons.util.UtilAutoConfiguration;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.LifecycleProcessor;
@@ -72,10 +71,12 @@ class ConditionsTest {
             .withConfiguration(AutoConfigurations.of(Stream.concat(
                             configurations(), Stream.of(RefreshAutoConfiguration.class, UtilAutoConfiguration.class))
                     .toArray(Class<?>[]::new)))
+            .withSystemProperties("spring.aot.processing=true") // creates the beans of an import, without a server
             .withPropertyValues(
                     "baton.connect-string=127.0.0.1:1",
                     "baton.close-timeout=100ms",
-                    "baton.scope=shop",
+                    "baton.discovery.enabled=true",
+                    "baton.lock.registry-enabled=true",
                     "baton.metrics.detailed=true",
                     "baton.tracing.enabled=true",
                     "management.endpoints.web.exposure.include=baton");
@@ -133,7 +134,12 @@ class ConditionsTest {
                                 "without " + type,
                                 runner -> runner.withClassLoader(new FilteredClassLoader(type)))));
             } else if (one instanceof ConditionalOnSingleCandidate only && only.value() == BatonRegistration.class) {
-                found.add(new Unmet(source, kind, withBean("foreign", Registration.class.getName())));
+                var own = new BatonRegistration("shop", "shop-1", "host", 80, false, Map.of());
+                found.add(new Unmet(
+                        source,
+                        kind,
+                        runner -> runner.withBean("one", BatonRegistration.class, () -> own)
+                                .withBean("two", BatonRegistration.class, () -> own)));
             } else if (one instanceof ConditionalOnBean || one instanceof ConditionalOnSingleCandidate) {
                 boolean client = values(one, "value").contains(BatonClient.class.getName());
                 String property = client ? "baton.enabled" : "spring.cloud.refresh.enabled";
