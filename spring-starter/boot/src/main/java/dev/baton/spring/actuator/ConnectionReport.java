@@ -52,8 +52,7 @@ public record ConnectionReport(boolean isUp, Map<String, Object> details) {
         details.put("sessionId", hex(now.sessionId()));
         details.put("lastZxid", hex(now.lastZxid()));
         details.put("sessionTimeout", now.negotiatedTimeout().toString());
-        // An election disconnects all instances at once, and a registry that follows their health would remove them
-        // all.
+        // An election disconnects all instances at once, and a registry that follows health would remove them all.
         return new ConnectionReport(now.state().isConnected() || now.state() == ConnectionState.SUSPENDED, details);
     }
 

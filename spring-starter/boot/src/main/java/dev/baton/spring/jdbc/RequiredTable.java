@@ -4,6 +4,7 @@ import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.autoconfigure.SchemaInitialization;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Savepoint;
 import java.sql.Statement;
 import java.util.function.Supplier;
@@ -97,11 +98,21 @@ public final class RequiredTable {
                     "baton." + kind + ".enabled",
                     "true",
                     "cannot use the table " + this + ": " + e.getMessage(),
-                    "Set baton." + kind + ".initialize-schema=always, or add the script for your database to your"
-                            + " migrations: dev/baton/bindings/jdbc/" + kind + "-*.sql in baton-client-bindings.",
+                    remedy(e),
                     e);
         }
         initialized = true;
+    }
+
+    private String remedy(SQLException failure) {
+        if (failure instanceof SQLFeatureNotSupportedException) {
+            return "Set baton." + kind + ".enabled=false while the application uses this database.";
+        }
+        String script = "the script for PostgreSQL, MySQL, MariaDB or H2 to your migrations: dev/baton/bindings/jdbc/"
+                + kind + "-*.sql in baton-client-bindings.";
+        return initialization == SchemaInitialization.ALWAYS
+                ? "Add " + script
+                : "Set baton." + kind + ".initialize-schema=always, or add " + script;
     }
 
     /**

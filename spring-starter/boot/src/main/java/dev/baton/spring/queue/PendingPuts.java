@@ -79,7 +79,7 @@ final class PendingPuts implements TransactionSynchronization {
             // thrown an exception that made Spring skip afterCommit().
             afterCommit();
         } else if (status == STATUS_UNKNOWN && !puts.isEmpty()) {
-            LOG.warn("the outcome of a transaction is unknown, so its {} queue items were not added", puts.size());
+            LOG.error("the outcome of a transaction is unknown, so its {} queue items were not added", puts.size());
         }
     }
 }

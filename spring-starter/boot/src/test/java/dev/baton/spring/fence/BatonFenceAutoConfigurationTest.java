@@ -17,6 +17,7 @@ import dev.baton.spring.annotation.ClusterScheduled;
 import dev.baton.spring.annotation.CurrentLease;
 import dev.baton.spring.annotation.LeaderOnly;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
+import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.intercept.LeaseScope;
 import dev.baton.spring.job.BatonJobAutoConfiguration;
 import dev.baton.spring.leader.BatonLeaderAutoConfiguration;
@@ -31,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -103,6 +105,30 @@ class BatonFenceAutoConfigurationTest {
         String remedy = "baton.fence.transaction-managers=jdbc";
         failsWith(both, "baton_fence in the data source reports (to leave it unfenced, set " + remedy + ")");
         both.withPropertyValues(remedy).run(context -> assertThat(context).hasNotFailed());
+    }
+
+    @Test
+    void advisesToTurnItOffOnAnUnsupportedDatabase() {
+        with(namedOracle(inMemory))
+                .withPropertyValues("baton.fence.initialize-schema=always")
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasMessageContaining("the database is Oracle")
+                        .isInstanceOfSatisfying(
+                                BatonConfigurationException.class,
+                                failure -> assertThat(failure.action()).startsWith("Set baton.fence.enabled=false")));
+    }
+
+    /** Wraps a data source, a connection or its metadata. */
+    @SuppressWarnings("unchecked")
+    private static <T> T namedOracle(T target) {
+        ProxyFactory proxy = new ProxyFactory(target);
+        proxy.addAdvice((MethodInterceptor) call -> switch (call.getMethod().getName()) {
+            case "getDatabaseProductName" -> "Oracle";
+            case "getConnection", "getMetaData" -> namedOracle(call.proceed());
+            default -> call.proceed();
+        });
+        return (T) proxy.getProxy();
     }
 
     @Test
