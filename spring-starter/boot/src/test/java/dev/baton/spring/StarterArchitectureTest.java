@@ -44,7 +44,9 @@ class StarterArchitectureTest {
             Map.entry("dev.baton.server..", List.of("embedded")),
             Map.entry("io.micrometer.core..", List.of("metrics", "config", "lock", "job", "queue")),
             Map.entry("org.springframework.integration..", List.of("lock", "leader")),
-            Map.entry("org.springframework.transaction..", List.of("intercept", "lock", "fence", "queue", "jdbc")),
+            Map.entry(
+                    "org.springframework.transaction..",
+                    List.of("intercept", "lock", "fence", "queue", "jdbc", "shedlock")),
             Map.entry("org.springframework.jdbc..", List.of("fence", "queue", "jdbc")),
             Map.entry("org.springframework.orm..", List.of("fence", "intercept")),
             Map.entry("jakarta.persistence..", List.of("fence", "intercept")),

@@ -17,6 +17,7 @@ import org.springframework.util.StringUtils;
  *   <tr><td>the same, if the caller holds the lock<td>runs<td>runs<td>runs, unless it joins<td>runs, unless it joins
  *   <tr><td>{@code Mutex} and the other locks<td>acquires<td>refused<td>acquires<td>refused
  *   <tr><td>{@code LockRegistry}<td>acquires<td>releases after the transaction<td>the same<td>refused, unless reentrant
+ *   <tr><td>ShedLock<td>acquires<td>releases after the transaction<td>the same<td>acquires, as its other providers do
  *   <tr><td>{@code @LeaderOnly}<td>runs<td>refused if the transaction lacks the leader's fence<td>runs, unless it
  *       joins<td>the same
  *   <tr><td>{@code putAfterCommit}<td>puts<td>puts after the commit<td>the same<td>puts, or after a method that has

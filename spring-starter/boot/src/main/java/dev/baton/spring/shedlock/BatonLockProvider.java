@@ -8,6 +8,7 @@ import dev.baton.client.error.RequestInterruptedException;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
+import dev.baton.spring.intercept.TransactionState;
 import dev.baton.spring.internal.PathNames;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -29,6 +30,8 @@ import net.javacrumbs.shedlock.core.SimpleLock;
  *   <li>No instance runs the task again before {@code lockAtLeastFor} has elapsed, even if the first instance exits
  *       earlier. This duration is stored in a persistent znode next to the lock, and is measured by the servers' clocks
  *       only. Any instance deletes the znode in the background once it has expired.
+ *   <li>If a task ends inside a Spring transaction, its lock is released after that transaction, so that the next run
+ *       sees its changes.
  * </ul>
  *
  * <p>New code does not need ShedLock: {@link dev.baton.spring.annotation.LeaderOnly} and
@@ -60,8 +63,14 @@ public final class BatonLockProvider implements ExtensibleLockProvider {
     public Optional<SimpleLock> lock(LockConfiguration task) {
         String path = PathNames.child(root, PathNames.encode(task.getName()));
         cleaner.start();
+        if (isInTransaction()) {
+            DeferredRelease.runNow(path); // otherwise, a second run in this transaction would be skipped
+        }
         try {
-            LockHandle handle = Mutex.on(client, path).tryAcquire().orElse(null);
+            // Do not refuse a transaction. Depending on the order of two advisors, it encloses a @Transactional task.
+            LockHandle handle = Mutex.on(RecipeContext.withoutLockCheck(client), path)
+                    .tryAcquire()
+                    .orElse(null);
             if (handle == null) {
                 return Optional.empty();
             }
@@ -83,6 +92,11 @@ public final class BatonLockProvider implements ExtensibleLockProvider {
             // The scheduler is shutting down, so the task is skipped. The interrupt flag is still set.
             return Optional.empty();
         }
+    }
+
+    private static boolean isInTransaction() {
+        TransactionState state = TransactionState.outsideTests();
+        return state == TransactionState.OPEN || state == TransactionState.READ_ONLY;
     }
 
     /**
@@ -137,6 +151,14 @@ public final class BatonLockProvider implements ExtensibleLockProvider {
 
         @Override
         public void unlock() {
+            if (isInTransaction()) {
+                DeferredRelease.register(path, this::release);
+            } else {
+                release();
+            }
+        }
+
+        private void release() {
             end.cancel(false);
             handle.release();
         }

@@ -5,10 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
 import dev.baton.spring.TestServer;
+import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
+import dev.baton.spring.lock.BatonLockAutoConfiguration;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
@@ -16,6 +19,10 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.integration.transaction.PseudoTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** Checks the lock provider with ShedLock's own types. */
 @Timeout(180)
@@ -56,6 +63,37 @@ class BatonLockProviderTest {
             await("the end of lockAtMostFor")
                     .atMost(PATIENCE)
                     .until(() -> second.lock(task("endless", PATIENCE, Duration.ZERO)), Optional::isPresent);
+        }
+    }
+
+    @Test
+    void aTaskInATransactionRunsAndKeepsItsLockUntilTheCommit(@TempDir Path dir) {
+        try (TestServer server = TestServer.start(dir);
+                BatonClient there = BatonClient.connect(server.connectString())) {
+            LockProvider second = new BatonLockProvider(there, "/shedlock");
+            new ApplicationContextRunner()
+                    .withConfiguration(
+                            AutoConfigurations.of(BatonAutoConfiguration.class, BatonLockAutoConfiguration.class))
+                    .withPropertyValues("baton.connect-string=" + server.connectString())
+                    .withBean(PseudoTransactionManager.class)
+                    .run(context -> {
+                        BatonClient here = context.getBean(BatonClient.class);
+                        LockProvider first = new BatonLockProvider(here, "/shedlock");
+                        LockConfiguration task = task("a", Duration.ofDays(1), Duration.ZERO);
+
+                        new TransactionTemplate(context.getBean(PseudoTransactionManager.class))
+                                .executeWithoutResult(status -> {
+                                    first.lock(task).orElseThrow().unlock();
+                                    first.lock(task).orElseThrow().unlock();
+                                    here.sync("/"); // a release would have reached the server by now
+                                    assertThat(CompletableFuture.supplyAsync(
+                                                            () -> second.lock(task), run -> new Thread(run).start())
+                                                    .join())
+                                            .isEmpty();
+                                });
+
+                        await("the release").atMost(PATIENCE).until(() -> second.lock(task), Optional::isPresent);
+                    });
         }
     }
 
