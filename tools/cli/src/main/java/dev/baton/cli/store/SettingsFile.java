@@ -210,6 +210,11 @@ final class SettingsFile {
             if (index == 0) {
                 values.put(key, "");
             }
+        } else if (token == JsonToken.VALUE_NUMBER_INT) {
+            // YAML has forms such as 10_000 and 0755, which Spring converts in a file, but not in a property's text.
+            values.put(key, parser.getNumberValue().toString());
+        } else if (token == JsonToken.VALUE_NUMBER_FLOAT) {
+            values.put(key, parser.getText().replace("_", ""));
         } else {
             values.put(key, token == JsonToken.VALUE_NULL ? "" : parser.getText());
         }

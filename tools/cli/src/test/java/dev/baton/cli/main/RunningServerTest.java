@@ -46,6 +46,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -513,6 +514,19 @@ class RunningServerTest {
         run(0, "settings publish /marked --file DIR/marked.properties --reason test --no-wait");
 
         assertThat(ConfigStore.on(client, "/marked").current().values()).isEqualTo(Map.of("a", "1"));
+    }
+
+    @Test
+    void settingsReadNumbersAsSpringDoes() throws Exception {
+        Files.writeString(
+                dir.resolve("numbers.yaml"),
+                "a: 10_000\nb: 0755\nc: '0755'\nd: 1_000.5\ne: 089\nf: 123456789012345678901234\ng: -0x1F\nh: 0\ni: 1.2.3\n");
+
+        run(0, "settings publish /numbers --file DIR/numbers.yaml --reason test --no-wait");
+
+        assertThat(new TreeMap<>(ConfigStore.on(client, "/numbers").current().values()).values())
+                .containsExactly(
+                        "10000", "493", "0755", "1000.5", "089", "123456789012345678901234", "-31", "0", "1.2.3");
     }
 
     @Test
