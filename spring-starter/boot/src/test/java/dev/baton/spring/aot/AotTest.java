@@ -43,6 +43,7 @@ class AotTest {
             "--spring.main.web-application-type=none",
             "--spring.application.name=shop",
             "--spring.config.import=baton:",
+            "--baton.discovery.enabled=true",
             "--management.endpoints.web.exposure.include=baton",
             "--spring.cloud.refresh.enabled=false",
             "--spring.cloud.loadbalancer.eager-load.clients=prices");
