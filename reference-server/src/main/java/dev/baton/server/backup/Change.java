@@ -24,8 +24,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param time the timestamp from the leader's clock
  * @param session the session that made the request, or 0 for the server
- * @param operation {@code create}, {@code delete}, {@code setData}, {@code setAcl} or {@code closeSession}, which
- *     deletes an ephemeral znode
  * @param data the znode's new data, or null if the change has none
  * @param acl the znode's new ACL, or null if it is unchanged
  * @param owner the {@link ZnodeState#owner()} of a new znode; otherwise 0
@@ -35,11 +33,32 @@ public record Change(
         long zxid,
         Instant time,
         long session,
-        String operation,
+        Operation operation,
         String path,
         byte @Nullable [] data,
         @Nullable List<Acl> acl,
         long owner) {
+
+    /** What has happened to the znode. */
+    public enum Operation {
+        CREATE("create"),
+        DELETE("delete"),
+        SET_DATA("setData"),
+        SET_ACL("setAcl"),
+        /** The znode was ephemeral, and was deleted along with its session. */
+        CLOSE_SESSION("closeSession");
+
+        private final String label;
+
+        Operation(String label) {
+            this.label = label;
+        }
+
+        /** Returns the name of the request, as in ZooKeeper's API. */
+        public String label() {
+            return label;
+        }
+    }
 
     /** Passes each znode change in a transaction to the consumer. */
     static void read(TxnEntry entry, Consumer<Change> consumer) {
@@ -61,22 +80,22 @@ public record Change(
             long owner = ZnodeLifetime.ttlOwner(create.ttlMillis());
             consumer.accept(created(header, create.path(), create.data(), create.acl(), owner));
         } else if (txn instanceof DeleteTxn delete) {
-            consumer.accept(of(header, "delete", delete.path(), null, null, 0));
+            consumer.accept(of(header, Operation.DELETE, delete.path(), null, null, 0));
         } else if (txn instanceof SetDataTxn set) {
-            consumer.accept(of(header, "setData", set.path(), set.data(), null, 0));
+            consumer.accept(of(header, Operation.SET_DATA, set.path(), set.data(), null, 0));
         } else if (txn instanceof SetAclTxn set) {
-            consumer.accept(of(header, "setAcl", set.path(), null, openIfNull(set.acl()), 0));
+            consumer.accept(of(header, Operation.SET_ACL, set.path(), null, openIfNull(set.acl()), 0));
         } else if (txn instanceof CloseSessionTxn close) {
             List<String> paths = close.paths();
             if (paths != null) {
-                paths.forEach(path -> consumer.accept(of(header, "closeSession", path, null, null, 0)));
+                paths.forEach(path -> consumer.accept(of(header, Operation.CLOSE_SESSION, path, null, null, 0)));
             }
         }
     }
 
     private static Change created(
             TxnHeader header, String path, byte @Nullable [] data, @Nullable List<Acl> acl, long owner) {
-        return of(header, "create", path, data, openIfNull(acl), owner);
+        return of(header, Operation.CREATE, path, data, openIfNull(acl), owner);
     }
 
     private static List<Acl> openIfNull(@Nullable List<Acl> acl) {
@@ -85,7 +104,7 @@ public record Change(
 
     private static Change of(
             TxnHeader header,
-            String operation,
+            Operation operation,
             String path,
             byte @Nullable [] data,
             @Nullable List<Acl> acl,

@@ -2,6 +2,7 @@ package dev.baton.server.backup;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -14,9 +15,20 @@ import org.jspecify.annotations.Nullable;
  */
 public record Difference(
         String path, @Nullable ZnodeState before, @Nullable ZnodeState after) {
-    /** Returns {@code created}, {@code deleted} or {@code changed}. */
-    public String kind() {
-        return before == null ? "created" : after == null ? "deleted" : "changed";
+    /** How the znode of the second tree relates to that of the first. */
+    public enum Kind {
+        CREATED,
+        CHANGED,
+        DELETED;
+
+        /** Returns the name used in the output of commands. */
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    public Kind kind() {
+        return before == null ? Kind.CREATED : after == null ? Kind.DELETED : Kind.CHANGED;
     }
 
     /** Returns the differences in the data and ACLs of znodes, sorted by path. */

@@ -113,15 +113,15 @@ public record ZnodeHistory(long beforeZxid, @Nullable State before, List<Change>
     private static @Nullable State after(@Nullable State state, Change change) {
         long zxid = change.zxid();
         long time = change.time().toEpochMilli();
-        if (change.operation().equals("create") && change.acl() != null) {
+        if (change.operation() == Change.Operation.CREATE && change.acl() != null) {
             return new State(zxid, time, change.data(), change.acl());
         }
         if (state == null) {
             return null;
         }
         return switch (change.operation()) {
-            case "setData" -> new State(zxid, time, change.data(), state.acl());
-            case "setAcl" ->
+            case SET_DATA -> new State(zxid, time, change.data(), state.acl());
+            case SET_ACL ->
                 new State(
                         state.zxid(),
                         state.timeMillis(),

@@ -281,7 +281,7 @@ class BackupTest {
             history.forEachChange(last - 9, last, changes::add);
             assertThat(changes).hasSize(10).allSatisfy(change -> {
                 assertThat(change.path()).isEqualTo("/a");
-                assertThat(change.operation()).isEqualTo("setData");
+                assertThat(change.operation()).isEqualTo(Change.Operation.SET_DATA);
                 assertThat(change.session()).isNotZero();
             });
             Instant time = changes.get(4).time();
@@ -292,7 +292,7 @@ class BackupTest {
                     history.at(last - 1).subtree("/"), history.at(last).subtree("/"));
             assertThat(differences).singleElement().satisfies(found -> {
                 assertThat(found.path()).isEqualTo("/a");
-                assertThat(found.kind()).isEqualTo("changed");
+                assertThat(found.kind()).isEqualTo(Difference.Kind.CHANGED);
             });
         }
     }

@@ -45,8 +45,18 @@ public record Verdict(List<Finding> findings, @Nullable Integer spare) {
      * A single finding about the health of the ensemble.
      *
      * @param detail the evidence or the consequence; may be empty
+     * @param condition the condition that the finding is about, or null if it is about something else
      */
-    public record Finding(Level level, String sentence, String detail) {
+    public record Finding(
+            Level level,
+            String sentence,
+            String detail,
+            @Nullable Condition condition) {
+        /** Creates a finding that is not about a condition. */
+        public Finding(Level level, String sentence, String detail) {
+            this(level, sentence, detail, null);
+        }
+
         /** Returns the sentence and the detail as one text. */
         public String text() {
             return detail.isEmpty() ? sentence : sentence + (sentence.endsWith(".") ? " " : ". ") + detail;
@@ -61,6 +71,13 @@ public record Verdict(List<Finding> findings, @Nullable Integer spare) {
     /** Returns the most important finding in a sentence or two. */
     public String sentence() {
         return findings.get(0).sentence();
+    }
+
+    /** Returns this verdict with a further problem, which replaces any finding that all is well. */
+    public Verdict with(Finding problem) {
+        List<Finding> all = new ArrayList<>(List.of(problem));
+        findings.stream().filter(finding -> finding.level() != Level.GOOD).forEach(all::add);
+        return new Verdict(sorted(all), spare);
     }
 
     /** Returns a verdict that begins with a given finding, followed by the conditions that the members report. */
@@ -156,22 +173,28 @@ public record Verdict(List<Finding> findings, @Nullable Integer spare) {
             findings.add(
                     differing.stream().anyMatch(member -> member.presence() == Presence.SERVING)
                             ? new Finding(
-                                    Level.ERROR, "Members have different data: clients can read wrong values.", detail)
-                            : new Finding(Level.WARNING, "The data of " + names(differing) + " differs.", detail));
+                                    Level.ERROR,
+                                    "Members have different data: clients can read wrong values.",
+                                    detail,
+                                    Condition.DATA_DIFFERS)
+                            : new Finding(
+                                    Level.WARNING,
+                                    "The data of " + names(differing) + " differs.",
+                                    detail,
+                                    Condition.DATA_DIFFERS));
         }
         for (Limit limit : Limit.values()) {
-            List<MemberHealth> reached = select(members, member -> member.has(Condition.at(limit)));
-            List<MemberHealth> near =
-                    select(members, member -> member.has(Condition.near(limit)) && !reached.contains(member));
             add(
                     findings,
-                    reached,
+                    members,
+                    Condition.at(limit),
                     limit.affectsAll ? Level.ERROR : Level.WARNING,
                     "The limit on " + limit.subject + " is reached on %s: " + limit.effect + ".",
                     limit.remedy);
             add(
                     findings,
-                    near,
+                    select(members, member -> !member.has(Condition.at(limit))),
+                    Condition.near(limit),
                     Level.WARNING,
                     "The limit on " + limit.subject + " is nearly reached on %s.",
                     "At the limit, " + limit.effect + ". " + limit.remedy);
@@ -180,55 +203,68 @@ public record Verdict(List<Finding> findings, @Nullable Integer spare) {
         List<MemberHealth> failing = select(members, member -> member.has(Condition.LINK_FAILING));
         add(
                 findings,
-                failing,
+                members,
+                Condition.LINK_FAILING,
                 Level.WARNING,
                 "Connections to other members are failing on %s.",
                 // The problem of a member that is not serving is reported along with its absence.
                 (problems(select(failing, MemberHealth::isAvailable)) + " See 'No quorum' in the runbook.").strip());
         add(
                 findings,
-                select(members, member -> member.has(Condition.CERTIFICATE_EXPIRED)),
+                members,
+                Condition.CERTIFICATE_EXPIRED,
                 Level.ERROR,
                 "A certificate has expired on %s: new TLS connections fail.",
                 "See 'Certificates' in the runbook.");
         add(
                 findings,
-                select(members, member -> member.has(Condition.CLIENTS_AHEAD)),
+                members,
+                Condition.CLIENTS_AHEAD,
                 Level.WARNING,
                 "Clients are refused on %s, because they have seen newer data.",
                 "If the data was deleted or replaced, restart the clients that the member's log names.");
         add(
                 findings,
-                select(members, member -> member.has(Condition.DISK_LOW)),
+                members,
+                Condition.DISK_LOW,
                 Level.WARNING,
                 "Disk space is low on %s.",
                 "A server stops when it cannot write its log. See 'The disk is full' in the runbook.");
         add(
                 findings,
-                select(members, member -> member.has(Condition.CERTIFICATE_REJECTED)),
+                members,
+                Condition.CERTIFICATE_REJECTED,
                 Level.WARNING,
                 "The changed TLS files are unusable on %s.",
                 "The previous ones work only until a restart. The member's log and 'baton doctor zoo.cfg' give the reason.");
         add(
                 findings,
-                select(members, member -> member.has(Condition.CERTIFICATE_EXPIRING)),
+                members,
+                Condition.CERTIFICATE_EXPIRING,
                 Level.WARNING,
                 "A certificate expires soon on %s.",
                 "New TLS connections will then fail. See 'Certificates' in the runbook.");
         add(
                 findings,
-                select(members, member -> member.has(Condition.DISK_SLOW)),
+                members,
+                Condition.DISK_SLOW,
                 Level.WARNING,
                 "The disk is slow on %s.",
                 "Writes wait for a slow disk unless a quorum has faster ones. See 'Slow writes' in the runbook.");
         return sorted(findings);
     }
 
-    /** Adds a finding if any members are affected. Their names replace {@code %s} in the sentence. */
+    /** Adds a finding if any members have a condition. Their names replace {@code %s} in the sentence. */
     private static void add(
-            List<Finding> findings, List<MemberHealth> affected, Level level, String sentence, String detail) {
+            List<Finding> findings,
+            List<MemberHealth> members,
+            Condition condition,
+            Level level,
+            String sentence,
+            String detail) {
+        List<MemberHealth> affected = select(members, member -> member.has(condition));
         if (!affected.isEmpty()) {
-            findings.add(new Finding(level, sentence.replace("%s", names(affected)), detail));
+            findings.add(new Finding(level, sentence.replace("%s", names(affected)), detail, condition));
         }
     }
 

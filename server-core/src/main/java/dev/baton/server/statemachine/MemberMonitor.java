@@ -879,7 +879,7 @@ final class MemberMonitor {
             return Verdict.ofStandalone(own);
         }
         if (isLearning() && own.has(Condition.NO_CONTACT)) {
-            String sentence = "This member has no contact with its leader: its clients cannot write.";
+            String sentence = "Member " + self + " has no contact with its leader: its clients cannot write.";
             return Verdict.startingWith(new Verdict.Finding(Verdict.Level.ERROR, sentence, Verdict.problems(all)), all);
         }
         return Verdict.of(all, QuorumVerifier.of(zab.ensembleConfig()));
@@ -889,12 +889,14 @@ final class MemberMonitor {
         if (context.isCatchingUp()) {
             return new Verdict.Finding(
                     Verdict.Level.WARNING,
-                    "This member is catching up.",
+                    "Member " + self + " is catching up.",
                     "It serves clients once it has received the data of member " + role.leader() + ".");
         }
+        // Behind a load balancer, the operator does not know which member has answered.
+        String subject = context.isStandalone() ? "The server" : "No quorum: member " + self;
         return new Verdict.Finding(
                 Verdict.Level.ERROR,
-                context.isReadOnly() ? "This member serves only reads." : "This member does not serve clients.",
+                subject + (context.isReadOnly() ? " serves only reads." : " does not serve clients."),
                 (causeOfNotServing() + " " + Verdict.problems(all)).strip());
     }
 

@@ -23,6 +23,7 @@ import dev.baton.server.zab.election.PeerState;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -281,7 +282,12 @@ public final class ServerView {
         /** There is no leader, and the server serves reads to clients that accept read-only mode. */
         READ_ONLY,
         /** The server is looking for a leader or synchronizing with it. */
-        NOT_SERVING
+        NOT_SERVING;
+
+        /** Returns the name that monitoring tools expect, for example {@code read-only}. */
+        public String label() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
     }
 
     /**

@@ -206,6 +206,17 @@ public final class BatonCommand implements AutoCloseable {
         return value == null ? otherwise : value;
     }
 
+    /** Returns the value of a switch. A value such as {@code yes} is an error, so that it cannot turn TLS off. */
+    private boolean isOn(String name) {
+        String value = find(name, "").strip().toLowerCase(Locale.ROOT);
+        if (!List.of("true", "false", "").contains(value)) {
+            throw new CommandException(
+                    ExitCode.USAGE,
+                    "Invalid value '" + value + "' for the setting " + name + ": expected true or false.");
+        }
+        return value.equals("true");
+    }
+
     /** Returns the printer for the command's results, in the selected output format. */
     public Printer printer() {
         String name = find("output", "table");
@@ -424,17 +435,17 @@ public final class BatonCommand implements AutoCloseable {
 
     /** Returns the context for TLS connections, or null without TLS. */
     public @Nullable SSLContext tls() {
-        return Boolean.parseBoolean(find("tls")) ? TlsSettings.context(this::find) : null;
+        return isOn("tls") ? TlsSettings.context(this::find) : null;
     }
 
     /**
-     * Returns the connected client of this process, or of the shell unless this line specifies other servers or
-     * credentials. {@link #close} closes it.
+     * Returns the connected client of this process, or of the shell unless this line specifies other servers,
+     * credentials or TLS. {@link #close} closes it.
      *
      * @throws CommandException if no server answers in time
      */
     public BatonClient client() throws InterruptedException {
-        if (shell != null && connect == null && auth == null) {
+        if (shell != null && connect == null && auth == null && isOn("tls") == shell.isOn("tls")) {
             return shell.client();
         }
         if (client == null) {
@@ -470,7 +481,7 @@ public final class BatonCommand implements AutoCloseable {
         ClientOptions options = ClientOptions.of(servers())
                 .withOperationTimeout(timeout(CONNECT_TIMEOUT))
                 .withMaxFrameBytes(FRAME_BYTES_MAX)
-                .withReadOnlyAllowed(Boolean.parseBoolean(find("allow.stale")));
+                .withReadOnlyAllowed(isOn("allow.stale"));
         SSLContext context = tls();
         if (context != null) {
             options = options.withTls(TlsOptions.of(() -> context));

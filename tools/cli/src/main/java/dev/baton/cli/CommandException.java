@@ -1,7 +1,7 @@
 package dev.baton.cli;
 
 /** Aborts a command with an exit code and a message for the operator. */
-public final class CommandException extends RuntimeException {
+public class CommandException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final int exitCode;

@@ -3,7 +3,6 @@ package dev.baton.server.net.admin;
 import dev.baton.server.statemachine.OperatorTree;
 import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.zab.Wait;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,7 +53,7 @@ record AdminContext(ServerView view, ServerInfo info, FileFacts files, AdminRequ
 
     /** Returns this server's role, under the name that monitoring tools expect. */
     String mode() {
-        return view.ensemble().mode().name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return view.ensemble().mode().label();
     }
 
     /**

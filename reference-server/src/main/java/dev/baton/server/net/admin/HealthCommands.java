@@ -22,10 +22,12 @@ final class HealthCommands {
     }
 
     private static JsonObject finding(Verdict.Finding finding) {
+        Condition condition = finding.condition();
         return new JsonObject()
                 .with("level", finding.level().label())
                 .with("sentence", finding.sentence())
-                .with("detail", finding.detail());
+                .with("detail", finding.detail())
+                .with("condition", condition == null ? null : condition.label());
     }
 
     static List<Metric> metrics(ServerView view) {

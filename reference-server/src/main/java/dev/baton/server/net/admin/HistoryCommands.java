@@ -100,7 +100,7 @@ final class HistoryCommands {
         JsonObject json = new JsonObject()
                 .with("zxid", TextFormat.hex(change.zxid()))
                 .with("time", change.time().toEpochMilli())
-                .with("operation", change.operation())
+                .with("operation", change.operation().label())
                 .with("data", ZnodeCommands.text(change.data()));
         return sessions
                 ? json.with("session_id", change.session() == 0 ? null : TextFormat.hex(change.session()))

@@ -304,7 +304,7 @@ public final class MemberRelay implements ServerEvents {
         }
         return new AdminReply(
                 call.id(),
-                refusal.status(),
+                refusal.error().status(),
                 String.valueOf(refusal.getMessage()).getBytes(StandardCharsets.UTF_8));
     }
 

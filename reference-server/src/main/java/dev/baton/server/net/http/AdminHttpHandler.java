@@ -7,6 +7,7 @@ import dev.baton.server.net.ServerEventLoop;
 import dev.baton.server.net.admin.AdminCommand;
 import dev.baton.server.net.admin.AdminCommand.Access;
 import dev.baton.server.net.admin.AdminCommands;
+import dev.baton.server.net.admin.AdminError;
 import dev.baton.server.net.admin.AdminException;
 import dev.baton.server.net.admin.AdminRequest;
 import dev.baton.server.net.admin.AnswerMemory;
@@ -192,7 +193,7 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
         AnswerMemory memory = service.commands().answerMemory();
         int length = answer.body().length;
         if (!memory.reserve(length)) {
-            return failure(HttpResponseStatus.SERVICE_UNAVAILABLE, "", AnswerMemory.BUSY);
+            return failure(AdminError.UNAVAILABLE, "", AnswerMemory.BUSY);
         }
         ctx.channel().closeFuture().addListener(closed -> memory.release(length));
         return answer;
@@ -200,8 +201,7 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
 
     private CompletableFuture<Answer> answer(ChannelHandlerContext ctx, FullHttpRequest request) {
         if (request.decoderResult().isFailure()) {
-            return done(
-                    failure(HttpResponseStatus.BAD_REQUEST, "", "The request is not valid HTTP, or it is too long."));
+            return done(failure(AdminError.BAD_REQUEST, "", "The request is not valid HTTP, or it is too long."));
         }
         String path;
         Map<String, String> parameters = new HashMap<>();
@@ -210,7 +210,7 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
             path = uri.path();
             uri.parameters().forEach((name, values) -> parameters.put(name, values.get(0)));
         } catch (IllegalArgumentException e) {
-            return done(failure(HttpResponseStatus.BAD_REQUEST, "", "Invalid request URI: " + e.getMessage()));
+            return done(failure(AdminError.BAD_REQUEST, "", "Invalid request URI: " + e.getMessage()));
         }
         return route(ctx, request, path, parameters);
     }
@@ -219,8 +219,10 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
         return CompletableFuture.completedFuture(answer);
     }
 
-    private static Answer failure(HttpResponseStatus status, String command, String error) {
-        return Answer.json(status, new JsonObject().with("command", command).with("error", error));
+    private static Answer failure(AdminError error, String command, String message) {
+        return Answer.json(
+                HttpResponseStatus.valueOf(error.status()),
+                new JsonObject().with("command", command).with("error", message).with(AdminError.FIELD, error.label()));
     }
 
     private CompletableFuture<Answer> route(
@@ -234,7 +236,7 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
         boolean probe = path.equals(server.commandPath() + "/ruok") && !parameters.containsKey("member");
         if (!metricsOnly && server.acceptsOnlyProbes(ctx.channel()) && !probe) {
             return done(failure(
-                    HttpResponseStatus.FORBIDDEN,
+                    AdminError.PROBES_ONLY,
                     "",
                     "At this address the server answers only ruok and the health checks. Use localhost, or set"
                             + " admin.serverAddress=0.0.0.0."));
@@ -243,17 +245,17 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
             ConsoleFiles.File file = server.console().find(path);
             return done(
                     file == null
-                            ? failure(HttpResponseStatus.NOT_FOUND, "", "No resource exists at " + path + ".")
+                            ? failure(AdminError.NOT_FOUND, "", "No resource exists at " + path + ".")
                             : new Answer(HttpResponseStatus.OK, file.type(), file.content()));
         }
         boolean isCommand = path.startsWith(server.commandPath() + "/") && !metricsOnly;
         if (!isCommand && !path.equals(METRICS)) {
             return path.equals(server.commandPath()) && !metricsOnly
                     ? done(list())
-                    : done(failure(HttpResponseStatus.NOT_FOUND, "", "No resource exists at " + path + "."));
+                    : done(failure(AdminError.NOT_FOUND, "", "No resource exists at " + path + "."));
         }
         if (service == null) {
-            return done(failure(HttpResponseStatus.SERVICE_UNAVAILABLE, "", "The server is still reading its data."));
+            return done(failure(AdminError.UNAVAILABLE, "", "The server is still reading its data."));
         }
         if (isCommand) {
             String name = path.substring(server.commandPath().length() + 1);
@@ -304,8 +306,8 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
                         : service.commands().readiness().thenApply(ready -> health(ready.ready(), ready.json()));
             }
             default -> {
-                return done(failure(
-                        HttpResponseStatus.NOT_FOUND, "", "Expected /health/live, /health/ready or /health/started."));
+                return done(
+                        failure(AdminError.NOT_FOUND, "", "Expected /health/live, /health/ready or /health/started."));
             }
         }
     }
@@ -322,7 +324,7 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
             Map<String, String> parameters) {
         AdminCommand<?> command = CommandTable.find(name);
         if (command == null) {
-            return done(failure(HttpResponseStatus.NOT_FOUND, name, "Unknown command: " + name));
+            return done(failure(AdminError.UNKNOWN_COMMAND, name, "Unknown command: " + name));
         }
         Access access = command.access();
         // Allow both GET and POST for a download, because tools for Apache ZooKeeper use GET for it.
@@ -330,9 +332,7 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
         if (!both && access.isCritical() != request.method().equals(HttpMethod.POST)) {
             String allowed = access.isCritical() ? "POST" : "GET";
             return done(failure(
-                    HttpResponseStatus.METHOD_NOT_ALLOWED,
-                    command.name(),
-                    "This command requires the " + allowed + " method."));
+                    AdminError.WRONG_METHOD, command.name(), "This command requires the " + allowed + " method."));
         }
         String foreign = access == Access.OPEN
                 ? null
@@ -344,7 +344,7 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
                                 request.method().equals(HttpMethod.POST));
         // Monitoring tools ask for details under any host name. Such a request only loses the rights of a local one.
         if (foreign != null && access != Access.DETAILS) {
-            return done(failure(HttpResponseStatus.FORBIDDEN, command.name(), foreign));
+            return done(failure(AdminError.CROSS_SITE, command.name(), foreign));
         }
         UploadHandler upload = ctx.pipeline().get(UploadHandler.class);
         AdminRequest sent = new AdminRequest(
@@ -376,7 +376,7 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
                             }
                             if (!server.keep(ctx.channel())) {
                                 String error = "The server is busy with other operators' commands. Try again later.";
-                                return done(failure(HttpResponseStatus.SERVICE_UNAVAILABLE, command.name(), error));
+                                return done(failure(AdminError.UNAVAILABLE, command.name(), error));
                             }
                             closeAfter(ctx, COMMAND_SECONDS_MAX);
                             return command.access().isCritical()
@@ -405,7 +405,7 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
     private static Answer refusal(String command, Throwable failure) {
         Throwable cause = unwrapped(failure);
         if (cause instanceof AdminException refusal) {
-            return failure(HttpResponseStatus.valueOf(refusal.status()), command, String.valueOf(refusal.getMessage()));
+            return failure(refusal.error(), command, String.valueOf(refusal.getMessage()));
         }
         throw new CompletionException(cause);
     }
@@ -440,7 +440,7 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
         // Require an Authorization header for snapshot transfers even if the ACL allows them for anyone. Otherwise a
         // link on a web page, or a URL that a local program is tricked into fetching, could start one.
         if (anonymous && (asked.access() == Access.EXPORT || asked.access() == Access.IMPORT)) {
-            return CompletableFuture.completedFuture(failure(HttpResponseStatus.UNAUTHORIZED, command, NO_CREDENTIALS));
+            return CompletableFuture.completedFuture(failure(AdminError.UNAUTHORIZED, command, NO_CREDENTIALS));
         }
         return commands.hasPermissions(perms, operator).handle((allowed, unauthenticated) -> {
             if (unauthenticated != null) {
@@ -455,8 +455,8 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
                     : "From another machine, this command requires the super user, or a user to whom the ACL"
                             + " of the root znode explicitly grants " + needed + ".";
             return anonymous
-                    ? failure(HttpResponseStatus.UNAUTHORIZED, command, NO_CREDENTIALS + ". " + reason)
-                    : failure(HttpResponseStatus.FORBIDDEN, command, "Not authorized. " + reason);
+                    ? failure(AdminError.UNAUTHORIZED, command, NO_CREDENTIALS + ". " + reason)
+                    : failure(AdminError.FORBIDDEN, command, "Not authorized. " + reason);
         });
     }
 
@@ -487,7 +487,7 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
         try {
             chunks = new ChunkedNioFile(FileChannel.open(file, StandardOpenOption.READ), CHUNK_BYTES);
         } catch (IOException e) {
-            send(ctx, failure(HttpResponseStatus.INTERNAL_SERVER_ERROR, "", "The file cannot be read: " + e), false);
+            send(ctx, failure(AdminError.FAILED, "", "The file cannot be read: " + e), false);
             return;
         }
         HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, answer.status());
@@ -514,7 +514,7 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
         Throwable cause = unwrapped(failure);
         LOG.error("HTTP request failed client={}", ctx.channel().remoteAddress(), cause);
         ServerEventLoop.report(ctx, cause);
-        send(ctx, failure(HttpResponseStatus.INTERNAL_SERVER_ERROR, "", "The server failed: " + cause), false);
+        send(ctx, failure(AdminError.FAILED, "", "The server failed: " + cause), false);
     }
 
     @Override

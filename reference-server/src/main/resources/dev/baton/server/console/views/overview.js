@@ -112,7 +112,8 @@ function state(member) {
   if (member.state === 'joining') {
     return `catching up${since}`;
   }
-  if (!member.reachable || (member.self && member.problem)) {
+  // A row without a state describes a member that was asked directly.
+  if (!member.reachable || (member.problem && !member.state)) {
     return html`<span class=${member.self ? 'error' : 'warning'}>${member.problem}${since && `,${since}`}</span>`;
   }
   const faults = (member.conditions ?? []).filter((name) => name !== 'no-clients' && !member.conditions.includes(name.replace(/-near-limit$|$/, '-at-limit')));

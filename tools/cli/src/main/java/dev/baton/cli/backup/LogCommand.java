@@ -119,7 +119,10 @@ public final class LogCommand {
                         "SESSION",
                         "session",
                         line -> BackupCommand.hex(line.first().session()))
-                .column("OPERATION", "operation", line -> line.first().operation())
+                .column(
+                        "OPERATION",
+                        "operation",
+                        line -> line.first().operation().label())
                 .column("PATH", "path", Line::path)
                 .column(
                         "DATA",
@@ -149,7 +152,8 @@ public final class LogCommand {
     private static String describeBurst(Line burst, History history, Source source) {
         String size = burst.count() + " changes until " + burst.last().time();
         Change first = burst.first();
-        if (first.operation().equals("closeSession") || ZnodeLifetime.of(first.owner()) == ZnodeLifetime.EPHEMERAL) {
+        if (first.operation() == Change.Operation.CLOSE_SESSION
+                || ZnodeLifetime.of(first.owner()) == ZnodeLifetime.EPHEMERAL) {
             return size + " (ephemeral znodes)";
         }
         if (burst.zxidBefore() < history.range().snapshotZxid()) {
@@ -211,7 +215,7 @@ public final class LogCommand {
 
     static Table<Difference> differenceTable() {
         return new Table<Difference>()
-                .column("CHANGE", "change", Difference::kind)
+                .column("CHANGE", "change", difference -> difference.kind().label())
                 .column("PATH", "path", Difference::path)
                 .column("BEFORE", "before", found -> before(found), found -> shorten(before(found)))
                 .column("AFTER", "after", found -> after(found), found -> shorten(after(found)));

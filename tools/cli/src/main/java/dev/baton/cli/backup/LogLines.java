@@ -47,7 +47,7 @@ final class LogLines {
         }
     }
 
-    private record Key(long session, String operation, String topLevelPath) {}
+    private record Key(long session, Change.Operation operation, String topLevelPath) {}
 
     /** A series of similar changes, which is collapsed into one line if it grows long enough. */
     private static final class Run {

@@ -48,11 +48,12 @@ final class SnapshotDownload {
         AuthInfo auth = baton.auth();
         // The snapshot command requires an Authorization header. Without credentials, send the ip scheme, which claims
         // no identity. With TLS, the client certificate is the identity.
-        AdminClient admin = new AdminClient(
-                url,
-                auth == null && baton.tls() == null ? AuthInfo.of("ip", new byte[] {'-'}) : auth,
-                baton.tls(),
-                (int) baton.timeout(WAIT).toMillis());
+        AdminClient admin = AdminClient.of(baton, url, WAIT)
+                .withAuth(auth == null && baton.tls() == null ? AuthInfo.of("ip", new byte[] {'-'}) : auth);
+        if (auth != null && !admin.maySendCredentials()) {
+            throw new CommandException(
+                    ExitCode.NO_RIGHT, "Cannot get a snapshot from " + url + ". " + admin.adviceOnCredentials());
+        }
         try {
             baton.progress().begin("Waiting for a snapshot from " + url);
             HttpURLConnection http = admin.open("GET", "snapshot?streaming=true");

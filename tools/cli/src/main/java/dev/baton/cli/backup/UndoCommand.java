@@ -11,7 +11,9 @@ import dev.baton.cli.znode.SequenceRestorer;
 import dev.baton.cli.znode.Subtree;
 import dev.baton.client.BatonClient;
 import dev.baton.client.error.BatonException;
+import dev.baton.server.backup.Change;
 import dev.baton.server.backup.Difference;
+import dev.baton.server.backup.Difference.Kind;
 import dev.baton.server.backup.History;
 import dev.baton.server.backup.PastTree;
 import dev.baton.server.backup.Undo;
@@ -107,7 +109,7 @@ public final class UndoCommand implements Callable<Integer> {
             past = tree.subtree(path);
             pastParent = past.isEmpty() || path.equals(ZnodePath.ROOT) ? null : tree.find(ZnodePath.parent(path));
             history.forEachChange(tree.zxid() + 1, Long.MAX_VALUE, change -> {
-                if (change.operation().equals("create") && past.containsKey(change.path())) {
+                if (change.operation() == Change.Operation.CREATE && past.containsKey(change.path())) {
                     recreated.put(change.path(), new Creation(change.zxid(), change.owner()));
                 }
             });
@@ -125,11 +127,11 @@ public final class UndoCommand implements Callable<Integer> {
         boolean hasWrongTypes = noteWrongTypes(present, past, recreated);
         Map<String, Object> counts = new TreeMap<>(Map.of(
                 "create",
-                count(steps, "created"),
+                count(steps, Kind.CREATED),
                 "change",
-                count(steps, "changed"),
+                count(steps, Kind.CHANGED),
                 "delete",
-                count(steps, "deleted")));
+                count(steps, Kind.DELETED)));
         String summary = counts.get("create") + " znodes to create, " + counts.get("change") + " to change, "
                 + counts.get("delete") + " to delete"
                 + (sequences.pendingCount() == 0
@@ -258,8 +260,8 @@ public final class UndoCommand implements Callable<Integer> {
         }
     }
 
-    private static long count(List<Difference> steps, String kind) {
-        return steps.stream().filter(step -> step.kind().equals(kind)).count();
+    private static long count(List<Difference> steps, Kind kind) {
+        return steps.stream().filter(step -> step.kind() == kind).count();
     }
 
     private SortedMap<String, ZnodeState> readPresent(BatonClient client) throws InterruptedException, IOException {
@@ -279,9 +281,9 @@ public final class UndoCommand implements Callable<Integer> {
         }
         Table<Map.Entry<String, List<Difference>>> summary = new Table<Map.Entry<String, List<Difference>>>()
                 .column("SUBTREE", "subtree", Map.Entry::getKey)
-                .column("CREATE", "create", row -> count(row.getValue(), "created"))
-                .column("CHANGE", "change", row -> count(row.getValue(), "changed"))
-                .column("DELETE", "delete", row -> count(row.getValue(), "deleted"));
+                .column("CREATE", "create", row -> count(row.getValue(), Kind.CREATED))
+                .column("CHANGE", "change", row -> count(row.getValue(), Kind.CHANGED))
+                .column("DELETE", "delete", row -> count(row.getValue(), Kind.DELETED));
         printer.print(summary, List.copyOf(bySubtree(steps).entrySet()));
         baton.printLine("");
         printer.print(LogCommand.differenceTable(), steps.subList(0, Math.min(CHANGES_SHOWN, steps.size())));

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -262,8 +263,10 @@ final class EnsembleAnswers implements AutoCloseable {
             row.put("leader", state.isLeader());
             row.put("role", state.role());
             String problem = problemOf(state);
-            row.put("reachable", state.isServing() && problem == null);
-            row.put("problem", problem);
+            // As in a member's own console: without a leader, a response is all that can be expected.
+            row.put("reachable", leading == null ? state.isAnswering() : state.isServing() && problem == null);
+            MemberState port = ensemble.silentPortOf(state);
+            row.put("problem", problem == null && port != null ? "client port: " + port.problem() : problem);
             long lag = leading == null || state.isLeader() ? -1 : state.lag(leading);
             row.put("lag_transactions", lag < 0 ? null : lag);
             row.put("sync_millis", state.syncMillis());
@@ -299,7 +302,7 @@ final class EnsembleAnswers implements AutoCloseable {
         if (state.isOutOfContact()) {
             return "no contact with the others";
         }
-        return state.problem();
+        return Objects.toString(state.problem(), null);
     }
 
     private Map<String, @Nullable Object> monitor() throws InterruptedException {

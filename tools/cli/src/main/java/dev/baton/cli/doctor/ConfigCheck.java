@@ -100,8 +100,14 @@ final class ConfigCheck {
         }
         checkLimits();
         if (loaded != null) {
-            findings.addAll(Certificates.findings(loaded));
-            checkSecurity(loaded);
+            List<Finding> stores = Certificates.findings(loaded);
+            findings.addAll(stores);
+            if (stores.stream().anyMatch(finding -> finding.level() == Finding.Level.ERROR)) {
+                // The server's checks would only report the same store again.
+                findings.add(Finding.skipped("security", "Correct the key stores and trust stores first."));
+            } else {
+                checkSecurity(loaded);
+            }
         }
         return findings;
     }
@@ -129,16 +135,9 @@ final class ConfigCheck {
                 .forEach(name -> findings.add(
                         Finding.skipped("authProvider", "Only the server can load the class " + name + ".")));
         try {
-            StartChecks.checkSecurity(loaded, warning -> addUnlessReported(Finding.warn("options", warning)));
+            StartChecks.checkSecurity(loaded, warning -> findings.add(Finding.warn("options", warning)));
         } catch (InvalidOptionException e) {
-            addUnlessReported(Finding.error("options", String.valueOf(e.getMessage())));
-        }
-    }
-
-    /** Adds a finding, unless it is about an unusable store, which already has one of its own. */
-    private void addUnlessReported(Finding finding) {
-        if (errors().noneMatch(check -> finding.detail().startsWith("Option " + check + ":"))) {
-            findings.add(finding);
+            findings.add(Finding.error("options", String.valueOf(e.getMessage())));
         }
     }
 

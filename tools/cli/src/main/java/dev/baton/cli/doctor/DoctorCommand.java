@@ -6,6 +6,7 @@ import dev.baton.cli.ExitCode;
 import dev.baton.cli.ServerAddress;
 import dev.baton.cli.ensemble.EnsembleProbe;
 import dev.baton.cli.ensemble.EnsembleState;
+import dev.baton.cli.ensemble.Health;
 import dev.baton.cli.output.Table;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -59,10 +60,11 @@ public final class DoctorCommand implements Callable<Integer> {
         this.baton = baton;
     }
 
-    /** Returns exit code 1 if any check reports an error. Warnings do not affect it. */
+    /** Returns exit code 3 if no client port answers, or else 1 if any check reports an error. Warnings do not affect it. */
     @Override
     public Integer call() throws InterruptedException {
         List<Finding> findings = new ArrayList<>();
+        int exitCode = ExitCode.FAILED;
         if (next != null) {
             if (config == null) {
                 throw new CommandException(ExitCode.USAGE, "Option --for requires the path of the server's zoo.cfg.");
@@ -70,6 +72,9 @@ public final class DoctorCommand implements Callable<Integer> {
             findings.addAll(new ApacheCheck(config, ServerProcess.find(config)).findings());
         } else if (config == null) {
             EnsembleState ensemble = EnsembleProbe.require(baton);
+            if (Health.of(ensemble).exitCode() == ExitCode.NOT_CONNECTED) {
+                exitCode = ExitCode.NOT_CONNECTED;
+            }
             findings.addAll(new EnsembleCheck(ensemble).findings());
             findings.addAll(PortCheck.of(ensemble));
             findings.addAll(new SettingsCheck(baton, ensemble).findings());
@@ -86,7 +91,7 @@ public final class DoctorCommand implements Callable<Integer> {
                 .column("DETAIL", "detail", Finding::detail);
         baton.printer().print(table, findings);
         boolean wrong = findings.stream().anyMatch(one -> one.level() == Finding.Level.ERROR);
-        return wrong ? ExitCode.FAILED : ExitCode.OK;
+        return wrong ? exitCode : ExitCode.OK;
     }
 
     /**

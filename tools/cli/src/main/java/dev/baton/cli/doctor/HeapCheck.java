@@ -5,8 +5,8 @@ import dev.baton.cli.CommandException;
 import dev.baton.cli.ensemble.Ephemerals;
 import dev.baton.cli.ensemble.MemberState;
 import dev.baton.cli.net.AdminClient;
-import dev.baton.cli.net.Connections;
 import dev.baton.cli.net.FourLetterWord;
+import dev.baton.cli.net.Problem;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.statemachine.MemoryBudget;
 import dev.baton.server.statemachine.MemoryBudget.Demand;
@@ -79,8 +79,7 @@ final class HeapCheck {
         try {
             values = valuesOf(baton, member);
         } catch (IOException | CommandException e) {
-            return Finding.skipped(
-                    NAME, "Cannot read the metrics of " + member.address() + ": " + Connections.reasonOf(e));
+            return Finding.skipped(NAME, "Cannot read the metrics of " + member.address() + ": " + Problem.of(e));
         }
         long znodes = number(values, "znode_count");
         if (znodes == 0) {

@@ -2,7 +2,7 @@ package dev.baton.cli.doctor;
 
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.ServerAddress;
-import dev.baton.cli.net.Connections;
+import dev.baton.cli.net.Problem;
 import dev.baton.cli.net.ShortSession;
 import dev.baton.client.AuthInfo;
 import dev.baton.data.Acl;
@@ -31,7 +31,7 @@ final class RootAclCheck {
                 }
                 return of(session.rootAcl());
             } catch (IOException e) {
-                problem = Connections.reasonOf(e);
+                problem = Problem.of(e).text();
             }
         }
         return Finding.skipped(NAME, "Cannot read the ACL of /: " + problem + ".");

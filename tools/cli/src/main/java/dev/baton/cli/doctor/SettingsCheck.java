@@ -5,7 +5,7 @@ import dev.baton.cli.CommandException;
 import dev.baton.cli.ensemble.EnsembleState;
 import dev.baton.cli.ensemble.MemberState;
 import dev.baton.cli.net.AdminClient;
-import dev.baton.cli.net.Connections;
+import dev.baton.cli.net.Problem;
 import dev.baton.cli.net.ShortSession;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.ServerOption;
@@ -170,7 +170,7 @@ final class SettingsCheck {
         try {
             List<List<MemberState>> groups = groupBySecret(serving);
             if (groups.size() == 1) {
-                findings.add(Finding.ok(name, "Sessions can move between " + addresses(serving) + "."));
+                findings.add(checkCommonSecret(name, serving));
                 return;
             }
             String text = "A client loses its session when it moves between "
@@ -182,9 +182,25 @@ final class SettingsCheck {
                             ? Finding.error(name, text)
                             : Finding.warn(name, text + " With localSessionsEnabled, this result is normal."));
         } catch (IOException e) {
-            findings.add(Finding.skipped(
-                    name, "Cannot move a session between the members: " + Connections.reasonOf(e) + "."));
+            findings.add(Finding.skipped(name, "Cannot move a session between the members: " + Problem.of(e) + "."));
         }
+    }
+
+    /** Members that accept each other's sessions have the same secret, or none at all. */
+    private Finding checkCommonSecret(String name, List<MemberState> serving) throws IOException {
+        try (ShortSession session = ShortSession.open(
+                serving.get(0).address(), baton.tls(), (int) baton.timeout(WAIT).toMillis())) {
+            if (!session.hasPredictablePassword()) {
+                return Finding.ok(name, "Sessions can move between " + addresses(serving) + ".");
+            }
+        }
+        if (members.stream().anyMatch(MemberState::isApache)) {
+            return Finding.skipped(name, "Apache ZooKeeper has none. Set it once all members run Baton.");
+        }
+        return Finding.warn(
+                name,
+                "No member has one, so a client that knows the ID of a session can take it over. Give all members the same "
+                        + name + ". That ends all sessions once.");
     }
 
     private List<List<MemberState>> groupBySecret(List<MemberState> serving) throws IOException {

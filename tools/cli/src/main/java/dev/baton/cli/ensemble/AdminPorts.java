@@ -5,6 +5,8 @@ import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.ServerAddress;
 import dev.baton.cli.net.AdminClient;
+import dev.baton.cli.net.AdminClient.Rejection;
+import dev.baton.server.net.admin.AdminError;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -67,10 +69,9 @@ final class AdminPorts {
         }
         urls.removeAll(asked);
         asked.addAll(urls);
-        List<AdminClient> clients = urls.stream()
-                .map(url -> new AdminClient(url, baton.auth(), baton.tls(), (int)
-                        baton.timeout(WAIT).toMillis()))
-                .toList();
+        // Any program may listen on these ports, so the queries that identify them carry no credentials.
+        List<AdminClient> clients =
+                urls.stream().map(url -> AdminClient.of(baton, url, WAIT)).toList();
         Map<AdminClient, Boolean> listening = queries.askAll(clients, true, AdminClient::isListening);
         List<AdminClient> open = clients.stream()
                 .filter(client -> listening.getOrDefault(client, false))
@@ -94,7 +95,8 @@ final class AdminPorts {
         } catch (CommandException e) {
             if (e.exitCode() != ExitCode.VERSION) {
                 // By default, a server refuses commands at all addresses but localhost, so that is no fault.
-                if (isChosen(client) || !String.valueOf(e.getMessage()).contains("admin.serverAddress")) {
+                boolean isDefault = e instanceof Rejection rejection && rejection.error() == AdminError.PROBES_ONLY;
+                if (client.isTyped() || !isDefault) {
                     queries.note(String.valueOf(e.getMessage()));
                 }
                 return Optional.empty();
@@ -113,16 +115,12 @@ final class AdminPorts {
      */
     private boolean isWanted(Port port) {
         AdminView view = port.view();
-        return isChosen(port.client())
+        return port.client().isTyped()
                 || port.clientPorts().stream().anyMatch(wanted::contains)
                 || view != null
                         && view.members().stream()
                                 .map(Member::client)
                                 .anyMatch(client -> client != null && wanted.contains((long) client.port()));
-    }
-
-    private boolean isChosen(AdminClient client) {
-        return baton.adminUrls("").contains(client.url());
     }
 
     /** Returns the view of a Baton member, preferably of one that has a leader, or null if there is none. */
@@ -167,6 +165,7 @@ final class AdminPorts {
                 // A port on this machine comes first, because it may need no credentials.
                 .sorted(Comparator.comparing(
                                 (Port port) -> !port.client().address().isLocal())
+                        .thenComparing(port -> !port.client().maySendCredentials())
                         .thenComparing(port -> port.id() != id)
                         .thenComparing(port -> !port.isOf(state.address())))
                 .toList();
@@ -175,7 +174,7 @@ final class AdminPorts {
             AdminClient admin = port.client().forMember(byId ? id : port.id());
             Optional<Map<String, @Nullable Object>> metrics = admin.tryGet("monitor");
             if (metrics.isPresent()) {
-                return state.withAdmin(admin, metrics.get());
+                return state.withAdmin(admin.withAuth(baton.auth()), metrics.get());
             }
         }
         return state;

@@ -2,6 +2,8 @@ package dev.baton.cli.ensemble;
 
 import dev.baton.cli.ServerAddress;
 import dev.baton.cli.net.AdminClient;
+import dev.baton.cli.net.Problem;
+import dev.baton.server.health.Condition;
 import dev.baton.server.health.Presence;
 import dev.baton.server.health.Verdict;
 import java.util.ArrayList;
@@ -42,7 +44,7 @@ record AdminView(AdminClient admin, Map<String, @Nullable Object> summary) {
      * Returns the leader's view, or this member's own if it has no leader. Every member that is shown as serving has
      * confirmed that just now.
      *
-     * @param given the servers in the connect string, used only to label the members
+     * @param given the servers in the connect string
      * @return null if a serving member cannot be asked, because it has just failed or runs Apache ZooKeeper
      */
     @Nullable
@@ -76,12 +78,7 @@ record AdminView(AdminClient admin, Map<String, @Nullable Object> summary) {
         if (list.isEmpty()) {
             states.add(stateAt(given.get(0).address()));
         }
-        List<ServerAddress> unreachable = given.stream()
-                .filter(state -> !state.isAnswering())
-                .map(MemberState::address)
-                .filter(address -> states.stream().anyMatch(state -> state.isServing() && state.isAt(address)))
-                .toList();
-        return new EnsembleState(list, states, null, source.verdict(), unreachable, List.of());
+        return new EnsembleState(list, states, null, source.verdict(), given, List.of());
     }
 
     /** Adds the views of members, and returns whether all of them have answered. */
@@ -119,7 +116,7 @@ record AdminView(AdminClient admin, Map<String, @Nullable Object> summary) {
     }
 
     private MemberState stateAt(ServerAddress address) {
-        return MemberState.parse(address, String.valueOf(summary.get("srvr")), true);
+        return MemberState.of(address, String.valueOf(summary.get("srvr")), true);
     }
 
     private MemberState stateOfAbsent(Member member, ServerAddress address) {
@@ -127,25 +124,21 @@ record AdminView(AdminClient admin, Map<String, @Nullable Object> summary) {
                 .filter(other -> Long.valueOf(member.id()).equals(other.get("id")))
                 .findFirst()
                 .orElseThrow();
-        String problem =
-                seen.get("problem") instanceof String text ? text : "running, but cannot be asked without a leader";
+        Problem problem = Problem.of(
+                seen.get("problem") instanceof String text ? text : "running, but cannot be asked without a leader");
         return Presence.JOINING.label().equals(seen.get("state"))
-                ? new MemberState(address, member, Map.of("Catching up", ""), problem, Map.of(), null)
+                ? new MemberState(address, member, Srvr.CATCHING_UP, problem, Map.of(), null, true)
                 : MemberState.unreachable(address, problem);
     }
 
     private Verdict verdict() {
-        MemberState own = stateAt(admin.address());
-        boolean lacksQuorum =
-                own.isWithoutQuorum() && !own.isCatchingUp() && !members().isEmpty();
-        // The operator may not know which member has answered.
-        String subject = (lacksQuorum ? "No quorum: member " : "Member ") + number("server_id");
         List<Verdict.Finding> findings = AdminClient.objects(summary, "findings")
                 .map(finding -> new Verdict.Finding(
                         Verdict.Level.valueOf(
                                 String.valueOf(finding.get("level")).toUpperCase(Locale.ROOT)),
-                        String.valueOf(finding.get("sentence")).replace("This member", subject),
-                        String.valueOf(finding.get("detail"))))
+                        String.valueOf(finding.get("sentence")),
+                        String.valueOf(finding.get("detail")),
+                        Condition.ofLabel(String.valueOf(finding.get("condition")))))
                 .toList();
         long spare = number("spare_voters");
         return new Verdict(findings, spare < 0 ? null : (int) spare);

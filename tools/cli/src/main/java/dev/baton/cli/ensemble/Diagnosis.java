@@ -2,7 +2,6 @@ package dev.baton.cli.ensemble;
 
 import dev.baton.server.health.Condition;
 import dev.baton.server.health.Verdict.Level;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,19 +31,27 @@ public record Diagnosis(Level level, String label, @Nullable String text) {
         } else if (!state.isServing()) {
             return new Diagnosis(Level.ERROR, "UNREACHABLE", "is unreachable: " + state.problem() + ".");
         } else if (state.isBlocked() || state.isOutOfContact()) {
-            String cause = state.isOutOfContact() ? "has lost contact with the other members" : state.problem();
+            String cause = state.isOutOfContact()
+                    ? "has lost contact with the other members"
+                    : String.valueOf(state.problem());
             return new Diagnosis(Level.ERROR, "NO WRITES", cause + ".");
         } else if (ensemble.isRemoved(state)) {
             return new Diagnosis(Level.WARNING, "NO MEMBER", REMOVED);
+        }
+        MemberState port = ensemble.silentPortOf(state);
+        if (port != null) {
+            String text =
+                    "is running, but this machine cannot connect to " + port.address() + ": " + port.problem() + ".";
+            return new Diagnosis(Level.ERROR, "OUT OF REACH", text);
         }
         Condition condition = state.mainCondition();
         if (condition == null) {
             return new Diagnosis(Level.GOOD, "ok", null);
         }
-        String label = switch (condition.label()) {
-            case "disk-low" -> "DISK FULL";
-            case "disk-slow" -> "SLOW DISK";
-            default -> condition.label().toUpperCase(Locale.ROOT).replace('-', ' ');
+        String label = switch (condition) {
+            case DISK_LOW -> "DISK FULL";
+            case DISK_SLOW -> "SLOW DISK";
+            default -> condition.name().replace('_', ' ');
         };
         return new Diagnosis(Level.WARNING, label, null);
     }

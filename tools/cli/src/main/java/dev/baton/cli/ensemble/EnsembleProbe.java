@@ -2,12 +2,14 @@ package dev.baton.cli.ensemble;
 
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.ServerAddress;
-import dev.baton.cli.net.Connections;
+import dev.baton.cli.net.Problem;
+import dev.baton.server.statemachine.ServerView.Mode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the state of an ensemble, in one of two ways. If a Baton admin port answers, the result is its {@link AdminView}.
@@ -52,6 +54,11 @@ public final class EnsembleProbe {
         return new ServerQueries(baton, false).srvr(server);
     }
 
+    /** Returns why a server does not give this machine a session, or null if it does. */
+    public static @Nullable Problem trySession(BatonCommand baton, ServerAddress server) {
+        return new ServerQueries(baton, false).config(server).problem();
+    }
+
     /** Returns the IDs of the voters that a server has read from its own file, or none if it does not tell. */
     public static Set<Long> votersInFileOf(BatonCommand baton, ServerAddress server) {
         return Member.ofConfig(new ServerQueries(baton, false).config(server).text()).stream()
@@ -67,6 +74,9 @@ public final class EnsembleProbe {
         List<ServerAddress> connect = ServerAddress.parse(baton.servers());
         List<MemberState> given =
                 queries.srvr(Stream.concat(connect.stream(), others.stream()).toList());
+        List<MemberState> clientPorts = given.stream()
+                .filter(state -> connect.contains(state.address()))
+                .toList();
         AdminPorts ports = new AdminPorts(baton, queries);
         ports.find(given);
         AdminView view = ports.bestView();
@@ -78,13 +88,13 @@ public final class EnsembleProbe {
                 .toList();
         if (ensemble != null && covers(ensemble, witnesses, queries)) {
             // The view does not show why clients on this machine cannot connect.
-            boolean noneAnswers = given.stream().noneMatch(MemberState::isAnswering);
-            List<ServerAddress> unreachable = ensemble.unreachable();
-            given.stream()
-                    .filter(state -> noneAnswers
-                            || unreachable.contains(state.address())
-                            || String.valueOf(state.problem()).startsWith(Connections.TLS_FAILED))
-                    .forEach(state -> queries.note("Cannot query " + state.address() + ": " + state.problem() + "."));
+            boolean noneAnswers = clientPorts.stream().noneMatch(MemberState::isAnswering);
+            List<MemberState> viewed = ensemble.members();
+            clientPorts.stream()
+                    .filter(port -> noneAnswers || port.hasProblem(Problem.Kind.TLS))
+                    // The diagnosis of a serving member has the reason already.
+                    .filter(port -> viewed.stream().noneMatch(state -> state.isServing() && state.isAt(port.address())))
+                    .forEach(port -> queries.note("Cannot query " + port.address() + ": " + port.problem() + "."));
         } else {
             String lastConfig = lastList.stream().map(Member::line).collect(Collectors.joining("\n"));
             ensemble = SrvrView.read(
@@ -94,12 +104,7 @@ public final class EnsembleProbe {
         }
         List<MemberState> members = ports.attachTo(ensemble.members());
         return new EnsembleState(
-                ensemble.namedMembers(),
-                members,
-                ensemble.groups(),
-                ensemble.verdict(),
-                ensemble.unreachable(),
-                queries.notes());
+                ensemble.namedMembers(), members, ensemble.groups(), ensemble.verdict(), clientPorts, queries.notes());
     }
 
     /**
@@ -108,9 +113,9 @@ public final class EnsembleProbe {
      */
     private static boolean covers(EnsembleState view, List<MemberState> given, ServerQueries queries)
             throws InterruptedException {
-        List<String> roles = new ArrayList<>(rolesOf(view.members()));
-        for (String role : rolesOf(given)) {
-            if (!roles.remove(role)) {
+        List<Mode> modes = new ArrayList<>(modesOf(view.members()));
+        for (Mode mode : modesOf(given)) {
+            if (!modes.remove(mode)) {
                 return false;
             }
         }
@@ -121,10 +126,10 @@ public final class EnsembleProbe {
         return queries.srvr(missing).stream().noneMatch(MemberState::isAnswering);
     }
 
-    private static List<String> rolesOf(List<MemberState> states) {
+    private static List<Mode> modesOf(List<MemberState> states) {
         return states.stream()
-                .filter(MemberState::isAnswering)
-                .map(state -> String.valueOf(state.role()))
+                .flatMap(state -> Stream.ofNullable(state.srvr()))
+                .map(Srvr::mode)
                 .toList();
     }
 }

@@ -1,8 +1,8 @@
 package dev.baton.cli.ensemble;
 
-import dev.baton.cli.ServerAddress;
 import dev.baton.server.health.Verdict;
 import dev.baton.server.quorum.QuorumVerifier;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param members the servers, ordered by server ID where it is known
  * @param groups the quorum rule if the configuration has groups or weights; null if a majority is a quorum
  * @param verdict the verdict of the member whose view this is, or null if the servers were asked with {@code srvr}
- * @param unreachable the addresses in the connect string that do not answer, although their members are serving
+ * @param clientPorts what each address in the connect string has answered to {@code srvr}
  * @param notes the refusals and TLS failures that the operator must be told about
  */
 public record EnsembleState(
@@ -22,11 +22,11 @@ public record EnsembleState(
         List<MemberState> members,
         @Nullable QuorumVerifier groups,
         @Nullable Verdict verdict,
-        List<ServerAddress> unreachable,
+        List<MemberState> clientPorts,
         List<String> notes) {
     /** Creates the state of an ensemble in which a majority is a quorum. */
     public EnsembleState(List<Member> namedMembers, List<MemberState> members) {
-        this(namedMembers, members, null, null, List.of(), List.of());
+        this(namedMembers, members, null, null, members, List.of());
     }
 
     /** Returns the IDs of the listed members for which no server is known. */
@@ -38,13 +38,38 @@ public record EnsembleState(
     }
 
     /**
+     * Returns the response of a member's address in the connect string, or null if that has none. A load balancer or a
+     * tunnel is not the address of any member.
+     */
+    public @Nullable MemberState clientPortOf(MemberState state) {
+        // If the member is alone on its machine, a silent port there is the one on which it should be listening.
+        boolean isAlone = members.stream()
+                .filter(other -> other.member() != null && !other.isSameServer(state))
+                .noneMatch(other -> other.address().sharesMachineWith(state.address()));
+        return clientPorts.stream()
+                .filter(port -> state.isAt(port.address())
+                        || isAlone && !port.isAnswering() && state.address().sharesMachineWith(port.address()))
+                .min(Comparator.comparing(port -> !port.isAnswering()))
+                .orElse(null);
+    }
+
+    /** Returns {@link #clientPortOf} if it is silent although the member is serving, and otherwise null. */
+    public @Nullable MemberState silentPortOf(MemberState state) {
+        // The first conditions spare a healthy ensemble the DNS lookups.
+        MemberState port = !state.isServing() || clientPorts.stream().allMatch(MemberState::isAnswering)
+                ? null
+                : clientPortOf(state);
+        return port == null || port.isAnswering() ? null : port;
+    }
+
+    /**
      * Returns whether a server is running but is not a member. This is certain only if every listed member has been
      * found at another address. Observers are ignored, since the list may omit them.
      */
     public boolean isRemoved(MemberState state) {
         return state.member() == null
                 && state.isServing()
-                && !"observer".equals(state.role())
+                && !state.isObserver()
                 && !namedMembers.isEmpty()
                 && unlocated().isEmpty();
     }

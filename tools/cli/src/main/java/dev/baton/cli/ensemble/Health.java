@@ -10,6 +10,7 @@ import dev.baton.server.quorum.QuorumVerifier;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -34,53 +35,90 @@ public record Health(Verdict verdict, int exitCode) {
     /** Returns the findings about the conditions that the members report. They are also part of the verdict. */
     public static List<Verdict.Finding> conditionsOf(EnsembleState ensemble) {
         Verdict reported = ensemble.verdict();
-        // A standalone server reports nothing but its conditions, and does not know itself by our address.
+        // A standalone server does not know itself by our address.
         return reported != null && ensemble.namedMembers().isEmpty()
-                ? reported.findings()
+                ? reported.findings().stream()
+                        .filter(finding -> finding.condition() != null)
+                        .toList()
                 : Verdict.ofConditions(membersOf(ensemble));
     }
 
     /** Assesses the ensemble's health from the result of a probe. */
     public static Health of(EnsembleState ensemble) {
-        List<MemberState> states = ensemble.members();
         List<MemberHealth> members = membersOf(ensemble);
+        Verdict verdict = ensemble.verdict() == null ? verdictOf(ensemble, members) : ensemble.verdict();
+        Verdict.Finding access = accessOf(ensemble);
+        if (access != null) {
+            verdict = verdict.with(access);
+        }
+        return new Health(verdict, exitCodeOf(ensemble, members, verdict));
+    }
+
+    /** Checks from the worst outcome to the best, so that a further problem never improves the result. */
+    private static int exitCodeOf(EnsembleState ensemble, List<MemberHealth> members, Verdict verdict) {
+        if (ensemble.clientPorts().stream().noneMatch(MemberState::isAnswering)) {
+            return ExitCode.NOT_CONNECTED;
+        }
+        List<MemberState> serving = select(ensemble.members(), MemberState::isServing);
+        if (verdict.level() == Level.ERROR || serving.isEmpty()) {
+            return ExitCode.FAILED;
+        }
         // A monitoring script must not mistake an unknown state for a healthy one.
-        boolean isComplete = members.stream().allMatch(member -> !member.voter() || member.isAvailable());
-        int exitCode = isComplete ? ExitCode.OK : ExitCode.VOTER_MISSING;
-        Verdict reported = ensemble.verdict();
-        if (reported != null
-                && reported.level() == Level.GOOD
-                && !ensemble.unreachable().isEmpty()) {
-            String sentence =
-                    "The members report no problem, but this machine cannot connect to " + ensemble.unreachable() + ".";
-            return stating(Level.WARNING, sentence, members, ExitCode.VOTER_MISSING);
+        boolean isComplete = (!ensemble.namedMembers().isEmpty()
+                        || serving.get(0).isStandalone())
+                && allVotersAreAvailable(members)
+                && serving.stream().allMatch(state -> state.isObserver() || ensemble.silentPortOf(state) == null);
+        return isComplete ? ExitCode.OK : ExitCode.VOTER_MISSING;
+    }
+
+    private static boolean allVotersAreAvailable(List<MemberHealth> members) {
+        return members.stream().allMatch(member -> !member.voter() || member.isAvailable());
+    }
+
+    /** Returns the finding that client ports are out of reach, which the members cannot know, or null if none is. */
+    private static Verdict.@Nullable Finding accessOf(EnsembleState ensemble) {
+        List<MemberState> ports = ensemble.clientPorts();
+        List<MemberState> silent = ensemble.members().stream()
+                .flatMap(state -> Stream.ofNullable(ensemble.silentPortOf(state)))
+                .toList();
+        if (silent.isEmpty() && ports.stream().noneMatch(MemberState::isAnswering)) {
+            // These belong to a load balancer or a tunnel. The verdict covers the addresses of the members.
+            silent = select(ports, port -> ensemble.members().stream().noneMatch(state -> state.isAt(port.address())));
         }
-        if (reported != null) {
-            return withExitCode(
-                    reported, states.stream().anyMatch(MemberState::isServing) ? exitCode : ExitCode.FAILED);
+        if (silent.isEmpty()) {
+            return null;
         }
+        return ports.stream().anyMatch(port -> port.isServing() && !port.refusesClients())
+                ? new Verdict.Finding(Level.WARNING, "This machine cannot connect to " + addresses(silent) + ".", "")
+                : new Verdict.Finding(
+                        Level.ERROR,
+                        "Clients on this machine cannot connect to any server in the connect string.",
+                        "Check the client ports, their TLS settings and the firewall.");
+    }
+
+    /** Returns the verdict if no member has given one. */
+    private static Verdict verdictOf(EnsembleState ensemble, List<MemberHealth> members) {
+        List<MemberState> states = ensemble.members();
         if (states.stream().noneMatch(MemberState::isAnswering)) {
-            return stating(Level.ERROR, "No server is reachable.", members, ExitCode.NOT_CONNECTED);
+            return stating(Level.ERROR, "No server is reachable.", members);
         }
         if (states.stream().allMatch(MemberState::isCatchingUp)) {
             // These servers have a leader, so this is not a lost quorum, although their clients cannot write yet.
-            String sentence = states.get(0).address() + " " + Diagnosis.CATCHING_UP + ADD_MISSING;
-            return stating(Level.WARNING, sentence, members, ExitCode.FAILED);
+            return stating(Level.WARNING, states.get(0).address() + " " + Diagnosis.CATCHING_UP + ADD_MISSING, members);
         }
         String fault = faultOf(ensemble);
         if (fault != null) {
-            return stating(Level.ERROR, fault, members, ExitCode.FAILED);
+            return stating(Level.ERROR, fault, members);
         }
         if (members.size() == 1 && states.get(0).isStandalone()) {
-            return withExitCode(Verdict.ofStandalone(members.get(0)), exitCode);
+            return Verdict.ofStandalone(members.get(0));
         }
         if (ensemble.namedMembers().isEmpty()) {
             return stating(
-                    isComplete ? Level.UNKNOWN : Level.WARNING,
+                    allVotersAreAvailable(members) ? Level.UNKNOWN : Level.WARNING,
                     "Clients can write, but the member list could not be read. Pass"
                             + " credentials with --auth, or the address of an admin port with --admin.",
-                    members,
-                    ExitCode.VOTER_MISSING);
+                    members);
         }
         QuorumVerifier quorum = quorumOf(ensemble);
         if (!quorum.isQuorum(id -> members.stream()
@@ -89,18 +127,13 @@ public record Health(Verdict verdict, int exitCode) {
             // The reachable voters are not a quorum, yet some server has a quorum. So the other voters must be up, and
             // only this machine cannot reach them.
             String sentence = "Clients can write, but too few voters for a quorum are reachable from this machine.";
-            return stating(Level.WARNING, sentence, members, exitCode);
+            return stating(Level.WARNING, sentence, members);
         }
-        return withExitCode(Verdict.of(members, quorum), exitCode);
+        return Verdict.of(members, quorum);
     }
 
-    private static Health stating(Level level, String sentence, List<MemberHealth> members, int exitCode) {
-        return withExitCode(Verdict.startingWith(new Verdict.Finding(level, sentence, ""), members), exitCode);
-    }
-
-    private static Health withExitCode(Verdict verdict, int exitCode) {
-        boolean failed = verdict.level() == Level.ERROR && exitCode != ExitCode.NOT_CONNECTED;
-        return new Health(verdict, failed ? ExitCode.FAILED : exitCode);
+    private static Verdict stating(Level level, String sentence, List<MemberHealth> members) {
+        return Verdict.startingWith(new Verdict.Finding(level, sentence, ""), members);
     }
 
     /** Returns why clients cannot write, or cannot rely on their writes, or null if they can. */
@@ -146,14 +179,14 @@ public record Health(Verdict verdict, int exitCode) {
         unnamed.sort(Comparator.comparing(state -> !state.isServing()));
         if (ensemble.namedMembers().isEmpty()) {
             // Without a member list, count every server that is not an observer as a voter.
-            unnamed.forEach(state -> members.add(healthOf(state, state.id(), !isObserver(state))));
+            unnamed.forEach(state -> members.add(healthOf(state, state.id(), !state.isObserver())));
         }
         List<Member> votersFirst = new ArrayList<>(ensemble.namedMembers());
         votersFirst.sort(Comparator.comparing(member -> !member.voter()));
         for (Member member : votersFirst) {
             MemberState state = Stream.concat(
                             ensemble.members().stream().filter(one -> one.id() == member.id()),
-                            unnamed.stream().filter(one -> !one.isServing() || isObserver(one) != member.voter()))
+                            unnamed.stream().filter(one -> !one.isServing() || one.isObserver() != member.voter()))
                     .findFirst()
                     .orElse(null);
             if (state != null) {
@@ -176,7 +209,7 @@ public record Health(Verdict verdict, int exitCode) {
                 ? state.reasonForAbsence()
                 : state.isOutOfContact()
                         ? "it has lost contact with the others"
-                        : state.problem() == null ? state.networkProblem() : state.problem();
+                        : Objects.toString(state.problem(), state.networkProblem());
         return new MemberHealth(
                 id,
                 state.name(),
@@ -196,10 +229,6 @@ public record Health(Verdict verdict, int exitCode) {
                 .map(Member::id)
                 .collect(Collectors.toCollection(TreeSet::new));
         return new MajorityQuorum(voters);
-    }
-
-    private static boolean isObserver(MemberState state) {
-        return "observer".equals(state.role());
     }
 
     private static List<MemberState> select(List<MemberState> states, Predicate<MemberState> test) {

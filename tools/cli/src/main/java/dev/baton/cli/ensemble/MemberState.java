@@ -2,21 +2,22 @@ package dev.baton.cli.ensemble;
 
 import dev.baton.cli.ServerAddress;
 import dev.baton.cli.net.AdminClient;
+import dev.baton.cli.net.Problem;
 import dev.baton.server.health.Condition;
+import dev.baton.server.statemachine.ServerView.Mode;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a member, as found by a probe.
  *
  * @param member the member's entry, or null if the configuration does not list this server
- * @param answer the lines of the {@code srvr} response; empty if the server did not respond
+ * @param srvr what the server says about itself, or null if it did not respond
  * @param problem why the server is not serving clients or is degraded; otherwise null
  * @param metrics the metrics from its admin HTTP endpoint; empty if that did not respond
  * @param admin a client for its admin HTTP endpoint, or null if that did not respond
@@ -25,49 +26,35 @@ import org.jspecify.annotations.Nullable;
 public record MemberState(
         ServerAddress address,
         @Nullable Member member,
-        Map<String, String> answer,
-        @Nullable String problem,
+        @Nullable Srvr srvr,
+        @Nullable Problem problem,
         Map<String, @Nullable Object> metrics,
         @Nullable AdminClient admin,
         boolean isRelayed) {
     private static final long COUNTER = 0xffff_ffffL;
 
-    /** Creates the state of a server that was queried directly. */
-    public MemberState(
-            ServerAddress address,
-            @Nullable Member member,
-            Map<String, String> answer,
-            @Nullable String problem,
-            Map<String, @Nullable Object> metrics,
-            @Nullable AdminClient admin) {
-        this(address, member, answer, problem, metrics, admin, false);
+    /** Returns the state of a server that has sent a response to {@code srvr}. */
+    static MemberState of(ServerAddress server, String response, boolean isRelayed) {
+        Srvr srvr = Srvr.parse(response);
+        // A server without a role sends the reason instead of its statistics.
+        Problem problem = srvr == null || srvr.mode() == Mode.NOT_SERVING ? Problem.of(response.strip()) : null;
+        return new MemberState(server, null, srvr, problem, Map.of(), null, isRelayed);
     }
 
-    /** Parses the response to {@code srvr}. */
-    static MemberState parse(ServerAddress server, String text, boolean isRelayed) {
-        Map<String, String> lines = new HashMap<>();
-        text.lines()
-                .map(line -> line.split(": ", 2))
-                .filter(pair -> pair.length == 2)
-                .forEach(pair -> lines.put(pair[0], pair[1]));
-        String problem = lines.containsKey("Mode") ? null : text.strip();
-        return new MemberState(server, null, lines, problem, Map.of(), null, isRelayed);
-    }
-
-    static MemberState unreachable(ServerAddress server, String problem) {
-        return new MemberState(server, null, Map.of(), problem, Map.of(), null);
+    static MemberState unreachable(ServerAddress server, Problem problem) {
+        return new MemberState(server, null, null, problem, Map.of(), null, false);
     }
 
     MemberState withMember(@Nullable Member entry) {
-        return new MemberState(address, entry, answer, problem, metrics, admin, isRelayed);
+        return new MemberState(address, entry, srvr, problem, metrics, admin, isRelayed);
     }
 
-    MemberState withProblem(@Nullable String text) {
-        return new MemberState(address, member, answer, text, metrics, admin, isRelayed);
+    MemberState withProblem(@Nullable Problem found) {
+        return new MemberState(address, member, srvr, found, metrics, admin, isRelayed);
     }
 
     MemberState withAdmin(AdminClient client, Map<String, @Nullable Object> values) {
-        return new MemberState(address, member, answer, problem, values, client, isRelayed);
+        return new MemberState(address, member, srvr, problem, values, client, isRelayed);
     }
 
     /** Returns the server ID, or -1 if the member list does not name this server. */
@@ -90,62 +77,65 @@ public record MemberState(
         return id() == other.id() && (member != null || isAt(other.address));
     }
 
+    boolean hasProblem(Problem.Kind kind) {
+        return problem != null && problem.kind() == kind;
+    }
+
     boolean hasTimedOut() {
-        return problem != null && problem.contains("timed out");
+        return hasProblem(Problem.Kind.TIMEOUT);
     }
 
     /** Returns the number of client connections, or null if that is unknown. */
     public @Nullable Long connections() {
-        String count = answer.get("Connections");
+        Long count = srvr == null ? null : srvr.connections();
         // A direct query counts its own connection. A relayed one does not use the client port.
-        return count == null ? null : (Long) Math.max(0, Long.parseLong(count) - (isRelayed ? 0 : 1));
+        return count == null ? null : (Long) Math.max(0, count - (isRelayed ? 0 : 1));
     }
 
-    /**
-     * Returns the member's role ({@code leader}, {@code follower}, {@code observer} or {@code standalone}), or null.
-     */
+    /** Returns the name of the member's role, such as {@code follower}, or null if it has none or did not respond. */
     public @Nullable String role() {
-        return answer.get("Mode");
+        return srvr == null || is(Mode.NOT_SERVING) ? null : srvr.mode().label();
+    }
+
+    private boolean is(Mode mode) {
+        return srvr != null && srvr.mode() == mode;
     }
 
     /** Returns whether the member is serving clients, either as part of a quorum or as a standalone server. */
     public boolean isServing() {
-        return role() != null && !isReadOnly();
+        return isAnswering() && !isWithoutQuorum();
     }
 
     /** Returns whether the server has responded, with or without a quorum. */
     public boolean isAnswering() {
-        return !answer.isEmpty() || isWithoutQuorum();
+        return srvr != null;
     }
 
     /** Returns whether the member has no quorum. It may still be serving reads. */
     public boolean isWithoutQuorum() {
-        return isReadOnly() || problem != null && problem.contains("not currently serving");
+        return isReadOnly() || is(Mode.NOT_SERVING);
     }
 
-    /**
-     * Describes whom the member is waiting for in order to protect data, for how long, and how to end the wait. The
-     * text is meant to follow the server's address. Returns null if the member is not deliberately waiting.
-     */
+    /** Returns {@link Srvr#waiting}, or null if the member is not deliberately waiting. */
     public @Nullable String waiting() {
-        return answer.get("Waiting");
+        return srvr == null ? null : srvr.waiting();
     }
 
-    /** Describes how this member's data differs from that of others, with the remedy. Returns null if it does not. */
+    /** Returns {@link Srvr#dataProblem}, or null if the member's data is not known to differ. */
     public @Nullable String dataProblem() {
-        return answer.get("Data problem");
+        return srvr == null ? null : srvr.dataProblem();
     }
 
-    /** Describes the member's failing connections to others, as a clause to follow its address, or returns null. */
+    /** Returns {@link Srvr#networkProblem}, or null if no connections to other members are known to fail. */
     public @Nullable String networkProblem() {
-        return answer.get("Network");
+        return srvr == null ? null : srvr.networkProblem();
     }
 
     /** Returns the condition to show if there is room for only one, or null if the member reports no fault. */
     public @Nullable Condition mainCondition() {
         return Condition.all().stream()
                 .filter(this::has)
-                .filter(condition -> !condition.equals(Condition.NO_CLIENTS))
+                .filter(condition -> condition != Condition.NO_CLIENTS)
                 // A slow disk is often a passing matter.
                 .min(Comparator.comparing(Condition.DISK_SLOW::equals))
                 .orElse(null);
@@ -153,12 +143,12 @@ public record MemberState(
 
     /** Returns whether the member has found its leader and is still catching up. */
     public boolean isCatchingUp() {
-        return answer.containsKey("Catching up");
+        return srvr != null && srvr.isCatchingUp();
     }
 
     /** Returns whether the member has no quorum, but answers reads. */
     public boolean isReadOnly() {
-        return "read-only".equals(role());
+        return is(Mode.READ_ONLY);
     }
 
     /** Returns why a member is not serving clients, as a clause for use in a sentence. */
@@ -181,7 +171,11 @@ public record MemberState(
     }
 
     public boolean isLeader() {
-        return "leader".equals(role());
+        return is(Mode.LEADER);
+    }
+
+    boolean isObserver() {
+        return is(Mode.OBSERVER);
     }
 
     /** Returns the leader, or a standalone server if there is no leader. */
@@ -194,7 +188,7 @@ public record MemberState(
 
     /** Returns whether the server is running in standalone mode. */
     public boolean isStandalone() {
-        return "standalone".equals(role());
+        return is(Mode.STANDALONE);
     }
 
     /**
@@ -207,8 +201,7 @@ public record MemberState(
 
     /** Returns the last transaction that the member has applied, or -1. */
     public long zxid() {
-        String zxid = answer.get("Zxid");
-        return zxid == null ? -1 : Long.parseUnsignedLong(zxid.replaceFirst("^0x", ""), 16);
+        return srvr == null ? -1 : srvr.zxid();
     }
 
     /** Returns whether this member is the server at an address, which may use a different name for the same host. */
@@ -230,20 +223,13 @@ public record MemberState(
 
     /** Returns whether the server is known to run Apache ZooKeeper. */
     public boolean isApache() {
-        String version = version();
-        return version != null && version.startsWith("zookeeper ");
+        Srvr.Version version = srvr == null ? null : srvr.version();
+        return version != null && version.isApache();
     }
 
     /** Returns the name and the version of the server, or null. */
     public @Nullable String version() {
-        String version = answer.get("Zookeeper version");
-        if (version == null) {
-            return null;
-        }
-        int baton = version.indexOf("-baton-");
-        String rest = baton < 0 ? version : version.substring(baton + "-baton-".length());
-        String number = rest.replaceFirst(baton < 0 ? "[-,].*" : ",.*", "");
-        return (baton < 0 ? "zookeeper " : "baton ") + number;
+        return srvr == null ? null : Objects.toString(srvr.version(), null);
     }
 
     /** Returns the free bytes on the data disk or the log disk, whichever has less, or null. */
@@ -275,15 +261,14 @@ public record MemberState(
 
     /** Returns whether the member reports a condition. */
     public boolean has(Condition condition) {
-        return List.of(answer.getOrDefault("Conditions", "").split(" ")).contains(condition.label())
-                || condition.equals(Condition.DATA_DIFFERS) && dataProblem() != null;
+        return srvr != null && srvr.conditions().contains(condition);
     }
 
     /** Returns the conditions that the member reports, or null if they are unknown, as for Apache ZooKeeper. */
     public @Nullable Set<Condition> conditions() {
-        Set<Condition> conditions = new TreeSet<>(Condition.all());
-        conditions.removeIf(condition -> !has(condition));
-        return conditions.isEmpty() && (version() == null || isApache()) ? null : conditions;
+        return srvr == null || srvr.conditions().isEmpty() && (version() == null || isApache())
+                ? null
+                : srvr.conditions();
     }
 
     /** Returns the 99th percentile of the log's fsync latency, or null. */

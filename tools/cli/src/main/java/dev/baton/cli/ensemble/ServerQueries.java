@@ -2,12 +2,11 @@ package dev.baton.cli.ensemble;
 
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.ServerAddress;
-import dev.baton.cli.net.Connections;
 import dev.baton.cli.net.FourLetterWord;
+import dev.baton.cli.net.Problem;
 import dev.baton.cli.net.ShortSession;
 import dev.baton.client.AuthInfo;
 import java.io.IOException;
-import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -51,7 +50,11 @@ final class ServerQueries {
      * @param text the configuration; empty if the server did not provide it
      * @param problem why the server created no session, or null
      */
-    record Config(String text, @Nullable String problem) {}
+    record Config(String text, @Nullable Problem problem) {
+        static Config withoutSession(Problem cause) {
+            return new Config("", cause.during("cannot create a session"));
+        }
+    }
 
     ServerQueries(BatonCommand baton, boolean isBrief) {
         this.tls = baton.tls();
@@ -124,7 +127,7 @@ final class ServerQueries {
         answers.putAll(silent);
         List<MemberState> states = servers.stream()
                 .distinct()
-                .map(server -> answers.getOrDefault(server, MemberState.unreachable(server, "timed out")))
+                .map(server -> answers.getOrDefault(server, MemberState.unreachable(server, Problem.TIMED_OUT)))
                 .toList();
         states.stream().filter(state -> !state.isAnswering()).forEach(state -> silent.put(state.address(), state));
         return states;
@@ -140,9 +143,9 @@ final class ServerQueries {
                                 + ". It may have reached maxClientCnxns, maxCnxns or its open file limit");
             }
             slowestMillis.accumulateAndGet(millisSince(start), Math::max);
-            return MemberState.parse(server, text, false);
+            return MemberState.of(server, text, false);
         } catch (IOException e) {
-            return MemberState.unreachable(server, Connections.reasonOf(e));
+            return MemberState.unreachable(server, Problem.of(e));
         }
     }
 
@@ -157,10 +160,11 @@ final class ServerQueries {
             session.sync();
             return new Config(session.config(), null);
         } catch (IOException | RuntimeException e) {
-            if (!mayRefuse || e instanceof SocketTimeoutException) {
-                return new Config("", "cannot create a session: " + Connections.reasonOf(e));
+            Problem problem = Problem.of(e);
+            if (!mayRefuse || problem.kind() == Problem.Kind.TIMEOUT) {
+                return Config.withoutSession(problem);
             }
-            note("Cannot read the member list from " + server + ": " + Connections.reasonOf(e) + ".");
+            note("Cannot read the member list from " + server + ": " + problem + ".");
             return new Config("", null);
         }
     }

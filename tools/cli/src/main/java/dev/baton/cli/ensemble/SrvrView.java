@@ -2,9 +2,9 @@ package dev.baton.cli.ensemble;
 
 import dev.baton.cli.ServerAddress;
 import dev.baton.cli.ensemble.ServerQueries.Config;
+import dev.baton.cli.net.Problem;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.health.Condition;
-import dev.baton.server.health.Limit;
 import dev.baton.server.quorum.QuorumVerifier;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -40,19 +40,20 @@ final class SrvrView {
                 MemberState.findLeader(given).isEmpty() && given.stream().anyMatch(MemberState::hasTimedOut);
         Map<MemberState, Config> sessions =
                 queries.askAll(sources, leaderMayHang, source -> queries.config(source.address()));
-        Map<ServerAddress, String> problems = new HashMap<>();
+        Map<ServerAddress, Problem> problems = new HashMap<>();
         List<Member> list = Member.ofConfig(knownConfig);
         String text = knownConfig;
         for (MemberState source : sources) {
-            Config config = sessions.getOrDefault(source, new Config("", "cannot create a session: timed out"));
-            String problem = config.problem();
+            Config config = sessions.getOrDefault(source, Config.withoutSession(Problem.TIMED_OUT));
+            Problem problem = config.problem();
             if (!config.text().isEmpty()) {
                 list = Member.ofConfig(config.text()).stream()
                         .map(member -> member.listedBy(source.address()))
                         .toList();
                 text = config.text();
             } else if (problem != null
-                    && (problem.contains("timed out") || !source.has(Condition.at(Limit.CONNECTIONS_PER_ADDRESS)))) {
+                    && (problem.kind() == Problem.Kind.TIMEOUT
+                            || !source.has(Condition.CONNECTIONS_PER_ADDRESS_AT_LIMIT))) {
                 // A refusal at that limit concerns only this machine.
                 problems.put(source.address(), problem);
             }
@@ -70,7 +71,7 @@ final class SrvrView {
                     && !state.isStandalone());
         }
         QuorumVerifier groups = text.contains("group.") ? QuorumVerifier.of(EnsembleConfig.parse(text)) : null;
-        return new EnsembleState(list, states, groups, null, List.of(), List.of());
+        return new EnsembleState(list, states, groups, null, given, List.of());
     }
 
     /** Returns the servers to read the list from. While the members' files differ, only the leader's is in force. */

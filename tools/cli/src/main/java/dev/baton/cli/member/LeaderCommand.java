@@ -5,9 +5,11 @@ import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.ServerAddress;
 import dev.baton.cli.ensemble.Member;
+import dev.baton.cli.ensemble.Srvr;
 import dev.baton.cli.net.AdminClient;
-import dev.baton.cli.net.Connections;
 import dev.baton.cli.net.FourLetterWord;
+import dev.baton.cli.net.Problem;
+import dev.baton.server.statemachine.ServerView.Mode;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.time.Duration;
@@ -96,16 +98,14 @@ public final class LeaderCommand implements Callable<Integer> {
     private boolean leads(ServerAddress server) {
         baton.progress().expect("a response from " + server);
         try {
-            return FourLetterWord.ask(server, "srvr", baton.tls(), (int)
-                            baton.timeout(WAIT).toMillis())
-                    .lines()
-                    .anyMatch("Mode: leader"::equals);
+            Srvr srvr = Srvr.parse(FourLetterWord.ask(
+                    server, "srvr", baton.tls(), (int) baton.timeout(WAIT).toMillis()));
+            return srvr != null && srvr.mode() == Mode.LEADER;
         } catch (ConnectException e) {
             return false;
         } catch (IOException e) {
             throw new CommandException(
-                    ExitCode.NOT_CONNECTED,
-                    "Cannot tell whether " + server + " is the leader: " + Connections.reasonOf(e));
+                    ExitCode.NOT_CONNECTED, "Cannot tell whether " + server + " is the leader: " + Problem.of(e));
         }
     }
 }

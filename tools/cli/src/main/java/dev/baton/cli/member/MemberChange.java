@@ -38,6 +38,20 @@ record MemberChange(
     /** Returns why this change is unsafe, or null if it is safe. */
     @Nullable
     String refusal(List<MemberState> states) {
+        String mistake = mistake(states);
+        if (mistake != null) {
+            return mistake;
+        }
+        String wait = reasonToWait(states);
+        return wait == null ? spareRefusal(states) : wait;
+    }
+
+    /** Returns whether the {@link #refusal} goes away once the new member is in sync. */
+    boolean isEarly(List<MemberState> states) {
+        return mistake(states) == null && reasonToWait(states) != null;
+    }
+
+    private @Nullable String mistake(List<MemberState> states) {
         if (members.isEmpty()) {
             return "this is a standalone server, not an ensemble. See 'Grow"
                     + " from one server to three' in the documentation.";
@@ -45,11 +59,10 @@ record MemberChange(
         if (leaving != null && members.stream().noneMatch(member -> member.id() == leaving)) {
             return "the ensemble has no member " + leaving + ". See 'baton member'.";
         }
-        String reason = joining == null ? null : refusalOf(joining, states);
-        return reason == null ? spareRefusal(states) : reason;
+        return joining == null ? null : mistakeOf(joining, states);
     }
 
-    private @Nullable String refusalOf(Member added, List<MemberState> states) {
+    private @Nullable String mistakeOf(Member added, List<MemberState> states) {
         for (Member member : members) {
             if (member.id() == added.id()) {
                 return "the ensemble already has a member " + added.id()
@@ -77,15 +90,11 @@ record MemberChange(
             return "member " + owner.id() + " already serves clients at " + client
                     + ". Give the new member its own client port.";
         }
-        return reasonToWait(states);
+        return null;
     }
 
-    /**
-     * Returns why the new member cannot join yet, or null if it can. Unlike other reasons to refuse a change, this one
-     * goes away once the member is in sync.
-     */
-    @Nullable
-    String reasonToWait(List<MemberState> states) {
+    /** Returns why the new member cannot join yet, or null if it can. */
+    private @Nullable String reasonToWait(List<MemberState> states) {
         ServerAddress client = joining == null ? null : joining.client();
         if (client == null) {
             return null;

@@ -166,7 +166,7 @@ public final class MemberCommand implements Callable<Integer> {
                 baton.progress().begin("Waiting for the ensemble to commit the change");
                 return;
             }
-            if (!reason.equals(change.reasonToWait(states)) || System.nanoTime() - start >= wait.toNanos()) {
+            if (!change.isEarly(states) || System.nanoTime() - start >= wait.toNanos()) {
                 throw new CommandException(ExitCode.FAILED, "Refused: " + reason);
             }
             String firstSentence = reason.replaceFirst("\\.( .*)?$", "");

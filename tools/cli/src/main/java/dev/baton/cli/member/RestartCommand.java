@@ -4,6 +4,7 @@ import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.Interval;
+import dev.baton.cli.ServerAddress;
 import dev.baton.cli.ensemble.Diagnosis;
 import dev.baton.cli.ensemble.EnsembleProbe;
 import dev.baton.cli.ensemble.EnsembleState;
@@ -11,6 +12,7 @@ import dev.baton.cli.ensemble.Health;
 import dev.baton.cli.ensemble.Member;
 import dev.baton.cli.ensemble.MemberState;
 import dev.baton.cli.net.AdminClient;
+import dev.baton.cli.net.Problem;
 import dev.baton.server.health.Condition;
 import java.io.IOException;
 import java.time.Duration;
@@ -31,7 +33,7 @@ import picocli.CommandLine.Option;
         name = "restart",
         description = {
             "Restarts the members one at a time, the leader last.",
-            "Runs your command for each member, and waits until that member is back in sync.",
+            "Runs your command for each member, and waits until that member is back in sync and accepts a client.",
             "A Baton leader transfers leadership before it is restarted.",
             "If the edited files remove members, it names the servers that you can stop."
         },
@@ -63,7 +65,9 @@ public final class RestartCommand implements Callable<Integer> {
             description = "How long to wait for the command, and again for the member to rejoin. Default: 10m.")
     private Duration maxWait = Duration.ofMinutes(10);
 
-    @Option(names = "--dry-run", description = "Print the commands in order without running them.")
+    @Option(
+            names = "--dry-run",
+            description = "Check that a restart is safe, and print the commands in order without running them.")
     private boolean dryRun;
 
     public RestartCommand(BatonCommand baton) {
@@ -75,11 +79,13 @@ public final class RestartCommand implements Callable<Integer> {
         // The first probe finds the leader, so that the second one reads the list that is in force.
         EnsembleState ensemble = probe(EnsembleProbe.require(baton).members());
         List<MemberState> members = membersOf(ensemble);
-        String obstacle = dryRun ? unknownOf(ensemble) : obstacleOf(ensemble);
+        String obstacle = obstacleOf(ensemble);
         if (obstacle != null) {
             throw new CommandException(ExitCode.FAILED, "Refused: " + obstacle + " See 'baton status'.");
         }
-        members.sort(Comparator.comparing(MemberState::isLeader));
+        // A member that clients cannot reach goes first, so that no other one is touched unless the restart cures it.
+        members.sort(Comparator.comparing(MemberState::isLeader)
+                .thenComparing(state -> ensemble.silentPortOf(state) == null));
         if (dryRun) {
             members.forEach(member -> baton.printLine(commandOf(member)));
             return ExitCode.OK;
@@ -93,8 +99,9 @@ public final class RestartCommand implements Callable<Integer> {
             if (!removed.contains(member)) {
                 baton.printNote("[" + (members.indexOf(member) + 1) + "/" + members.size() + "] " + commandOf(member));
                 done++;
+                ServerAddress clientAddress = clientAddressOf(before, ensemble);
                 execute(member);
-                removed = awaitRestart(member, started, members);
+                removed = awaitRestart(member, started, clientAddress, members);
             }
         }
         Long staying = removed.isEmpty() ? memberOfUnfinishedShrink(members) : null;
@@ -200,19 +207,63 @@ public final class RestartCommand implements Callable<Integer> {
                         + " is unknown. Add their hosts to --connect, or set an admin address with --admin.";
     }
 
-    /** Returns why restarting a member now could stop all writes, or null if all members are known to be serving. */
+    /** Returns why restarting a member now could stop all writes or lose data, or null if it is safe. */
     static @Nullable String obstacleOf(EnsembleState ensemble) {
         for (MemberState state : membersOf(ensemble)) {
             if (!state.isServing() || state.isOutOfContact()) {
                 return state.address() + " " + Diagnosis.of(state, ensemble).text();
             }
-            if (state.has(Condition.CERTIFICATE_REJECTED)) {
-                return state.address()
-                        + " cannot use its changed TLS files, and a restart would discard the previous ones.";
+            for (Condition condition : Condition.all()) {
+                String danger = state.has(condition) ? dangerOf(condition) : null;
+                if (danger != null) {
+                    return state.address() + " " + danger;
+                }
             }
         }
         String fault = Health.faultOf(ensemble);
         return fault == null ? unknownOf(ensemble) : fault;
+    }
+
+    /** Returns why a member's condition forbids a rolling restart, or null if it does not. */
+    private static @Nullable String dangerOf(Condition condition) {
+        return switch (condition) {
+            case NO_CONTACT -> "has lost contact with the other members.";
+            case DATA_DIFFERS ->
+                "has data that differs from another member's, and a new leader could spread the wrong data.";
+            case LINK_FAILING ->
+                "cannot connect to another member, so they may fail to elect a leader. Repair the"
+                        + " connection. If that takes a restart, restart only the member whose settings you have corrected.";
+            case CERTIFICATE_REJECTED ->
+                "cannot use its changed TLS files, and a restart would discard the previous ones.";
+            case CERTIFICATE_EXPIRED ->
+                "has an expired certificate, and a restart would close the connections that still"
+                        + " work. Overwrite the file, which needs no restart.";
+            // These do not keep a member from coming back, and new settings may be the remedy.
+            case NO_CLIENTS, CLIENTS_AHEAD, DISK_LOW, DISK_SLOW, CERTIFICATE_EXPIRING -> null;
+            // It takes a restart to raise a limit or the heap.
+            case ZNODE_MEMORY_AT_LIMIT,
+                    ZNODE_MEMORY_NEAR_LIMIT,
+                    SESSIONS_AT_LIMIT,
+                    SESSIONS_NEAR_LIMIT,
+                    CONNECTIONS_AT_LIMIT,
+                    CONNECTIONS_NEAR_LIMIT,
+                    FILE_DESCRIPTORS_AT_LIMIT,
+                    FILE_DESCRIPTORS_NEAR_LIMIT,
+                    CONNECTIONS_PER_ADDRESS_AT_LIMIT,
+                    CONNECTIONS_PER_ADDRESS_NEAR_LIMIT,
+                    TLS_HANDSHAKES_AT_LIMIT,
+                    TLS_HANDSHAKES_NEAR_LIMIT,
+                    WATCH_MEMORY_AT_LIMIT,
+                    WATCH_MEMORY_NEAR_LIMIT,
+                    EPHEMERALS_PER_SESSION_AT_LIMIT,
+                    EPHEMERALS_PER_SESSION_NEAR_LIMIT,
+                    REPLY_MEMORY_AT_LIMIT,
+                    REPLY_MEMORY_NEAR_LIMIT,
+                    REQUEST_SIZE_AT_LIMIT,
+                    REQUEST_SIZE_NEAR_LIMIT,
+                    QUOTA_AT_LIMIT,
+                    QUOTA_NEAR_LIMIT -> null;
+        };
     }
 
     /**
@@ -260,12 +311,14 @@ public final class RestartCommand implements Callable<Integer> {
     }
 
     /**
-     * Like {@link #awaitSync}, but first waits until a member has restarted. The restart command may exit before the
-     * restart takes place.
+     * Like {@link #awaitSync}, but also waits until a member has restarted and accepts a client. The restart command may
+     * exit before the restart takes place.
      *
      * @param started when the member last started, as {@link #startOf} returns it
+     * @param clientAddress its {@link #clientAddressOf} before the restart
      */
-    private List<MemberState> awaitRestart(MemberState member, double started, List<MemberState> members)
+    private List<MemberState> awaitRestart(
+            MemberState member, double started, @Nullable ServerAddress clientAddress, List<MemberState> members)
             throws InterruptedException {
         long deadline = System.nanoTime() + maxWait.toNanos();
         boolean restarted = false;
@@ -283,6 +336,12 @@ public final class RestartCommand implements Callable<Integer> {
             String awaited = restarted || Double.isNaN(started)
                     ? awaitedForSync(ensemble, members)
                     : member.address() + " to restart";
+            MemberState port = now == null ? null : ensemble.clientPortOf(now);
+            ServerAddress address = port == null ? clientAddress : port.address();
+            if (awaited == null && now != null && address != null) {
+                Problem problem = tryClient(address, ensemble);
+                awaited = problem == null ? null : address + " to accept a client (" + problem + ")";
+            }
             if (awaited != null) {
                 steady = 0;
                 keepWaiting(awaited, deadline);
@@ -294,9 +353,34 @@ public final class RestartCommand implements Callable<Integer> {
                     baton.printNote(member.address() + " is serving. Cannot verify that it restarted, because its"
                             + " admin port is unreachable.");
                 }
+                if (now != null && address == null) {
+                    baton.printNote("Not checked: whether " + member.describe() + " accepts clients. Its address is not"
+                            + " in --connect, and this machine cannot reach it directly.");
+                }
                 return removedFrom(ensemble, members);
             }
         }
+    }
+
+    /**
+     * Returns the address at which a member must accept clients: the one in the connect string, or else its own if that
+     * answers. Returns null if only a tunnel or a load balancer leads to the member.
+     */
+    private @Nullable ServerAddress clientAddressOf(MemberState state, EnsembleState ensemble) {
+        MemberState port = ensemble.clientPortOf(state);
+        if (port != null) {
+            return port.address();
+        }
+        return EnsembleProbe.ask(baton, state.address()).isAnswering() ? state.address() : null;
+    }
+
+    /** Returns why a client cannot connect to an address, or null if it can. */
+    private @Nullable Problem tryClient(ServerAddress address, EnsembleState ensemble) {
+        MemberState port = EnsembleProbe.ask(baton, address);
+        // A response must do if sessions are refused by design, or because of a limit that this restart may be raising.
+        boolean refusesSessions = port.refusesClients()
+                || ensemble.members().stream().anyMatch(state -> state.has(Condition.SESSIONS_AT_LIMIT));
+        return !port.isServing() || refusesSessions ? port.problem() : EnsembleProbe.trySession(baton, address);
     }
 
     private void keepWaiting(String awaited, long deadline) throws InterruptedException {

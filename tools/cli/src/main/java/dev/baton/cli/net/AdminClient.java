@@ -1,19 +1,23 @@
 package dev.baton.cli.net;
 
+import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.ServerAddress;
 import dev.baton.client.AuthInfo;
+import dev.baton.server.net.admin.AdminError;
 import dev.baton.server.net.admin.JsonReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -32,31 +36,70 @@ import org.jspecify.annotations.Nullable;
  * @param tls the TLS context for an {@code https} URL, or null to use the JDK's default trust store
  * @param member the server ID of the member that is to execute the commands, or null for whichever server receives
  *     them. Baton servers relay a command to that member; Apache ZooKeeper ignores this
+ * @param isTyped whether the operator has given this very URL, rather than a pattern with {@code {host}}
  */
 public record AdminClient(
         String url,
         @Nullable AuthInfo auth,
         @Nullable SSLContext tls,
         int timeoutMillis,
-        @Nullable Long member) {
+        @Nullable Long member,
+        boolean isTyped) {
     /** A command may take minutes, but a host that is up accepts the connection within seconds. */
     private static final int CONNECT_MILLIS_MAX = 5_000;
 
-    /**
-     * Creates a client whose commands run on the server that receives them, without being relayed to a specific member.
-     */
-    public AdminClient(String url, @Nullable AuthInfo auth, @Nullable SSLContext tls, int timeoutMillis) {
-        this(url, auth, tls, timeoutMillis, null);
+    /** Thrown when the server has responded to a command with an error. */
+    public static final class Rejection extends CommandException {
+        private static final long serialVersionUID = 1;
+
+        private final AdminError error;
+
+        private Rejection(AdminError error, String message) {
+            super(exitCodeOf(error), message);
+            this.error = error;
+        }
+
+        public AdminError error() {
+            return error;
+        }
     }
 
-    /** Returns a copy with another operator's credentials. */
-    public AdminClient withAuth(AuthInfo operator) {
-        return new AdminClient(url, operator, tls, timeoutMillis, member);
+    /** Creates a client for a URL that the operator has given, whose commands run on the server that receives them. */
+    public AdminClient(String url, @Nullable AuthInfo auth, @Nullable SSLContext tls, int timeoutMillis) {
+        this(url, auth, tls, timeoutMillis, null, true);
+    }
+
+    /**
+     * Returns a client without credentials for one of the {@link BatonCommand#adminUrls}.
+     *
+     * @param wait the timeout, unless the operator has set one
+     */
+    public static AdminClient of(BatonCommand baton, String url, Duration wait) {
+        // Only a URL without {host} is the same for every host.
+        boolean isTyped = baton.adminUrls("").contains(url);
+        return new AdminClient(url, null, baton.tls(), (int) baton.timeout(wait).toMillis(), null, isTyped);
+    }
+
+    /** Returns a copy with an operator's credentials, which it sends if it {@linkplain #maySendCredentials may}. */
+    public AdminClient withAuth(@Nullable AuthInfo operator) {
+        return new AdminClient(url, operator, tls, timeoutMillis, member, isTyped);
     }
 
     /** Returns a copy whose commands run on a specific member, even if the URL belongs to a load balancer. */
     public AdminClient forMember(long id) {
-        return new AdminClient(url, auth, tls, timeoutMillis, id);
+        return new AdminClient(url, auth, tls, timeoutMillis, id, isTyped);
+    }
+
+    /**
+     * Returns whether credentials would travel no less safely than the operator has chosen. An operator who uses TLS does
+     * not expect them to cross the network in plaintext, except to a URL that says so explicitly.
+     */
+    public boolean maySendCredentials() {
+        return tls == null || isHttps() || isTyped || address().isLocal();
+    }
+
+    private boolean isHttps() {
+        return url.startsWith("https:");
     }
 
     /** Returns the host and the port of the URL. */
@@ -161,14 +204,16 @@ public record AdminClient(
             throw (ConnectException) new ConnectException(e.getMessage()).initCause(e);
         }
         // Use HttpURLConnection, because the JDK's newer HttpClient needs a fifth of a second for its first request.
-        HttpURLConnection http = (HttpURLConnection) target.openConnection();
+        HttpURLConnection http = (HttpURLConnection) target.openConnection(Proxy.NO_PROXY);
+        // Like a proxy, a redirect could take the credentials somewhere else.
+        http.setInstanceFollowRedirects(false);
         if (tls != null && http instanceof HttpsURLConnection https) {
             https.setSSLSocketFactory(tls.getSocketFactory());
         }
         http.setRequestMethod(method);
         http.setConnectTimeout(timeoutMillis);
         http.setReadTimeout(timeoutMillis);
-        if (auth != null) {
+        if (auth != null && maySendCredentials()) {
             http.setRequestProperty(
                     "Authorization", auth.scheme() + " " + new String(auth.credentials(), StandardCharsets.UTF_8));
         }
@@ -185,32 +230,20 @@ public record AdminClient(
         try {
             HttpURLConnection http = open(method, command);
             int status = awaitStatus(http);
-            InputStream body =
-                    status < HttpURLConnection.HTTP_BAD_REQUEST ? http.getInputStream() : http.getErrorStream();
+            boolean succeeded = status < HttpURLConnection.HTTP_MULT_CHOICE;
+            InputStream body = succeeded ? http.getInputStream() : http.getErrorStream();
             Map<String, @Nullable Object> answer;
             try (InputStream in = body == null ? InputStream.nullInputStream() : body) {
                 answer = JsonReader.readObject(in);
             } catch (IOException e) {
-                if (status < HttpURLConnection.HTTP_BAD_REQUEST) {
+                if (succeeded) {
                     throw e;
                 }
                 // A proxy refuses a request with a page of its own.
-                answer = Map.of("error", "HTTP status " + status);
+                answer = Map.of();
             }
-            Object error = answer.get("error");
-            if (error != null || status >= HttpURLConnection.HTTP_BAD_REQUEST) {
-                // A wrong host name or address is rejected with the same status as missing credentials, but credentials
-                // would not help.
-                boolean needsCredentials = exitCode(status) == ExitCode.NO_RIGHT
-                        && !String.valueOf(error).matches(".*admin\\.(allowedHosts|serverAddress).*");
-                String advice = auth == null ? " Pass credentials with" : " Check the user and password in";
-                String remedy = needsCredentials ? advice + " --auth or BATON_AUTH." : "";
-                String reason = String.valueOf(error).strip();
-                // Apache ZooKeeper before 3.9 refuses unknown commands with status 200.
-                boolean unknown = String.valueOf(error).startsWith("Unknown command");
-                throw new CommandException(
-                        unknown ? ExitCode.VERSION : exitCode(status),
-                        url + " rejected the command: " + reason + (reason.endsWith(".") ? "" : ".") + remedy);
+            if (!succeeded || answer.get("error") != null) {
+                throw rejectionOf(status, answer);
             }
             return answer;
         } catch (IOException e) {
@@ -218,15 +251,40 @@ public record AdminClient(
         }
     }
 
+    private Rejection rejectionOf(int status, Map<String, @Nullable Object> answer) {
+        String reason = answer.get("error") instanceof String text ? text.strip() : "HTTP status " + status;
+        // Apache ZooKeeper sends no error code, and before 3.9 it refuses an unknown command with status 200.
+        boolean isUnknownToApache = status == HttpURLConnection.HTTP_OK && reason.startsWith("Unknown command");
+        AdminError error = AdminError.ofLabel(String.valueOf(answer.get(AdminError.FIELD)))
+                .orElse(isUnknownToApache ? AdminError.UNKNOWN_COMMAND : AdminError.ofStatus(status));
+        boolean needsCredentials = error == AdminError.UNAUTHORIZED || error == AdminError.FORBIDDEN;
+        return new Rejection(
+                error,
+                url + " rejected the command: " + reason.replaceFirst("\\.?$", ".")
+                        + (needsCredentials ? " " + adviceOnCredentials() : ""));
+    }
+
+    /** Returns what the operator can do if the server demands other credentials. */
+    public String adviceOnCredentials() {
+        if (auth == null) {
+            return "Pass credentials with --auth or BATON_AUTH.";
+        }
+        return maySendCredentials()
+                ? "Check the user and password in --auth or BATON_AUTH."
+                : "Your credentials were not sent, because you use TLS and this URL does not. Run this command on a"
+                        + " member's machine, or enable HTTPS on the admin port and pass --admin https://{host}:"
+                        + address().port() + ". To send them unencrypted, pass --admin " + url + ".";
+    }
+
     /** Returns the message for a failed connection, with its remedy. */
     public String explain(IOException failure) {
         String remedy = "Set its address with --admin, or run this command on a member's machine.";
         if (!(failure instanceof ConnectException)) {
-            remedy = url.startsWith("https:")
+            remedy = isHttps()
                     ? "For TLS, check --tls, BATON_TLS_TRUST and BATON_TLS_CERTIFICATE."
                     : "If it requires TLS, pass an https URL with --admin.";
         }
-        return "Cannot reach the admin HTTP API at " + url + ": " + Connections.reasonOf(failure) + ". " + remedy;
+        return "Cannot reach the admin HTTP API at " + url + ": " + Problem.of(failure) + ". " + remedy;
     }
 
     private int awaitStatus(HttpURLConnection http) throws IOException {
@@ -243,12 +301,12 @@ public record AdminClient(
         }
     }
 
-    private static int exitCode(int status) {
-        return switch (status) {
-            case HttpURLConnection.HTTP_UNAUTHORIZED, HttpURLConnection.HTTP_FORBIDDEN -> ExitCode.NO_RIGHT;
-            case HttpURLConnection.HTTP_NOT_FOUND, HttpURLConnection.HTTP_BAD_METHOD -> ExitCode.VERSION;
-            case HttpURLConnection.HTTP_BAD_REQUEST -> ExitCode.USAGE;
-            default -> ExitCode.FAILED;
+    private static int exitCodeOf(AdminError error) {
+        return switch (error) {
+            case UNAUTHORIZED, FORBIDDEN, PROBES_ONLY, CROSS_SITE -> ExitCode.NO_RIGHT;
+            case NOT_FOUND, UNKNOWN_COMMAND, WRONG_METHOD -> ExitCode.VERSION;
+            case BAD_REQUEST -> ExitCode.USAGE;
+            case TOO_LARGE, TOO_MANY_REQUESTS, FAILED, DISCONNECTED, UNAVAILABLE -> ExitCode.FAILED;
         };
     }
 }

@@ -7,16 +7,12 @@ import java.net.SocketTimeoutException;
 import java.nio.channels.SocketChannel;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import javax.net.ssl.SSLException;
 
 /**
  * Opens connections that are closed when their thread is interrupted. A command need not wait for every server, but on
  * exit the JVM waits 300 ms for threads that are blocked in system calls.
  */
 public final class Connections {
-    /** How {@link #reasonOf} begins for a failure of TLS. */
-    public static final String TLS_FAILED = "TLS failed: ";
-
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private Connections() {}
@@ -46,16 +42,5 @@ public final class Connections {
             channel.close();
             throw e;
         }
-    }
-
-    /** Returns why a connection has failed, for the operator. For TLS, the root cause is the most specific. */
-    public static String reasonOf(Exception failure) {
-        Throwable root = failure;
-        while (root.getCause() != null) {
-            root = root.getCause();
-        }
-        return failure instanceof SSLException && !(root instanceof SocketTimeoutException)
-                ? TLS_FAILED + root.getMessage()
-                : String.valueOf(failure.getMessage());
     }
 }

@@ -57,7 +57,7 @@ public final class FourLetterWord {
                     ? "the server closed the connection."
                     : answer.strip().replace("the whitelist", "4lw.commands.whitelist");
         } catch (IOException e) {
-            problem = Connections.reasonOf(e) + ".";
+            problem = Problem.of(e) + ".";
         }
         throw new CommandException(
                 ExitCode.NOT_CONNECTED,
@@ -65,11 +65,13 @@ public final class FourLetterWord {
                         + " Run this command on a member's machine, or set an admin address with --admin.");
     }
 
-    /** Returns whether a response says that the word is not allowed or that the list is too long. */
+    /**
+     * Returns whether a response is a refusal, for example because the word is not allowed or the list is too long. These
+     * words have no error codes, but a refusal is one sentence, whereas the output of {@code conf}, {@code cons} and
+     * {@code dump} has several lines, or only a blank one.
+     */
     private static boolean isRefused(String answer) {
-        return answer.contains("not in the whitelist")
-                || answer.contains(" lists at most ")
-                || answer.startsWith("The server is still sending large responses");
+        return !answer.isBlank() && answer.lines().limit(2).count() == 1;
     }
 
     static Socket connect(ServerAddress server, @Nullable SSLContext tls, int timeoutMillis) throws IOException {

@@ -4,6 +4,7 @@ import dev.baton.cli.ServerAddress;
 import dev.baton.client.AuthInfo;
 import dev.baton.data.Acl;
 import dev.baton.data.ErrorCode;
+import dev.baton.server.session.SessionPasswords;
 import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireWriter;
 import dev.baton.wire.op.Auth;
@@ -67,6 +68,11 @@ public final class ShortSession implements AutoCloseable {
             moved.password = password;
             return moved.begin();
         }
+    }
+
+    /** Returns whether anyone can compute this session's password from its ID, because the server has no secret. */
+    public boolean hasPredictablePassword() {
+        return SessionPasswords.apacheCompatible().matches(id, password);
     }
 
     /** Authenticates the session. A server may require this before any other request. */

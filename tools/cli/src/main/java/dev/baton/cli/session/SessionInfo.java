@@ -100,7 +100,8 @@ public record SessionInfo(long id, String client, String member, long timeout, l
             addFromAdminHttp(admin, state.name(), out);
         } else if (!state.isAnswering()) {
             throw new CommandException(ExitCode.NOT_CONNECTED, "The server is unreachable: " + state.problem() + ".");
-        } else {
+        } else if (state.role() != null) {
+            // A member that has no role has no clients either, and would refuse to list them.
             addFromFourLetterWords(baton, state, state.name(), out);
         }
     }

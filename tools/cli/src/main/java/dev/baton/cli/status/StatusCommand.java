@@ -13,6 +13,7 @@ import dev.baton.cli.output.Colour;
 import dev.baton.cli.output.OutputFormat;
 import dev.baton.cli.output.Printer;
 import dev.baton.cli.output.Table;
+import dev.baton.server.health.Condition;
 import dev.baton.server.health.Verdict;
 import java.io.IOException;
 import java.time.Duration;
@@ -34,7 +35,7 @@ import picocli.CommandLine.Option;
         description = {
             "Shows the role, state, lag and version of each member.",
             "Asks a Baton admin port, or else each server with srvr, which also works with Apache ZooKeeper.",
-            "Exits with 0 if all voters are serving, 7 if one is missing, unreachable or unknown, 1 if clients cannot write or a limit refuses them all, and 3 if no server is reachable."
+            "Exits with 0 if all voters are serving, 7 if one is missing, unreachable or unknown, 1 if clients cannot write or a limit refuses them all, and 3 if no client port in --connect answers."
         },
         footer = {"", "Examples:", "  baton status --connect zk1:2181", "  baton status --watch"})
 public final class StatusCommand implements Callable<Integer> {
@@ -107,7 +108,7 @@ public final class StatusCommand implements Callable<Integer> {
                         state -> withUnit(state.diskFreeBytes(), GIBIBYTE, "GiB"))
                 .column("VERSION", "version", MemberState::version)
                 .field("zxid", state -> state.zxid() < 0 ? null : "0x" + Long.toHexString(state.zxid()))
-                .field("problem", StatusCommand::problemOf)
+                .field("problem", state -> problemOf(state, ensemble))
                 .field("waiting", MemberState::waiting);
         ensemble.notes().forEach(baton::printNote);
         printer.print(table, members);
@@ -119,8 +120,9 @@ public final class StatusCommand implements Callable<Integer> {
                         .filter(Objects::nonNull)
                         .forEach(text -> baton.printLine(state.address() + " " + text));
             }
+            Condition headline = health.verdict().findings().get(0).condition();
             for (Verdict.Finding finding : Health.conditionsOf(ensemble)) {
-                String text = health.sentence().startsWith(finding.sentence()) ? finding.detail() : finding.text();
+                String text = finding.condition() == headline ? finding.detail() : finding.text();
                 if (!text.isEmpty()) {
                     baton.printLine(text);
                 }
@@ -152,11 +154,12 @@ public final class StatusCommand implements Callable<Integer> {
         };
     }
 
-    private static @Nullable String problemOf(MemberState state) {
+    private static @Nullable String problemOf(MemberState state, EnsembleState ensemble) {
         if (state.dataProblem() != null) {
             return state.dataProblem();
         }
-        return state.problem() == null ? state.networkProblem() : state.problem();
+        MemberState port = ensemble.silentPortOf(state);
+        return Objects.toString((port == null ? state : port).problem(), state.networkProblem());
     }
 
     private static @Nullable Object lagOf(MemberState state, @Nullable MemberState leader) {

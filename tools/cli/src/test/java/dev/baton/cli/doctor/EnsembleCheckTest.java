@@ -1,5 +1,8 @@
 package dev.baton.cli.doctor;
 
+import static dev.baton.cli.ensemble.MemberStates.NOT_SERVING;
+import static dev.baton.cli.ensemble.MemberStates.answering;
+import static dev.baton.cli.ensemble.MemberStates.withAdmin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -8,13 +11,11 @@ import dev.baton.cli.ServerAddress;
 import dev.baton.cli.ensemble.EnsembleState;
 import dev.baton.cli.ensemble.Member;
 import dev.baton.cli.ensemble.MemberState;
-import dev.baton.cli.net.AdminClient;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -22,13 +23,8 @@ import org.junit.jupiter.api.Test;
 class EnsembleCheckTest {
     @Test
     void aMemberThatStopsDuringTheCheckKeepsTheOtherFindings() {
-        MemberState state = new MemberState(
-                new ServerAddress("127.0.0.1", 2181),
-                null,
-                Map.of("Mode", "leader"),
-                null,
-                Map.of(),
-                new AdminClient("http://127.0.0.1:1", null, null, 1000));
+        MemberState state =
+                withAdmin(answering(new ServerAddress("127.0.0.1", 2181), null, "Mode: leader"), "http://127.0.0.1:1");
 
         assertThat(new EnsembleCheck(new EnsembleState(List.of(), List.of(state))).findings())
                 .extracting(Finding::level, Finding::check)
@@ -64,13 +60,9 @@ class EnsembleCheckTest {
     }
 
     private static MemberState running(String version, HttpServer admin, int id) {
-        return new MemberState(
-                new ServerAddress("zk" + id, 2181),
-                null,
-                Map.of("Mode", "follower", "Zookeeper version", version),
-                null,
-                Map.of(),
-                new AdminClient("http://127.0.0.1:" + admin.getAddress().getPort() + "/" + id, null, null, 10_000));
+        return withAdmin(
+                answering(new ServerAddress("zk" + id, 2181), null, "Mode: follower", "Zookeeper version: " + version),
+                "http://127.0.0.1:" + admin.getAddress().getPort() + "/" + id);
     }
 
     private static String membersFinding(MemberState... members) {
@@ -101,19 +93,16 @@ class EnsembleCheckTest {
 
     @Test
     void aMemberThatDoesNotServeIsExplained() {
-        String notServing = "This ZooKeeper instance is not currently serving requests";
-        assertThat(findingOf(Map.of("Mode", "read-only"), null))
+        assertThat(findingOf("Mode: read-only"))
                 .isEqualTo(Finding.error("member zk1:2181", "serves only reads: it has no leader."));
-        assertThat(findingOf(Map.of("Catching up", "with member 3"), notServing).level())
-                .isEqualTo(Finding.Level.WARN);
-        assertThat(findingOf(Map.of("Conditions", "disk-slow"), notServing + "\nConditions: disk-slow")
-                        .detail())
+        assertThat(findingOf(NOT_SERVING, "Catching up: with member 3").level()).isEqualTo(Finding.Level.WARN);
+        assertThat(findingOf(NOT_SERVING, "Conditions: disk-slow").detail())
                 .contains("disk is slow")
                 .doesNotContain("\n");
     }
 
-    private static Finding findingOf(Map<String, String> answer, @Nullable String problem) {
-        MemberState state = new MemberState(new ServerAddress("zk1", 2181), null, answer, problem, Map.of(), null);
+    private static Finding findingOf(String... lines) {
+        MemberState state = answering(new ServerAddress("zk1", 2181), null, lines);
         return new EnsembleCheck(new EnsembleState(List.of(), List.of(state)))
                 .findings().stream()
                         .filter(finding -> finding.check().equals("member zk1:2181"))
@@ -122,6 +111,6 @@ class EnsembleCheckTest {
     }
 
     private static MemberState serving(String host, @Nullable Member member) {
-        return new MemberState(new ServerAddress(host, 2181), member, Map.of("Mode", "follower"), null, Map.of(), null);
+        return answering(new ServerAddress(host, 2181), member, "Mode: follower");
     }
 }

@@ -7,8 +7,10 @@ import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import dev.baton.cli.BatonCommand;
+import dev.baton.cli.ExitCode;
 import dev.baton.cli.config.Settings;
 import dev.baton.cli.config.TlsSettings;
+import dev.baton.cli.net.Problem;
 import dev.baton.server.BatonServer;
 import dev.baton.server.options.AdminOptions;
 import dev.baton.server.options.ServerOptions;
@@ -27,7 +29,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -126,8 +127,9 @@ class EnsembleProbeTest {
         try (BatonServer server = BatonServer.start(withAdminPort(dir))) {
             EnsembleState ensemble = probe("127.0.0.1:1", "http://127.0.0.1:" + server.adminPort(), false);
 
-            assertThat(Health.of(ensemble).sentence()).contains("cannot connect to [127.0.0.1:1]");
-            assertThat(Health.of(ensemble).exitCode()).isNotZero();
+            assertThat(Health.of(ensemble).exitCode()).isEqualTo(ExitCode.NOT_CONNECTED);
+            assertThat(Diagnosis.of(ensemble.members().get(0), ensemble).text())
+                    .contains("cannot connect to 127.0.0.1:1: ");
         }
     }
 
@@ -144,7 +146,7 @@ class EnsembleProbeTest {
     void aPortThatServesOnlyProbesByDefaultIsNamedOnlyIfItWasChosen() throws IOException, InterruptedException {
         HttpServer http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         byte[] refusal =
-                "{\"error\":\"Use localhost, or set admin.serverAddress=0.0.0.0.\"}".getBytes(StandardCharsets.UTF_8);
+                "{\"error\":\"Use localhost.\",\"error_code\":\"probes-only\"}".getBytes(StandardCharsets.UTF_8);
         http.createContext("/", exchange -> {
             exchange.sendResponseHeaders(403, refusal.length);
             exchange.getResponseBody().write(refusal);
@@ -184,6 +186,28 @@ class EnsembleProbeTest {
     }
 
     @Test
+    void adminPortsAreFoundWithoutCredentials() throws IOException, InterruptedException {
+        HttpServer http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        Queue<String> credentials = new ConcurrentLinkedQueue<>();
+        http.createContext("/", exchange -> {
+            credentials.add(String.valueOf(exchange.getRequestHeaders().getFirst("Authorization")));
+            exchange.sendResponseHeaders(404, -1);
+            exchange.close();
+        });
+        http.start();
+        Map<String, String> variables = Map.of(
+                "BATON_CONNECT", "127.0.0.1:1",
+                "BATON_ADMIN", "http://{host}:" + http.getAddress().getPort(),
+                "BATON_AUTH", "digest:super:secret");
+        try (BatonCommand baton = new BatonCommand(new Settings(variables, Path.of("/nonexistent")))) {
+            EnsembleProbe.runPatiently(baton, List.of());
+        } finally {
+            http.stop(0);
+        }
+        assertThat(credentials).containsOnly("null");
+    }
+
+    @Test
     void anUntrustedCertificateIsNamedForBothPorts() throws IOException, InterruptedException {
         HttpsServer https = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         https.setHttpsConfigurator(new HttpsConfigurator(TlsSettings.context(
@@ -194,7 +218,7 @@ class EnsembleProbeTest {
             EnsembleState ensemble = probe(address, "https://" + address, true);
 
             assertThat(ensemble.notes()).singleElement().asString().contains("TLS failed: ", "BATON_TLS_TRUST");
-            assertThat(ensemble.members().get(0).problem()).startsWith("TLS failed: ");
+            assertThat(ensemble.members().get(0).problem().kind()).isEqualTo(Problem.Kind.TLS);
         } finally {
             https.stop(0);
         }
@@ -262,12 +286,16 @@ class EnsembleProbeTest {
                 });
     }
 
-    private static @Nullable String problemOf(String role, Duration end) throws IOException, InterruptedException {
+    private static String problemOf(String role, Duration end) throws IOException, InterruptedException {
         try (BlockedServer server = new BlockedServer(role, end);
                 BatonCommand baton = new BatonCommand(new Settings(
                         Map.of("BATON_CONNECT", server.address(), "BATON_ADMIN", "http://127.0.0.1:1"),
                         Path.of("/nonexistent")))) {
-            return EnsembleProbe.runBriefly(baton, List.of()).members().get(0).problem();
+            return EnsembleProbe.runBriefly(baton, List.of())
+                    .members()
+                    .get(0)
+                    .problem()
+                    .text();
         }
     }
 
@@ -299,7 +327,7 @@ class EnsembleProbeTest {
                         assertThat(ensemble.members().subList(0, 2)).allSatisfy(state -> {
                             assertThat(state.role()).isEqualTo("follower");
                             assertThat(state.isBlocked()).isTrue();
-                            assertThat(state.problem()).isEqualTo("cannot create a session: timed out");
+                            assertThat(state.problem()).hasToString("cannot create a session: timed out");
                         });
                     }
                 });

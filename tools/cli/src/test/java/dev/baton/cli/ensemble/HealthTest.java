@@ -1,19 +1,24 @@
 package dev.baton.cli.ensemble;
 
+import static dev.baton.cli.ensemble.MemberStates.NOT_SERVING;
+import static dev.baton.cli.ensemble.MemberStates.answering;
+import static dev.baton.cli.ensemble.MemberStates.silent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.ServerAddress;
+import dev.baton.cli.net.Problem;
 import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.health.Verdict;
+import dev.baton.server.health.Verdict.Level;
 import dev.baton.server.quorum.QuorumVerifier;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class HealthTest {
     private record Result(String sentence, int exitCode) {}
@@ -23,15 +28,18 @@ class HealthTest {
         return new Result(health.sentence(), health.exitCode());
     }
 
-    private static MemberState state(int id, @Nullable String role) {
+    /** Returns the state of a Baton server, which is silent if it has no role. Further lines replace the usual ones. */
+    private static MemberState state(int id, @Nullable String role, String... lines) {
+        ServerAddress address = new ServerAddress("h" + id, 3);
         Member member = id == 0 ? null : Member.parse("server." + id + "=h" + id + ":1:2;3");
-        return new MemberState(
-                new ServerAddress("h" + id, 3),
-                member,
-                role == null ? Map.of() : Map.of("Mode", role, "Zookeeper version", "3.9.6-baton-1.0"),
-                role == null ? "timed out" : null,
-                Map.of(),
-                null);
+        return role == null
+                ? silent(address, member)
+                : answering(
+                        address,
+                        member,
+                        "Zookeeper version: 3.9.6-baton-1.0",
+                        "Mode: " + role,
+                        String.join("\n", lines));
     }
 
     private static Result healthOf(MemberState... states) {
@@ -58,26 +66,20 @@ class HealthTest {
                 "of-a-later-version | Healthy: tolerates one failure | 0"
             })
     void theConditionsOfAMemberDecideTheVerdict(String conditions, String sentence, int exitCode) {
-        MemberState second = with(state(2, "follower"), "Conditions", conditions);
+        MemberState second = state(2, "follower", "Conditions: " + conditions);
         assertThat(healthOf(state(1, "follower"), second, state(3, "leader")))
                 .isEqualTo(new Result(sentence, exitCode));
     }
 
-    private static MemberState with(MemberState state, String line, String value) {
-        Map<String, String> answer = new HashMap<>(state.answer());
-        answer.put(line, value);
-        return new MemberState(state.address(), state.member(), answer, null, Map.of(), null);
-    }
-
     @Test
     void aLeaderWithoutContactIsNotEnough() {
-        assertThat(healthOf(state(1, null), state(2, null), with(state(3, "leader"), "Conditions", "no-contact")))
+        assertThat(healthOf(state(1, null), state(2, null), state(3, "leader", "Conditions: no-contact")))
                 .isEqualTo(new Result("Clients cannot write, or their writes are very slow.", ExitCode.FAILED));
     }
 
     @Test
     void nothingIsClaimedAboutTheDisksOfApacheZooKeeper() {
-        MemberState apache = with(state(1, "follower"), "Zookeeper version", "3.9.4-7246445e, built on 2025-08-19");
+        MemberState apache = state(1, "follower", "Zookeeper version: 3.9.4-7246445e, built on 2025-08-19");
         assertThat(healthOf(apache, state(2, "follower"), state(3, "leader")))
                 .isEqualTo(new Result("Available: tolerates one failure", ExitCode.OK));
     }
@@ -94,7 +96,7 @@ class HealthTest {
                 List.of(state(1, "leader"), state(2, "follower"), state(3, "follower")),
                 QuorumVerifier.of(EnsembleConfig.parse(config)),
                 null,
-                List.of(),
+                List.of(state(1, "leader")),
                 List.of());
         assertThat(resultOf(ensemble).sentence()).isEqualTo("Healthy: tolerates no failure");
     }
@@ -109,8 +111,7 @@ class HealthTest {
     @Test
     void aMissingObserverIsNamedButCostsNoSpareVoter() {
         Member observer = Member.parse("server.4=h4:1:2:observer;3");
-        MemberState missing =
-                new MemberState(new ServerAddress("h4", 3), observer, Map.of(), "refused", Map.of(), null);
+        MemberState missing = silent(new ServerAddress("h4", 3), observer);
         assertThat(healthOf(state(1, "follower"), state(2, "follower"), state(3, "leader"), missing))
                 .isEqualTo(new Result("Observer 4 is missing. The ensemble tolerates one failure.", ExitCode.OK));
     }
@@ -137,6 +138,56 @@ class HealthTest {
         assertThat(health.sentence()).isEqualTo("Healthy: tolerates one failure");
     }
 
+    /** Returns three serving members as their leader reports them, and the responses of the connect string. */
+    private static EnsembleState reported(Level level, MemberState... clientPorts) {
+        List<MemberState> members = List.of(state(1, "follower"), state(2, "follower"), state(3, "leader"));
+        Verdict verdict = new Verdict(List.of(new Verdict.Finding(level, "Reported.", "")), 1);
+        List<Member> list = members.stream().map(MemberState::member).toList();
+        return new EnsembleState(list, members, null, verdict, List.of(clientPorts), List.of());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void whateverTheMembersReportClientsMustBeAbleToConnect(Level level) {
+        Result lockedOut = new Result(
+                "Clients on this machine cannot connect to any server in the connect string.", ExitCode.NOT_CONNECTED);
+        assertThat(resultOf(reported(level, state(1, null), state(2, null), state(3, null))))
+                .isEqualTo(lockedOut);
+        assertThat(resultOf(reported(level, silent(new ServerAddress("load-balancer", 3), null))))
+                .isEqualTo(lockedOut);
+        assertThat(resultOf(reported(level, state(1, null), state(2, "follower")))
+                        .exitCode())
+                .isEqualTo(level == Level.ERROR ? ExitCode.FAILED : ExitCode.VOTER_MISSING);
+    }
+
+    @Test
+    void aLeaderThatRefusesClientsIsOfNoUseToThem() {
+        MemberState leader = state(3, "leader", "Conditions: no-clients");
+
+        assertThat(resultOf(reported(Level.GOOD, state(1, null), state(2, null), leader))
+                        .exitCode())
+                .isEqualTo(ExitCode.FAILED);
+    }
+
+    @Test
+    void aMemberThatListensOnTheWrongPortIsOutOfReach() {
+        EnsembleState ensemble = reported(Level.GOOD, silent(new ServerAddress("h1", 4), null), state(2, "follower"));
+
+        assertThat(resultOf(ensemble))
+                .isEqualTo(new Result("This machine cannot connect to h1:4.", ExitCode.VOTER_MISSING));
+        assertThat(ensemble.members())
+                .extracting(state -> Diagnosis.of(state, ensemble).label())
+                .containsExactly("OUT OF REACH", "ok", "ok");
+    }
+
+    @Test
+    void aTunnelOrAFormerMemberInTheConnectStringIsNoProblem() {
+        MemberState tunnel = answering(new ServerAddress("tunnel", 9), null, "Mode: follower");
+
+        assertThat(resultOf(reported(Level.GOOD, tunnel, silent(new ServerAddress("h4", 3), null))))
+                .isEqualTo(new Result("Reported.", ExitCode.OK));
+    }
+
     @Test
     void noServerAnswers() {
         assertThat(healthOf(state(0, null))).isEqualTo(new Result("No server is reachable.", ExitCode.NOT_CONNECTED));
@@ -145,13 +196,7 @@ class HealthTest {
     /** One server without a quorum does not prove an outage, since the other members may still have one. */
     @Test
     void aServerWithoutAQuorumDoesNotKnowTheOthers() {
-        MemberState alone = new MemberState(
-                new ServerAddress("h1", 3),
-                null,
-                Map.of(),
-                "This ZooKeeper instance is not currently serving requests",
-                Map.of(),
-                null);
+        MemberState alone = answering(new ServerAddress("h1", 3), null, NOT_SERVING);
         assertThat(healthOf(alone))
                 .isEqualTo(new Result(
                         "No quorum: clients of these servers cannot write."
@@ -161,18 +206,13 @@ class HealthTest {
 
     @Test
     void aMemberThatReceivesItsDataIsCatchingUp() {
-        MemberState joining = notServing(1, Map.of("Catching up", "with member 3"));
+        MemberState joining = answering(
+                new ServerAddress("h1", 3), state(1, null).member(), NOT_SERVING, "Catching up: with member 3");
         assertThat(healthOf(joining, state(2, "follower"), state(3, "leader")))
                 .isEqualTo(new Result(
                         "Member 1 is catching up. The ensemble tolerates no further failure.", ExitCode.VOTER_MISSING));
         assertThat(resultOf(new EnsembleState(List.of(), List.of(joining))).sentence())
                 .startsWith("h1:3 is catching up");
-    }
-
-    private static MemberState notServing(int id, Map<String, String> lines) {
-        MemberState state = state(id, null);
-        String problem = "This ZooKeeper instance is not currently serving requests";
-        return new MemberState(state.address(), state.member(), lines, problem, Map.of(), null);
     }
 
     /**
@@ -233,14 +273,7 @@ class HealthTest {
     }
 
     private static MemberState blocked(int id) {
-        MemberState state = state(id, "follower");
-        return new MemberState(
-                state.address(),
-                state.member(),
-                state.answer(),
-                "did not create a session within 400 ms",
-                Map.of(),
-                null);
+        return state(id, "follower").withProblem(Problem.TIMED_OUT);
     }
 
     /**

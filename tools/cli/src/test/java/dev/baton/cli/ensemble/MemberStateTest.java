@@ -4,12 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.cli.ServerAddress;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class MemberStateTest {
     private static MemberState state(String host, String role) {
-        return new MemberState(new ServerAddress(host, 2181), null, Map.of("Mode", role), null, Map.of(), null);
+        return MemberStates.answering(new ServerAddress(host, 2181), null, "Mode: " + role);
+    }
+
+    /** Its headers have the same form as the lines of {@code srvr}. */
+    @Test
+    void theErrorPageOfAWebServerIsNoAnswer() {
+        MemberState state = MemberStates.answering(
+                new ServerAddress("zk1", 8080), null, "HTTP/1.1 400 Bad Request", "Content-Length: 0");
+
+        assertThat(state.isAnswering()).isFalse();
     }
 
     @Test

@@ -272,12 +272,15 @@ class AnyMemberTest {
         List<String> commands = List.of("move_leader", "expire_session?id=" + session, "shed?percentage=9&member=3");
         String remote = "X-Forwarded-For: 10.1.2.3";
         for (String command : commands) {
-            assertThat(post(follower, command, remote)).contains("401 ", "From another machine");
+            assertThat(post(follower, command, remote))
+                    .contains("401 ", "From another machine", "\"error_code\" : \"unauthorized\"");
             assertThat(post(follower, command, remote, "Authorization: digest made:up"))
                     .contains("403 ");
         }
         assertThat(send("GET", follower, "connections?member=3", remote)).contains("401 ");
-        assertThat(run("doctor").output()).containsPattern("WARN +root ACL +Any client can make itself administrator");
+        assertThat(run("doctor").output())
+                .containsPattern("WARN +root ACL +Any client can make itself administrator")
+                .containsPattern("WARN +sessionSecret +No member has one");
 
         // This runs on the follower, which has therefore applied the change.
         run(0, "setAcl / world:anyone:cdrw");
@@ -404,6 +407,8 @@ class AnyMemberTest {
                             assertThat(run(exitCode, "status --admin " + url)).contains(texts));
             assertThat(run(ExitCode.FAILED, "restart --rolling --exec false --admin " + url))
                     .contains("Refused: ");
+            assertThat(run(ExitCode.FAILED, "restart --rolling --dry-run --exec false --admin " + url))
+                    .contains("Refused: ");
         }
     }
 
@@ -448,6 +453,17 @@ class AnyMemberTest {
         admin = "http://127.0.0.1:" + servers.get(5).adminPort();
 
         assertThat(run(0, "status")).contains("Healthy: tolerates one failure").doesNotContain("SEPARATE");
+    }
+
+    @Test
+    @Tag("extended")
+    void doctorApprovesACommonSessionSecretButNotAnOutage() throws IOException {
+        start(Place.MEMBER, "sessionSecret=0123456789abcdef\n");
+        assertThat(run(0, "doctor")).containsPattern("OK +sessionSecret");
+
+        connect = "127.0.0.1:1";
+        assertThat(run(ExitCode.NOT_CONNECTED, "doctor"))
+                .containsPattern("ERROR +health +Clients on this machine cannot connect");
     }
 
     @Test

@@ -1,10 +1,9 @@
 package dev.baton.cli.member;
 
+import static dev.baton.cli.ensemble.MemberStates.answering;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.baton.cli.ServerAddress;
-import dev.baton.cli.ensemble.MemberState;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class LeaderTest {
@@ -18,7 +17,7 @@ class LeaderTest {
     }
 
     private static Leader leader(String version) {
-        Map<String, String> answer = Map.of("Mode", "leader", "Zookeeper version", version);
-        return new Leader(new MemberState(new ServerAddress("zk1", 2181), null, answer, null, Map.of(), null));
+        return new Leader(
+                answering(new ServerAddress("zk1", 2181), null, "Mode: leader", "Zookeeper version: " + version));
     }
 }

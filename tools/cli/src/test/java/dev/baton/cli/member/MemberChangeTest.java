@@ -1,5 +1,7 @@
 package dev.baton.cli.member;
 
+import static dev.baton.cli.ensemble.MemberStates.answering;
+import static dev.baton.cli.ensemble.MemberStates.silent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.cli.ServerAddress;
@@ -7,7 +9,6 @@ import dev.baton.cli.ensemble.Member;
 import dev.baton.cli.ensemble.MemberState;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -23,10 +24,11 @@ class MemberChangeTest {
     }
 
     private static MemberState state(int id, @Nullable String role, int counter) {
-        Map<String, String> answer =
-                role == null ? Map.of() : Map.of("Mode", role, "Zxid", "0x1" + String.format("%08x", counter));
-        return new MemberState(
-                new ServerAddress("127.0.0.1", 300 + id), id <= 3 ? member(id) : null, answer, null, Map.of(), null);
+        ServerAddress address = new ServerAddress("127.0.0.1", 300 + id);
+        Member member = id <= 3 ? member(id) : null;
+        return role == null
+                ? silent(address, member)
+                : answering(address, member, "Mode: " + role, "Zxid: 0x" + Long.toHexString((1L << 32) + counter));
     }
 
     private static List<MemberState> running(int... ids) {

@@ -1,5 +1,6 @@
 package dev.baton.cli.member;
 
+import static dev.baton.cli.ensemble.MemberStates.answering;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -37,7 +38,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -45,6 +48,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs commands that do not restart the member. The runbook's tests restart real ones. */
@@ -215,24 +219,14 @@ class RestartCommandTest {
                             "BATON_ADMIN",
                             "http://127.0.0.1:" + adminPort),
                     Path.of("/nonexistent"));
-            String command = "cd " + dir + "; touch ask{member}; while [ -e ask{member} ]; do sleep 0.1; done";
-            CompletableFuture<Integer> exit = CompletableFuture.supplyAsync(
-                    () -> restart(settings, "60", command), task -> new Thread(task).start());
             List<Integer> restarted = new ArrayList<>();
-            await().atMost(Duration.ofMinutes(3)).pollInSameThread().until(() -> {
-                for (int id = 1; id <= 5; id++) {
-                    if (Files.exists(dir.resolve("ask" + id))) {
-                        servers.get(id).close();
-                        servers.put(
-                                id, start(base.apply(id), EnsembleConfig.of(id <= 3 ? five.subList(0, 3) : five), id));
-                        restarted.add(id);
-                        Files.delete(dir.resolve("ask" + id));
-                    }
-                }
-                return exit.isDone();
+            int exit = restartOnRequest(settings, "60", id -> {
+                servers.get(id).close();
+                servers.put(id, start(base.apply(id), EnsembleConfig.of(id <= 3 ? five.subList(0, 3) : five), id));
+                restarted.add(id);
             });
 
-            assertThat(exit.join()).as("%s", err).isEqualTo(ExitCode.OK);
+            assertThat(exit).as("%s", err).isEqualTo(ExitCode.OK);
             assertThat(restarted).contains(1, 2, 3);
             String advice = "you can stop them: " + servers.get(4).connectString() + ", "
                     + servers.get(5).connectString();
@@ -242,6 +236,79 @@ class RestartCommandTest {
                 // Without a handover, the election decides whether a member that stays becomes the leader.
                 assertThat(out + "" + err).containsAnyOf(advice, "Run 'baton leader move ");
             }
+        } finally {
+            servers.values().forEach(BatonServer::close);
+        }
+    }
+
+    /** Runs the command, and restarts each member in this process when the command asks for it. */
+    private int restartOnRequest(Settings settings, String waitSeconds, IntConsumer restarter) {
+        String command = "cd " + dir + "; touch ask{member}; while [ -e ask{member} ]; do sleep 0.1; done";
+        CompletableFuture<Integer> exit = CompletableFuture.supplyAsync(
+                () -> restart(settings, waitSeconds, command), task -> new Thread(task).start());
+        await().atMost(Duration.ofMinutes(3)).pollInSameThread().until(() -> {
+            for (int id = 1; id <= 5; id++) {
+                if (Files.exists(dir.resolve("ask" + id))) {
+                    restarter.accept(id);
+                    Files.delete(dir.resolve("ask" + id));
+                }
+            }
+            return exit.isDone();
+        });
+        return exit.join();
+    }
+
+    /** The members still replicate, and the admin port still answers. */
+    @Test
+    @Tag("extended")
+    void aMistakeOnTheClientPortStopsTheRestartAndAnotherRestartRepairsIt() throws Exception {
+        List<EnsembleMember> three =
+                IntStream.rangeClosed(1, 3).mapToObj(this::memberConfig).toList();
+        int adminPort = reservePort();
+        Map<Integer, BatonServer> servers = new TreeMap<>();
+        List<Integer> restarted = new ArrayList<>();
+        AtomicReference<String> clientHost = new AtomicReference<>("127.0.0.1");
+        IntConsumer starter = id -> {
+            if (servers.containsKey(id)) {
+                servers.get(id).close();
+                restarted.add(id);
+            }
+            List<EnsembleMember> list = three.stream()
+                    .map(member -> EnsembleMember.of(
+                            member.serverId(), member.host(), member.quorumPort(), member.electionPort()))
+                    .toList();
+            servers.put(
+                    id,
+                    BatonServer.start(ServerOptions.DEFAULT
+                            .with(AdminOptions.ENABLED, true)
+                            .with(AdminOptions.HOST, "127.0.0.1")
+                            .with(AdminOptions.PORT, id == 1 ? adminPort : 0)
+                            .withDataDir(dir.resolve(Integer.toString(id)))
+                            .withEnsembleConfig(EnsembleConfig.of(list), id)
+                            .withClientAddressOf(three.get(id - 1)
+                                    .withClientAddress(
+                                            clientHost.get(), three.get(id - 1).clientPort()))));
+        };
+        try {
+            IntStream.rangeClosed(1, 3).forEach(starter);
+            for (BatonServer server : servers.values()) {
+                awaitSession(server);
+            }
+            String connect =
+                    servers.values().stream().map(BatonServer::connectString).collect(Collectors.joining(","));
+            Settings settings = new Settings(
+                    Map.of("BATON_CONNECT", connect, "BATON_ADMIN", "http://127.0.0.1:" + adminPort),
+                    Path.of("/nonexistent"));
+
+            clientHost.set("127.0.0.2");
+            assertThat(restartOnRequest(settings, "15", starter)).as("%s", err).isEqualTo(ExitCode.FAILED);
+            assertThat(err.toString()).contains(" to accept a client (");
+            assertThat(restarted).hasSize(1);
+
+            clientHost.set("127.0.0.1");
+            assertThat(restartOnRequest(settings, "60", starter)).as("%s", err).isEqualTo(ExitCode.OK);
+            assertThat(restarted).hasSize(4).startsWith(restarted.get(0), restarted.get(0));
+            assertThat(err.toString()).doesNotContain("Not checked");
         } finally {
             servers.values().forEach(BatonServer::close);
         }
@@ -261,13 +328,8 @@ class RestartCommandTest {
     void aMemberThatIsUnknownOrCutOffPreventsARestart() {
         List<Member> list = Member.ofConfig("server.1=zk1:2888:3888\nserver.2=zk2:2888:3888");
         MemberState first = serving("zk1", list.get(0));
-        MemberState cutOff = new MemberState(
-                new ServerAddress("zk2", 2181),
-                list.get(1),
-                Map.of("Mode", "leader", "Conditions", "no-contact"),
-                null,
-                Map.of(),
-                null);
+        MemberState cutOff =
+                answering(new ServerAddress("zk2", 2181), list.get(1), "Mode: leader", "Conditions: no-contact");
 
         assertThat(RestartCommand.obstacleOf(new EnsembleState(list, List.of(first))))
                 .contains("[2] is unknown");
@@ -277,17 +339,32 @@ class RestartCommandTest {
                 .contains("list could not be read");
     }
 
-    @Test
-    void aRejectedCertificatePreventsARestart() {
-        Map<String, String> answer = Map.of("Mode", "standalone", "Conditions", "certificate-rejected");
-        MemberState server = new MemberState(new ServerAddress("zk1", 2181), null, answer, null, Map.of(), null);
+    @ParameterizedTest
+    @CsvSource({
+        "certificate-rejected, TLS files",
+        "certificate-expired, expired certificate",
+        "data-differs, spread the wrong data",
+        "link-failing, fail to elect a leader"
+    })
+    void aConditionThatARestartWouldMakeWorsePreventsIt(String condition, String reason) {
+        assertThat(obstacleWith(condition)).contains(reason);
+    }
 
-        assertThat(RestartCommand.obstacleOf(new EnsembleState(List.of(), List.of(server))))
-                .contains("TLS files");
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"znode-memory-at-limit", "sessions-at-limit", "connections-at-limit", "disk-low", "disk-slow"})
+    void aRestartThatMayBeTheRemedyIsAllowed(String condition) {
+        assertThat(obstacleWith(condition)).isNull();
+    }
+
+    private static @Nullable String obstacleWith(String condition) {
+        MemberState server =
+                answering(new ServerAddress("zk1", 2181), null, "Mode: standalone", "Conditions: " + condition);
+        return RestartCommand.obstacleOf(new EnsembleState(List.of(), List.of(server)));
     }
 
     private static MemberState serving(String host, @Nullable Member member) {
-        return new MemberState(new ServerAddress(host, 2181), member, Map.of("Mode", "follower"), null, Map.of(), null);
+        return answering(new ServerAddress(host, 2181), member, "Mode: follower");
     }
 
     private EnsembleMember memberConfig(int id) {

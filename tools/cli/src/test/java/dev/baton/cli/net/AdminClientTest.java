@@ -4,16 +4,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.config.Settings;
+import dev.baton.client.AuthInfo;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AdminClientTest {
+    private static final AuthInfo SUPER = AuthInfo.digest("super", "secret");
+
     /** The root's ACL determines the permissions, and for requests from another machine it must name the operator. */
     @Test
     void aRefusalNamesTheRemedy() throws IOException {
@@ -43,6 +57,81 @@ class AdminClientTest {
                 .isInstanceOfSatisfying(
                         CommandException.class,
                         refused -> assertThat(refused.exitCode()).isEqualTo(ExitCode.NO_RIGHT));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, http://{host}:8080, 192.0.2.1, false",
+        "true, https://{host}:8080, 192.0.2.1, true",
+        "true, http://192.0.2.1:8080, 192.0.2.1, true",
+        "true, http://{host}:8080, localhost, true",
+        "false, http://{host}:8080, 192.0.2.1, true"
+    })
+    void withTlsCredentialsCrossTheNetworkInPlaintextOnlyOnRequest(boolean tls, String url, String host, boolean sent) {
+        BatonCommand baton = baton(Map.of("BATON_TLS", Boolean.toString(tls), "BATON_ADMIN", url));
+        AdminClient admin = AdminClient.of(baton, baton.adminUrls(host).get(0), Duration.ofSeconds(30))
+                .withAuth(SUPER)
+                .forMember(1);
+
+        assertThat(admin.maySendCredentials()).isEqualTo(sent);
+    }
+
+    private static BatonCommand baton(Map<String, String> variables) {
+        return new BatonCommand(new Settings(variables, Path.of("/nonexistent")));
+    }
+
+    @Test
+    void aMisspelledValueDoesNotTurnTlsOff() {
+        assertThatThrownBy(() -> baton(Map.of("BATON_TLS", "yes")).tls())
+                .hasMessageContaining("expected true or false");
+        assertThat(baton(Map.of("BATON_TLS", "True ")).tls()).isNotNull();
+    }
+
+    /** On Linux, 0.0.0.0 leads to this machine, although the tool takes it for another one. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void withheldCredentialsAreNotSentAndTheRefusalSaysSo() throws IOException {
+        List<String> credentials = new CopyOnWriteArrayList<>();
+        HttpServer http = serve(401, credentials, "");
+        try {
+            int port = http.getAddress().getPort();
+            BatonCommand baton = baton(Map.of("BATON_TLS", "true"));
+            AdminClient admin = AdminClient.of(baton, "http://0.0.0.0:" + port, Duration.ofSeconds(30))
+                    .withAuth(SUPER);
+
+            assertThatThrownBy(() -> admin.get("sessions"))
+                    .hasMessageContainingAll("credentials were not sent", "--admin https://{host}:" + port);
+            assertThat(credentials).containsExactly("null");
+        } finally {
+            http.stop(0);
+        }
+    }
+
+    @Test
+    void aRedirectIsNotFollowed() throws IOException {
+        List<String> credentials = new CopyOnWriteArrayList<>();
+        HttpServer http = serve(302, credentials, "/elsewhere");
+        try {
+            AdminClient admin =
+                    new AdminClient("http://127.0.0.1:" + http.getAddress().getPort(), SUPER, null, 30_000);
+
+            assertThatThrownBy(() -> admin.get("sessions")).hasMessageContaining("HTTP status 302");
+            assertThat(credentials).containsExactly("digest super:secret");
+        } finally {
+            http.stop(0);
+        }
+    }
+
+    private static HttpServer serve(int status, List<String> credentials, String location) throws IOException {
+        HttpServer http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        http.createContext("/", exchange -> {
+            credentials.add(String.valueOf(exchange.getRequestHeaders().getFirst("Authorization")));
+            exchange.getResponseHeaders().set("Location", location);
+            exchange.sendResponseHeaders(status, -1);
+            exchange.close();
+        });
+        http.start();
+        return http;
     }
 
     @Test

@@ -1009,7 +1009,7 @@ class ConsoleIT {
         browser.screen(Browser.WIDE, false);
 
         ensemble.kill(1 + 2 + 3 - leader - viewer);
-        browser.awaitText("This member does not serve clients.");
+        browser.awaitText(" does not serve clients.");
         assertThat(browser.run("return document.querySelector('tr.self').innerText"))
                 .asString()
                 .contains("not serving clients")
