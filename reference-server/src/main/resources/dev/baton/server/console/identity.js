@@ -53,7 +53,7 @@ class SignIn extends Component {
         <h2>Sign in</h2>
         <p>The ensemble's ACLs determine what you can see and change. Changes through a server require the ADMIN permission on the root znode.${' '}
           From another machine, that ACL must name you explicitly, unless you are the super user.${' '}
-          On the server's own machine with the default ACL, leave both fields empty.</p>
+          At localhost with the default ACL, leave both fields empty.</p>
         <label>User <input name="user" type="text" autocomplete="username" /></label>
         <label>Password <input name="password" type="password" autocomplete="current-password" /></label>
         <label><input name="changes" type="checkbox" defaultChecked=${operator.changes} /> Allow changes in this tab</label>

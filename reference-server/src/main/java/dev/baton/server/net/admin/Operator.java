@@ -11,7 +11,7 @@ import java.util.List;
  * The sender of a command over HTTP. For local requests, the ACL of the root znode determines the permissions. For
  * remote requests, the ACL must also name the sender explicitly, because by default it allows everything to everyone.
  *
- * @param local whether the request comes from the server's own machine
+ * @param local whether the request was sent to a loopback address, and not through a proxy
  * @param proved the identities authenticated by the operator's certificate
  * @param scheme a scheme that clients can use in an auth packet, or empty if there are no credentials
  * @param proof the content of that packet, for example {@code user:password}
@@ -36,12 +36,13 @@ public record Operator(IpAddress address, boolean local, List<AclId> proved, Str
         // The local super user is exempt, because HTTP has no SASL, and has certificates only with TLS.
         if (!hasScheme && !(local && isSuper)) {
             throw AdminException.unauthorized("Not authenticated. This server requires a login with one of the schemes "
-                    + required + ", or the super user's password in a request from its own machine.");
+                    + required + ", or the super user's password in a request to localhost.");
         }
         if (info.requiresClientCertificates() && !local && proved.isEmpty() && !isSuper) {
             throw AdminException.unauthorized(
                     "Not authenticated. This server requires client certificates, so a request"
-                            + " from another machine needs a trusted certificate or the super user's password.");
+                            + " to an address other than localhost needs a trusted certificate or the super user's"
+                            + " password.");
         }
     }
 

@@ -9,6 +9,7 @@ import dev.baton.server.net.DescriptorBudget;
 import dev.baton.server.net.Endpoint;
 import dev.baton.server.net.FrameBuffer.SharedArray;
 import dev.baton.server.net.ListeningSocket;
+import dev.baton.server.net.LocalConnections;
 import dev.baton.server.net.NameLookup;
 import dev.baton.server.net.ProofWorkers;
 import dev.baton.server.net.ServerEventLoop;
@@ -182,7 +183,7 @@ public final class ClientAcceptor {
         }
         InetAddress address = remote.getAddress();
         RefusalReason full = descriptors.admits() ? limitReachedBy(address) : RefusalReason.DESCRIPTORS;
-        if (full != null && (!address.isLoopbackAddress() || probeCount >= PROBES_MAX)) {
+        if (full != null && (!LocalConnections.isLocal(channel) || probeCount >= PROBES_MAX)) {
             refuse(channel, full, remote);
             return;
         }

@@ -3,6 +3,7 @@ package dev.baton.server.net.http;
 import dev.baton.data.AclId;
 import dev.baton.data.Perms;
 import dev.baton.server.auth.IpAddress;
+import dev.baton.server.net.LocalConnections;
 import dev.baton.server.net.ServerEventLoop;
 import dev.baton.server.net.admin.AdminCommand;
 import dev.baton.server.net.admin.AdminCommand.Access;
@@ -73,6 +74,10 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
 
     /** The timeout for sending the whole response. */
     private static final long ANSWER_SECONDS_MAX = 60;
+
+    /** Headers added by proxies. A request forwarded by a local proxy does not count as local. */
+    private static final List<String> PROXY_HEADERS =
+            List.of("forwarded", "x-forwarded-for", "x-forwarded-host", "x-forwarded-proto", "x-real-ip", "via");
 
     private static final Pattern CONTROL_CHARACTERS = Pattern.compile("\\p{Cntrl}");
     private static final String JSON = "application/json; charset=utf-8";
@@ -427,7 +432,9 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
         int space = Math.max(0, header.indexOf(' '));
         byte[] proof = HeaderText.toUtf8(header.substring(space).strip());
         InetAddress sender = remote(ctx).getAddress();
-        boolean local = !foreign && LocalRequests.isLocal(sender, request.headers());
+        boolean local = !foreign
+                && LocalConnections.isLocal(ctx.channel())
+                && PROXY_HEADERS.stream().noneMatch(request.headers()::contains);
         return new Operator(IpAddress.of(sender.getAddress()), local, proved, header.substring(0, space), proof);
     }
 
@@ -452,8 +459,8 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
             String needed = perms == Perms.ALL ? "all permissions" : "the ADMIN permission";
             String reason = operator.local()
                     ? "The ACL of the root znode must grant you " + needed + "."
-                    : "From another machine, this command requires the super user, or a user to whom the ACL"
-                            + " of the root znode explicitly grants " + needed + ".";
+                    : "From another machine, or at an address other than localhost, this command requires the super"
+                            + " user, or a user to whom the ACL of the root znode explicitly grants " + needed + ".";
             return anonymous
                     ? failure(HttpResponseStatus.UNAUTHORIZED, command, NO_CREDENTIALS + ". " + reason)
                     : failure(HttpResponseStatus.FORBIDDEN, command, "Not authorized. " + reason);

@@ -3,6 +3,7 @@ package dev.baton.server.net.http;
 import dev.baton.server.driver.LogRateLimiter;
 import dev.baton.server.net.Endpoint;
 import dev.baton.server.net.ListeningSocket;
+import dev.baton.server.net.LocalConnections;
 import dev.baton.server.net.ServerEventLoop;
 import dev.baton.server.net.admin.AdminCommands;
 import dev.baton.server.net.tls.IdentityRule;
@@ -236,14 +237,9 @@ public final class AdminHttpServer implements AutoCloseable {
         return service;
     }
 
-    /**
-     * Returns whether a connection to the admin port may only send health probes. This depends on the server address
-     * that the client connected to, not on the client's source address, because a sidecar proxy forwards remote
-     * requests from a loopback address.
-     */
+    /** Returns whether a connection to the admin port may only send health probes. */
     boolean acceptsOnlyProbes(Channel channel) {
-        return settings.loopbackOnly()
-                && !((InetSocketAddress) channel.localAddress()).getAddress().isLoopbackAddress();
+        return settings.loopbackOnly() && !LocalConnections.isLocal(channel);
     }
 
     ConsoleFiles console() {

@@ -23,16 +23,12 @@ import dev.baton.wire.op.Auth;
 import dev.baton.wire.op.Create;
 import dev.baton.wire.op.Exists;
 import dev.baton.wire.op.SetAcl;
-import io.netty.handler.codec.http.DefaultHttpHeaders;
-import io.netty.handler.codec.http.HttpHeaders;
 import java.io.IOException;
-import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -264,28 +260,14 @@ class AdminSecurityTest {
     }
 
     @Test
-    void theServerKnowsTheAddressesOfItsMachine() throws IOException {
-        HttpHeaders direct = new DefaultHttpHeaders();
-        byte[] mapped = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, -1, -1, 127, 0, 0, 1};
-        List<InetAddress> own = new ArrayList<>(NetworkInterface.networkInterfaces()
-                .flatMap(NetworkInterface::inetAddresses)
-                .toList());
-        own.addAll(List.of(
-                InetAddress.getByName("127.1.2.3"),
-                InetAddress.getByName("::1"),
-                Inet6Address.getByAddress(null, mapped, -1)));
-        assertThat(own)
-                .allSatisfy(address -> assertThat(LocalRequests.isLocal(address, direct))
-                        .as(address.toString())
-                        .isTrue());
-        assertThat(LocalRequests.isLocal(InetAddress.getByName("192.0.2.1"), direct))
-                .isFalse();
+    void aRequestThroughALocalProxyIsRemote() throws IOException {
+        assertThat(HttpCalls.get(port, "/commands/sessions").status()).isEqualTo(200);
         for (String header :
                 List.of("X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Real-IP", "Forwarded", "Via")) {
-            HttpHeaders forwarded = new DefaultHttpHeaders().set(header, "127.0.0.1");
-            assertThat(LocalRequests.isLocal(InetAddress.getLoopbackAddress(), forwarded))
+            assertThat(HttpCalls.get(port, "/commands/sessions", header + ": 127.0.0.1")
+                            .status())
                     .as(header)
-                    .isFalse();
+                    .isEqualTo(401);
         }
     }
 

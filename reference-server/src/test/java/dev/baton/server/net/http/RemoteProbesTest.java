@@ -6,9 +6,11 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.baton.server.BatonServer;
+import dev.baton.server.RawClient;
 import dev.baton.server.TestServers;
 import dev.baton.server.net.admin.CommandTable;
 import dev.baton.server.options.AdminOptions;
+import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.ServerOptions;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -76,6 +78,42 @@ class RemoteProbesTest {
             }
             assertThat(HttpCalls.get(server.adminPort(), "/commands/monitor").status())
                     .isEqualTo(200);
+        }
+    }
+
+    /** A sidecar proxy connects from this machine to that address, and cannot add a header to HTTPS. */
+    @Test
+    void aRequestToTheNetworkAddressIsRemote() throws IOException {
+        try (BatonServer server = BatonServer.start(options().with(AdminOptions.HOST, "0.0.0.0"))) {
+            assertThat(call(server, "GET", "/commands/sessions").status()).isEqualTo(401);
+            assertThat(call(server, "POST", "/commands/stat_reset").status()).isEqualTo(401);
+            assertThat(call(server, "GET", "/commands/monitor").status()).isEqualTo(200);
+            assertThat(HttpCalls.get(server.adminPort(), "/commands/sessions").status())
+                    .isEqualTo(200);
+            assertThat(HttpCalls.post(server.adminPort(), "/commands/stat_reset")
+                            .status())
+                    .isEqualTo(200);
+        }
+    }
+
+    @Test
+    void aSidecarCannotUseUpTheConnectionsThatAreReservedForProbes() throws IOException {
+        ServerOptions options =
+                options().with(OptionTable.CLIENT_PORT_ADDRESS, "0.0.0.0").with(OptionTable.MAX_CNXNS, 1);
+        List<Socket> sidecar = new ArrayList<>();
+        try (BatonServer server = BatonServer.start(options);
+                RawClient only = RawClient.session(server.clientPort())) {
+            while (sidecar.size() < 10) {
+                sidecar.add(new Socket(address, server.clientPort(), InetAddress.getLoopbackAddress(), 0));
+            }
+            try (RawClient probe = new RawClient(server.clientPort())) {
+                probe.send("srvr".getBytes(StandardCharsets.US_ASCII));
+                assertThat(probe.readToEnd()).asString().contains("Mode: standalone");
+            }
+        } finally {
+            for (Socket socket : sidecar) {
+                socket.close();
+            }
         }
     }
 
