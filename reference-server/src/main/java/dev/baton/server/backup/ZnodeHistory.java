@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,35 +80,29 @@ public record ZnodeHistory(long beforeZxid, @Nullable State before, List<Change>
         }
     }
 
-    /** Returns the znode as of the given transaction, or null if it did not exist. */
-    private @Nullable State at(long zxid) {
+    /**
+     * Returns the part of this history that follows the last state whose ACL refuses a reader, or null if it refuses
+     * even the znode's last state.
+     */
+    public @Nullable ZnodeHistory readablePart(Predicate<List<Acl>> mayRead) {
+        ZnodeHistory part = this;
         State state = before;
-        for (Change change : changes) {
-            if (change.zxid() <= zxid) {
-                state = after(state, change);
-            }
-        }
-        return state;
-    }
-
-    /** Returns the znode's latest state, or null if it no longer exists. */
-    public @Nullable State newest() {
-        return at(Long.MAX_VALUE);
-    }
-
-    /** Returns the part of this znode's history that follows its last ACL change. */
-    public ZnodeHistory sinceLastAclChange() {
-        int first = 0;
+        boolean readable = state == null || mayRead.test(state.acl());
         for (int i = 0; i < changes.size(); i++) {
-            if (changes.get(i).acl() != null) {
-                first = i;
+            Change change = changes.get(i);
+            boolean wasReadable = readable;
+            // The ACL is unknown if the znode's creation is missing, as it can be after a fuzzy snapshot.
+            boolean isKnown = state != null || change.operation().equals("create");
+            state = after(state, change);
+            readable = isKnown && (state == null ? wasReadable : mayRead.test(state.acl()));
+            if (!wasReadable && change.operation().equals("create")) {
+                // A new znode has no earlier state to hide, so its creation can be listed.
+                part = new ZnodeHistory(change.zxid() - 1, null, changes.subList(i, changes.size()), left + i);
+            } else if (!wasReadable) {
+                part = new ZnodeHistory(change.zxid(), state, changes.subList(i + 1, changes.size()), left + i + 1);
             }
         }
-        if (first == 0 && (changes.isEmpty() || changes.get(0).acl() == null)) {
-            return this;
-        }
-        long zxid = changes.get(first).zxid();
-        return new ZnodeHistory(zxid, at(zxid), changes.subList(first + 1, changes.size()), left + first + 1);
+        return readable ? part : null;
     }
 
     private static @Nullable State after(@Nullable State state, Change change) {

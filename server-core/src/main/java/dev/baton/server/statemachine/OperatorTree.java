@@ -8,6 +8,7 @@ import dev.baton.server.tree.DataTree;
 import dev.baton.server.tree.Znode;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +38,12 @@ public final class OperatorTree {
 
     /** Returns whether the operator may read the data and the children of a znode. */
     public boolean mayRead(Znode node) {
-        return access.allows(tree.aclOf(node), Perms.READ, who);
+        return mayRead(tree.aclOf(node));
+    }
+
+    /** Returns whether an ACL, such as an earlier one of a znode, lets the operator read. */
+    public boolean mayRead(List<Acl> acl) {
+        return access.allows(acl, Perms.READ, who);
     }
 
     /**
@@ -56,15 +62,33 @@ public final class OperatorTree {
         return true;
     }
 
-    /** Returns the ACL of a znode. Password hashes are masked unless the operator may administer the znode. */
-    public List<Acl> aclOf(Znode node) {
-        List<Acl> acl = tree.aclOf(node);
-        return access.seesSecrets(acl, who) ? acl : access.masked(acl);
+    /**
+     * Returns whether the operator may bypass ACLs, as the super user or as one to whom the root znode's ACL grants all
+     * permissions by name. Permissions of everyone do not count, because the default ACL grants them all.
+     */
+    public boolean isNamedAdministrator() {
+        return hasRootPermissions(Perms.ALL, /* byName= */ true);
     }
 
-    /** Returns whether the given ACL equals the znode's stored ACL. */
-    public boolean hasAcl(Znode node, List<Acl> acl) {
-        return tree.aclOf(node).equals(acl);
+    /** Returns whether the ACLs let the operator read every znode, including the password hashes in its ACL. */
+    public boolean mayReadAll() {
+        return tree.acls().countZnodes(acl -> !mayRead(acl) || !shown(acl).equals(acl)) == 0;
+    }
+
+    /** Returns whether the ACLs let the operator write every znode, apart from the server's own configuration. */
+    public boolean mayWriteAll() {
+        Predicate<List<Acl>> refuses = acl -> !access.allows(acl, Perms.WRITE, who);
+        Znode config = tree.find(DataTree.CONFIG_PATH);
+        return tree.acls().countZnodes(refuses) == (config != null && refuses.test(tree.aclOf(config)) ? 1 : 0);
+    }
+
+    /** Returns the ACL of a znode. Password hashes are masked unless the operator may administer the znode. */
+    public List<Acl> aclOf(Znode node) {
+        return shown(tree.aclOf(node));
+    }
+
+    private List<Acl> shown(List<Acl> acl) {
+        return access.seesSecrets(acl, who) ? acl : access.masked(acl);
     }
 
     /** Visits the ephemeral znodes of all sessions, in linear time. */

@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,6 +70,14 @@ public final class AclTable {
     /** Returns the number of distinct ACLs in use. */
     public int size() {
         return references.size();
+    }
+
+    /** Returns how many znodes have an ACL that matches. Each distinct ACL is tested once. */
+    public long countZnodes(Predicate<List<Acl>> test) {
+        return references.entrySet().stream()
+                .filter(entry -> test.test(entry.getKey()))
+                .mapToLong(entry -> uses[entry.getValue()])
+                .sum();
     }
 
     /**

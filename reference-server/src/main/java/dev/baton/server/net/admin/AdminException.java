@@ -33,6 +33,12 @@ public final class AdminException extends RuntimeException {
         return new AdminException(FORBIDDEN, message);
     }
 
+    /** Returns an exception for an operator whom an ACL refuses, and who would have to be an administrator to bypass it. */
+    static AdminException aclRefuses(String reason) {
+        return forbidden(reason + " Only the super user, or a user to whom the ACL of the root znode explicitly grants"
+                + " all permissions, can bypass an ACL.");
+    }
+
     /** Returns an exception for a request that refers to something that does not exist. */
     static AdminException notFound(String message) {
         return new AdminException(NOT_FOUND, message);

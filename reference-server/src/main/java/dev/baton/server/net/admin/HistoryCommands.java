@@ -37,39 +37,43 @@ final class HistoryCommands {
     }
 
     /**
-     * Reads the history of the znode in the {@code path} parameter. An operator who may not read everything sees only
-     * the changes since the last ACL change, because the current ACL says nothing about earlier data. Such an operator
-     * does not see sessions either, because session IDs can reveal session passwords.
+     * Reads the history of the znode in the {@code path} parameter. Only an operator with all permissions on the root
+     * znode sees sessions, because session IDs can reveal session passwords.
      */
     private static CompletableFuture<Past> read(AdminContext context) {
         context.requireServing();
         String path = ZnodeCommands.pathOf(context);
         OperatorTree tree = context.tree();
-        boolean all = context.hasRootPermissions(Perms.ALL);
         Znode node = tree.find(path);
-        if (!all && (node == null || !tree.mayRead(node))) {
-            throw AdminException.forbidden("Viewing the history of " + path
-                    + " requires permission to read the znode. For a deleted znode, it requires all"
-                    + " permissions on the root znode.");
+        if (node != null && !tree.mayRead(node) && !tree.isNamedAdministrator()) {
+            throw refusal(path);
         }
+        boolean sessions = context.hasRootPermissions(Perms.ALL);
         StoredData stored = context.info().storedData();
         return stored.history(path, tree.lastZxid())
-                .thenApply(history -> new Past(path, stored, all ? history : visiblePart(context, path, history), all));
+                .thenApply(history -> new Past(path, stored, visiblePart(context, path, history), sessions));
     }
 
     /**
-     * Returns the part of the znode's history during which its current ACL applied. Fails until the log on disk
-     * contains that ACL, since the result could otherwise expose data written under an earlier one.
+     * Returns the part of the history that the operator may see. Each state is checked against the ACL that it had,
+     * because the current ACL says nothing about earlier data.
      */
     private static ZnodeHistory visiblePart(AdminContext context, String path, ZnodeHistory history) {
         OperatorTree tree = context.tree();
+        ZnodeHistory visible = tree.isNamedAdministrator() ? history : history.readablePart(tree::mayRead);
+        if (visible != null) {
+            return visible;
+        }
         Znode node = tree.find(path);
-        ZnodeHistory.State newest = history.newest();
-        if (node == null || newest == null || !tree.mayRead(node) || !tree.hasAcl(node, newest.acl())) {
+        if (node != null && tree.mayRead(node)) {
             throw AdminException.unavailable("This member's log does not contain the current ACL of " + path
                     + " yet, so your permissions cannot be checked. Try again later.");
         }
-        return history.sinceLastAclChange();
+        throw refusal(path);
+    }
+
+    private static AdminException refusal(String path) {
+        return AdminException.aclRefuses("The last ACL of " + path + " does not allow you to read it.");
     }
 
     static CommandAnswer answer(Past past) {

@@ -1,5 +1,6 @@
 package dev.baton.server.net.admin;
 
+import dev.baton.server.statemachine.OperatorTree;
 import dev.baton.server.statemachine.Server;
 import dev.baton.server.statemachine.ServerEvents;
 import dev.baton.server.statemachine.ServerView.Mode;
@@ -120,13 +121,24 @@ public final class Snapshots implements ServerEvents {
         if (!settings.snapshotEnabled()) {
             throw AdminException.unavailable("This command is disabled (admin.snapshot.enabled).");
         }
+        requireReader(context, streaming);
         snapshotRate.admit();
         CompletableFuture<Long> published = new CompletableFuture<>();
         wanted.add(published);
         context.info().submit(Server::takeSnapshot);
-        return published
-                .orTimeout(ANSWER_MINUTES_MAX, TimeUnit.MINUTES)
-                .thenApply(zxid -> new Taken(zxid, store.fileOf(zxid), streaming));
+        return published.orTimeout(ANSWER_MINUTES_MAX, TimeUnit.MINUTES).thenApply(zxid -> {
+            // Check again, because the snapshot may have had to wait for another one.
+            requireReader(context, streaming);
+            return new Taken(zxid, store.fileOf(zxid), streaming);
+        });
+    }
+
+    /** Checks that the response shows nothing that an ACL hides. Without streaming, it has no data. */
+    private static void requireReader(AdminContext context, boolean streaming) {
+        OperatorTree tree = context.tree();
+        if (streaming && !tree.isNamedAdministrator() && !tree.mayReadAll()) {
+            throw AdminException.aclRefuses("A snapshot contains znodes or ACLs that you may not read.");
+        }
     }
 
     @Override
@@ -187,6 +199,7 @@ public final class Snapshots implements ServerEvents {
         if (uploading) {
             throw AdminException.tooMany("The server is restoring another snapshot.");
         }
+        requireWriter(context);
         restoreRate.admit();
         uploading = true;
         long zxid = context.view().serverStats().lastZxid();
@@ -210,6 +223,13 @@ public final class Snapshots implements ServerEvents {
                 eventLoop);
     }
 
+    private static void requireWriter(AdminContext context) {
+        OperatorTree tree = context.tree();
+        if (!tree.isNamedAdministrator() && !tree.mayWriteAll()) {
+            throw AdminException.aclRefuses("A restore would replace znodes that you may not write.");
+        }
+    }
+
     /** Returns the maximum snapshot size that leaves enough disk space and memory. */
     private static long bytesMax(FileFacts files) {
         Runtime runtime = Runtime.getRuntime();
@@ -225,6 +245,8 @@ public final class Snapshots implements ServerEvents {
                         "The body is not a complete, uncompressed snapshot file. The server's data is unchanged.");
             }
             context.requireWaiting();
+            // Check again, because the sender decides how long the upload takes.
+            requireWriter(context);
         } catch (AdminException e) {
             restored.completeExceptionally(e);
             return;

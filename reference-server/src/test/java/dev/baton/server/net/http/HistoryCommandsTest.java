@@ -172,20 +172,64 @@ class HistoryCommandsTest {
                 .toList();
     }
 
+    /** Lets only {@link #USER} read. Everyone may make changes, so that the test's client needs no login. */
+    private static List<Acl> unreadable() {
+        return List.of(new Acl(31, USER), new Acl(30, AclId.ANYONE));
+    }
+
+    private int statusOf(String path, String... headers) throws IOException {
+        return HttpCalls.get(port, "/commands/history?path=" + path, headers).status();
+    }
+
     @Test
-    void anOperatorWithoutAllRightsSeesNothingFromBeforeTheAcl() throws IOException {
-        create("/a", "secret");
-        call(new SetAcl.Request("/a", List.of(new Acl(1, AclId.ANYONE)), -1));
-        create("/b", "deleted");
-        call(new Delete.Request("/b", -1));
-        call(new SetAcl.Request("/", List.of(new Acl(31, USER), new Acl(17, AclId.ANYONE)), -1));
-        JsonNode seen = history("/a");
-        assertThat(texts(seen.get("changes"))).isEmpty();
-        assertThat(seen.get("before").get("data").binaryValue()).asString().isEqualTo("secret");
-        assertThat(seen.get("older_changes").asInt()).isEqualTo(2);
-        assertThat(HttpCalls.get(port, "/commands/history?path=/b").status()).isEqualTo(403);
-        assertThat(texts(history("/a", OPERATOR).get("changes"))).containsExactly("create", "setAcl");
-        assertThat(texts(history("/b", OPERATOR).get("changes"))).containsExactly("create", "delete");
+    void onlyANamedAdministratorBypassesAnAcl() throws IOException {
+        List<Acl> foreign = List.of(new Acl(31, new AclId("ip", "10.1.2.3")));
+        call(new Create.Request("/a", bytes("secret"), foreign, 0));
+        call(new Create.Request("/deleted", bytes("secret"), foreign, 0));
+        call(new Delete.Request("/deleted", -1));
+        for (String path : List.of("/a", "/deleted")) {
+            assertThat(statusOf(path)).as(path).isEqualTo(403);
+            assertThat(statusOf(path, OPERATOR)).as(path).isEqualTo(403);
+        }
+
+        call(new SetAcl.Request("/", List.of(new Acl(31, USER), new Acl(31, AclId.ANYONE)), -1));
+        assertThat(texts(history("/a", OPERATOR).get("changes"))).containsExactly("create");
+        assertThat(texts(history("/deleted", OPERATOR).get("changes"))).containsExactly("create", "delete");
+        assertThat(statusOf("/a", STRANGER)).isEqualTo(403);
+    }
+
+    @Test
+    void aDeletedZnodeIsShownToThoseWhomItsLastAclAllowed() throws IOException {
+        create("/open", "1");
+        call(new Delete.Request("/open", -1));
+        create("/closed", "1");
+        call(new SetAcl.Request("/closed", unreadable(), -1));
+        call(new Delete.Request("/closed", -1));
+
+        assertThat(texts(history("/open").get("changes"))).containsExactly("create", "delete");
+        assertThat(texts(history("/open", "X-Forwarded-For: 10.1.2.3").get("changes")))
+                .containsExactly("create", "delete");
+        assertThat(statusOf("/closed")).isEqualTo(403);
+        assertThat(texts(history("/closed", OPERATOR).get("changes"))).containsExactly("create", "setAcl", "delete");
+    }
+
+    @Test
+    void dataFromUnderAnEarlierAclStaysHidden() throws IOException {
+        call(new Create.Request("/opened", bytes("secret"), unreadable(), 0));
+        set("/opened", "public");
+        call(new SetAcl.Request("/opened", Acl.OPEN, -1));
+        JsonNode opened = history("/opened");
+        assertThat(texts(opened.get("changes"))).isEmpty();
+        assertThat(opened.get("before").get("data").binaryValue()).asString().isEqualTo("public");
+        assertThat(opened.get("older_changes").asInt()).isEqualTo(3);
+
+        call(new Create.Request("/recreated", bytes("secret"), unreadable(), 0));
+        call(new Delete.Request("/recreated", -1));
+        create("/recreated", "public");
+        JsonNode recreated = history("/recreated");
+        assertThat(recreated.get("before").isNull()).isTrue();
+        assertThat(texts(recreated.get("changes"))).containsExactly("create");
+        assertThat(recreated.at("/changes/0/data").binaryValue()).asString().isEqualTo("public");
     }
 
     /**
@@ -200,7 +244,7 @@ class HistoryCommandsTest {
         assertThat(history("/a", "X-Forwarded-For: 10.1.2.3").findValue("session_id"))
                 .isNull();
         call(new SetAcl.Request("/", List.of(new Acl(31, USER), new Acl(1, AclId.ANYONE)), -1));
-        assertThat(history("/a").findValue("changes").findValuesAsText("data")).hasSize(1);
+        assertThat(texts(history("/a").get("changes"))).containsExactly("create", "setData");
         assertThat(history("/a").findValue("session_id")).isNull();
         assertThat(history("/a", OPERATOR).findValue("session_id").asText()).startsWith("0x");
     }

@@ -3,6 +3,8 @@ package dev.baton.server.net.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.data.Acl;
+import dev.baton.data.AclId;
+import dev.baton.data.Perms;
 import dev.baton.server.BatonServer;
 import dev.baton.server.ChangingEnsemble;
 import dev.baton.server.RawClient;
@@ -11,6 +13,8 @@ import dev.baton.server.options.AdminOptions;
 import dev.baton.server.options.ServerOptions;
 import dev.baton.wire.op.Create;
 import dev.baton.wire.op.Exists;
+import dev.baton.wire.op.OpRequest;
+import dev.baton.wire.op.SetAcl;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -116,6 +120,37 @@ class SnapshotTransferTest {
             assertThat(exists(again, "/later")).isTrue();
             assertThat(exists(again, "/replaced")).isFalse();
         }
+    }
+
+    private void call(OpRequest request) throws IOException {
+        try (RawClient client = RawClient.session(server.clientPort())) {
+            assertThat(client.call(request).header().err()).isZero();
+        }
+    }
+
+    @Test
+    void onlyANamedAdministratorTransfersDataThatAnAclProtects() throws IOException, InterruptedException {
+        byte[] empty = get(server, "snapshot").body();
+        call(new Create.Request("/read-only", null, List.of(new Acl(Perms.READ, AclId.ANYONE)), 0));
+        assertThat(get(server, "snapshot").statusCode()).isEqualTo(200);
+        assertThat(restore(server, empty).statusCode()).isEqualTo(403);
+
+        call(new Create.Request("/secret", null, List.of(new Acl(Perms.ALL, new AclId("ip", "10.1.2.3"))), 0));
+        HttpResponse<byte[]> refused = get(server, "snapshot");
+        assertThat(refused.statusCode()).isEqualTo(403);
+        assertThat(refused.body()).asString().contains("super user");
+        assertThat(get(server, "snapshot?streaming=false").statusCode()).isEqualTo(200);
+
+        call(new SetAcl.Request("/", List.of(new Acl(Perms.ALL, new AclId("ip", "127.0.0.1"))), -1));
+        assertThat(get(server, "snapshot").statusCode()).isEqualTo(200);
+        assertThat(restore(server, empty).statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void aSnapshotRevealsNoPasswordHashThatGetAclMasks() throws IOException, InterruptedException {
+        List<Acl> acl = List.of(new Acl(Perms.READ, AclId.ANYONE), new Acl(Perms.ALL, new AclId("digest", "a:hash")));
+        call(new Create.Request("/a", null, acl, 0));
+        assertThat(get(server, "snapshot").statusCode()).isEqualTo(403);
     }
 
     @Test
