@@ -208,14 +208,16 @@ status() {
     esac
     # System properties can be part of the configuration. JMX, agents and log files belong to the running server.
     properties=
-    for flag in $(grep -s '^-D[^ ]*$' "$ZOOCFGDIR/jvm.options") $own_flags ${CLIENT_JVMFLAGS:-}; do
+    for flag in $own_flags ${CLIENT_JVMFLAGS:-}; do
         case $flag in
             -Dcom.sun.management.* | -Dlogback.*) ;;
             -D*) properties="$properties $flag" ;;
         esac
     done
+    # jvm.options can contain passwords, so keep its lines out of the process list, as for the server.
     # shellcheck disable=SC2086
-    "$JAVA" "$SHARED_CLASSES" $TOOL_FLAGS $properties -cp "$CLASSPATH" "$@" || {
+    { grep -s '^-D[^ ]*$' "$ZOOCFGDIR/jvm.options" | grep -Ev '^-D(com\.sun\.management|logback)\.' || true; } |
+        "$JAVA" "$SHARED_CLASSES" $TOOL_FLAGS @/dev/stdin $properties -cp "$CLASSPATH" "$@" || {
         echo "Error contacting service. It is probably not running."
         exit 1
     }

@@ -237,6 +237,16 @@ class ScriptsTest {
                 .doesNotContain("9999", "exporter.jar");
     }
 
+    @Test
+    void statusKeepsTheOptionsFileOutOfTheProcessList() throws IOException, InterruptedException {
+        String password = "-Dzookeeper.ssl.keyStore.password=secret";
+        Files.write(conf.resolve("jvm.options"), List.of(password, "-Dcom.sun.management.jmxremote.port=9999"));
+        assertThat(succeed("zkServer.sh", "status")).contains("@/dev/stdin").doesNotContain("secret");
+
+        Files.writeString(dir.resolve("jdk/bin/java"), "#!/bin/sh\ncat\n");
+        assertThat(succeed("zkServer.sh", "status")).contains(password).doesNotContain("9999");
+    }
+
     private long readPid() throws IOException {
         long pid = Long.parseLong(Files.readString(data.resolve("zookeeper_server.pid")));
         started.add(pid);

@@ -424,7 +424,13 @@ public final class BatonCommand implements AutoCloseable {
 
     /** Returns the context for TLS connections, or null without TLS. */
     public @Nullable SSLContext tls() {
-        return Boolean.parseBoolean(find("tls")) ? TlsSettings.context(this::find) : null;
+        String value = find("tls", "").strip();
+        // Taking a value such as "yes" for false would send the credentials in plaintext.
+        if (!value.matches("(?i)true|false|")) {
+            throw new CommandException(
+                    ExitCode.USAGE, "Invalid BATON_TLS or tls setting '" + value + "': expected true or false.");
+        }
+        return Boolean.parseBoolean(value) ? TlsSettings.context(this::find) : null;
     }
 
     /**

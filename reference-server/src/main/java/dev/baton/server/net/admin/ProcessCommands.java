@@ -37,6 +37,10 @@ final class ProcessCommands {
     private static final Pattern SECRET =
             Pattern.compile("passw|secret|superdigest|token|credential|apikey|api\\.key", Pattern.CASE_INSENSITIVE);
 
+    /** Matches a value that contains a secret setting, as the command line in {@code sun.java.command} or a URL can. */
+    private static final Pattern SECRET_SETTING =
+            Pattern.compile("(" + SECRET.pattern() + ")[\\w.-]*[= ]|://[^/\\s]*@", Pattern.CASE_INSENSITIVE);
+
     private static final String MASKED = "********";
 
     private ProcessCommands() {}
@@ -90,7 +94,8 @@ final class ProcessCommands {
     static Map<String, String> systemProperties(AdminContext context) {
         Map<String, String> properties =
                 new TreeMap<>(ManagementFactory.getRuntimeMXBean().getSystemProperties());
-        properties.replaceAll((name, value) -> SECRET.matcher(name).find() ? MASKED : value);
+        properties.replaceAll((name, value) ->
+                SECRET.matcher(name).find() || SECRET_SETTING.matcher(value).find() ? MASKED : value);
         return properties;
     }
 

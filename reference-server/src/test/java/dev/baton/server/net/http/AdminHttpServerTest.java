@@ -286,6 +286,8 @@ class AdminHttpServerTest {
         System.setProperty("zookeeper.ssl.keyStore.password", secret);
         System.setProperty("zookeeper.DigestAuthenticationProvider.superDigest", secret);
         System.setProperty("baton.sessionSecret", secret);
+        System.setProperty("planted.command", "app.jar --spring.datasource.password=" + secret);
+        System.setProperty("planted.url", "https://user:" + secret + "@example.com/");
         try {
             for (String command : List.of("system_properties", "environment", "configuration", "monitor", "stats")) {
                 assertThat(HttpCalls.get(port, "/commands/" + command).body())
@@ -298,6 +300,8 @@ class AdminHttpServerTest {
             System.clearProperty("zookeeper.ssl.keyStore.password");
             System.clearProperty("zookeeper.DigestAuthenticationProvider.superDigest");
             System.clearProperty("baton.sessionSecret");
+            System.clearProperty("planted.command");
+            System.clearProperty("planted.url");
         }
     }
 

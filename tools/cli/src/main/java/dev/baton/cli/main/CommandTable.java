@@ -164,7 +164,8 @@ final class CommandTable implements Commands {
         line.setExpandAtFiles(false);
         line.setParameterExceptionHandler((failure, wrong) -> {
             CommandLine command = failure.getCommandLine();
-            command.getErr().println(messageOf(failure));
+            // After a mistyped option, the message quotes the credentials, and it may end up in a build log.
+            command.getErr().println(messageOf(failure).replaceAll("(digest:[^:']*:).*", "$1********'"));
             UnmatchedArgumentException.printSuggestions(failure, command.getErr());
             command.getErr()
                     .print(command.getHelp().synopsisHeading()

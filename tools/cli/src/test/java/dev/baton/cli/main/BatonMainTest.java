@@ -51,6 +51,22 @@ class BatonMainTest {
         assertThat(out.toString()).contains("status", "shell", "locks", "deleteall");
     }
 
+    @ParameterizedTest
+    @CsvSource({"--aut, digest:super:secret", "--connect, --auth=digest:super:secret", "auth, digest:super:secret"})
+    void aUsageErrorDoesNotRepeatThePassword(String mistake, String credentials) {
+        assertThat(run("status", mistake, credentials)).isEqualTo(ExitCode.USAGE);
+        assertThat(err.toString()).contains(mistake).doesNotContain("secret");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ls /", "status"})
+    void aMistypedTlsSettingDoesNotFallBackToPlaintext(String command) {
+        Map<String, String> environment = Map.of("BATON_TLS", "yes", "BATON_CONNECT", NOWHERE);
+        assertThat(run(new Settings(environment, Path.of("/nonexistent")), command.split(" ")))
+                .isEqualTo(ExitCode.USAGE);
+        assertThat(err.toString()).contains("BATON_TLS", "expected true or false");
+    }
+
     @Test
     void withoutArgumentsItPrintsTheCommandsByTask() {
         assertThat(run()).isEqualTo(ExitCode.OK);
