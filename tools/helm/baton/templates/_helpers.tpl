@@ -184,6 +184,7 @@ terminationMessagePolicy: FallbackToLogsOnError
 {{- define "baton.cliEnv" -}}
 - {name: BATON_CONFIG, value: /etc/baton/cli.config}
 {{- if .Values.tls.enabled }}
+- {name: BATON_ADMIN, value: "https://{host}:8080"}
 - {name: BATON_TLS, value: "true"}
 - {name: BATON_TLS_TRUST, value: /etc/baton-tls/ca.crt}
 - {name: BATON_TLS_CERTIFICATE, value: /etc/baton-tls/tls.crt}

@@ -19,9 +19,6 @@ containers:
     env:
       - name: BATON_CONNECT
         value: {{ include "baton.connectString" $root }}
-      {{- if $root.Values.tls.enabled }}
-      - {name: BATON_ADMIN, value: "https://{host}:8080"}
-      {{- end }}
       - {name: BATON_JAVA_OPTS, value: "-XX:MaxRAMPercentage=70"}
       {{- include "baton.cliEnv" $root | nindent 6 }}
     resources: {{- toYaml $root.Values.backup.resources | nindent 6 }}

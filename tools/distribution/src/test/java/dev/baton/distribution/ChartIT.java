@@ -176,6 +176,18 @@ class ChartIT {
     }
 
     @Test
+    void withTlsEveryPodSendsThePasswordOverHttps() throws IOException {
+        List<JsonNode> manifests = render(CHART, "everything");
+        for (JsonNode workload :
+                List.of(find(manifests, "StatefulSet", "baton"), find(manifests, "CronJob", "baton-backup"))) {
+            assertThat(workload.findValue("containers").at("/0/env"))
+                    .filteredOn(variable -> variable.path("name").asText().equals("BATON_ADMIN"))
+                    .extracting(variable -> variable.path("value").asText())
+                    .containsExactly("https://{host}:8080");
+        }
+    }
+
+    @Test
     void theDefaultsAreSafe() throws IOException {
         List<JsonNode> manifests = render(CHART, "defaults");
         assertThat(configOf(manifests).options().format().lines())
