@@ -333,7 +333,11 @@ public final class BatonServer implements AutoCloseable {
                 return peers;
             } catch (IOException e) {
                 if (attempts != 0 && attempt >= attempts) {
-                    throw e;
+                    throw new IOException(
+                            e.getMessage() + ". This server has the ID " + self.serverId()
+                                    + ", so it uses the entry server." + self.serverId()
+                                    + ". If that entry belongs to another server, correct the myid file.",
+                            e);
                 }
                 LOG.warn("cannot bind the ports for other members attempt={} cause={}", attempt, e.getMessage());
                 LockSupport.parkNanos(BIND_RETRY_NANOS);

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.baton.data.Acl;
 import dev.baton.data.AclId;
 import dev.baton.data.Perms;
+import dev.baton.server.config.ConfigLoader;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.ServerOptions;
 import dev.baton.server.storage.StorageException;
@@ -27,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -187,6 +189,29 @@ class BatonServerTest {
                     .hasMessageContaining("Cannot listen on");
             BatonServer.start(TestServers.options(dir.resolve("three"))).close();
         }
+    }
+
+    @Test
+    void aMemberThatCannotBindItsEntryNamesTheMyidFile() throws IOException {
+        // No machine has this address, which is reserved for documentation.
+        String entry = "server.%1$d=203.0.113.%1$d:2888:3888";
+        Files.writeString(dir.resolve("myid"), "2");
+        Path config = Files.write(
+                dir.resolve("zoo.cfg"),
+                List.of(
+                        "dataDir=" + dir,
+                        "clientPort=0",
+                        "admin.enableServer=false",
+                        "electionPortBindRetry=1",
+                        entry.formatted(1),
+                        entry.formatted(2),
+                        entry.formatted(3)));
+        ServerOptions options =
+                ConfigLoader.load(config, new Properties(), true).options();
+        assertThatThrownBy(() -> BatonServer.start(options))
+                .hasMessageContaining("Cannot listen on 203.0.113.2:")
+                .hasMessageContaining("entry server.2")
+                .hasMessageContaining("myid");
     }
 
     @Test

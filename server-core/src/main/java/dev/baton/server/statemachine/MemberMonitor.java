@@ -80,6 +80,9 @@ final class MemberMonitor {
      */
     private static final long SHARE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
+    /** How long a duplicate server ID counts as a problem after its last sign. Servers redial about once a second. */
+    private static final long DUPLICATE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     /** The state of a member, and the reason if it is not known to be available. */
     private record Evidence(
             Presence presence,
@@ -170,6 +173,9 @@ final class MemberMonitor {
     private long leaderHeardNanos;
     private long nextReportNanos;
     private long nextShareNanos = Long.MIN_VALUE;
+    private String duplicateProblem = "";
+    private long duplicateUntilNanos = Long.MIN_VALUE;
+    private long nextDuplicateReportNanos = Long.MIN_VALUE;
 
     MemberMonitor(ServerContext context, Trends trends) {
         this.trends = trends;
@@ -261,6 +267,24 @@ final class MemberMonitor {
             peer.refused = !peer.connected;
         }
         check();
+    }
+
+    /** Records a sign that two servers have the same ID, which may be this member's own. */
+    void duplicated(long member, String address) {
+        duplicateProblem = member == self
+                ? "has the same ID, " + self + ", as another server, unless another server.N entry has its address by"
+                        + " mistake. Write the number of its own entry to its myid file, and restart it"
+                : "is contacted by two servers with the same ID, " + member + ", one of them at " + address
+                        + ". Stop the surplus server, or correct its myid file";
+        duplicateUntilNanos = context.nowNanos + DUPLICATE_NANOS;
+        if (context.nowNanos >= nextDuplicateReportNanos) {
+            nextDuplicateReportNanos = context.nowNanos + REPORT_INTERVAL_NANOS;
+            context.out.report(events -> events.duplicateMember(member, address));
+        }
+    }
+
+    private boolean seesDuplicate() {
+        return context.nowNanos < duplicateUntilNanos;
     }
 
     void certificates(long renewalMillis, long expiryMillis, boolean rejected) {
@@ -616,6 +640,10 @@ final class MemberMonitor {
     /** See {@link ServerView#networkProblem}. */
     @Nullable
     String networkProblem() {
+        if (seesDuplicate()) {
+            // The failing connections are only symptoms, and would send the operator to the firewall.
+            return duplicateProblem;
+        }
         List<String> problems = new ArrayList<>();
         if (isUnfollowed()) {
             problems.add("was elected, but no member has connected to its " + quorumPortOf(self));
@@ -804,7 +832,7 @@ final class MemberMonitor {
         if (context.refusesClients()) {
             conditions.add(Condition.NO_CLIENTS);
         }
-        if (others().stream().anyMatch(member -> linkFailureOf(member) != null)) {
+        if (seesDuplicate() || others().stream().anyMatch(member -> linkFailureOf(member) != null)) {
             conditions.add(Condition.LINK_FAILING);
         }
         if (context.wallMillis >= certificateExpiryMillis) {
@@ -865,7 +893,7 @@ final class MemberMonitor {
                 answersClients ? Presence.SERVING : Presence.MISSING,
                 conditions(),
                 // Without a leader, the other members are listed with their own problems.
-                isServing() || isUnfollowed() ? networkProblem() : null);
+                isServing() || isUnfollowed() || seesDuplicate() ? networkProblem() : null);
         List<MemberHealth> all = new ArrayList<>(List.of(own));
         view().forEach(member -> all.add(member.health()));
         if (!context.isServing()) {

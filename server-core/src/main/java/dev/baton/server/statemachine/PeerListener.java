@@ -24,7 +24,7 @@ public interface PeerListener {
 
     /**
      * Reports that two servers appear to have the same ID, because they keep replacing each other's election
-     * connections.
+     * connections, or because one has connected with this member's own ID. Repeated for as long as that continues.
      */
     void duplicated(long peer, String lastAddress);
 

@@ -395,7 +395,7 @@ public final class Server implements PeerListener {
 
     @Override
     public void duplicated(long peer, String lastAddress) {
-        context.out.report(events -> events.duplicateMember(peer, lastAddress));
+        monitor.duplicated(peer, lastAddress);
     }
 
     @Override

@@ -218,7 +218,7 @@ public interface ServerEvents {
     default void certificateExpires(String file, long days) {}
 
     /**
-     * Two servers appear to use the same ID, because they keep replacing each other's connections.
+     * Two servers appear to use the same ID, which may be this member's own. Repeated once a minute.
      *
      * @param address the address that one of them connected from
      */

@@ -169,7 +169,7 @@ public final class EventRecorder implements ServerEvents {
 
     @Override
     public void duplicateMember(long member, String address) {
-        String text = "Two servers use the ID " + member + ".";
+        String text = "Two servers use the ID " + member + ". Check their myid files.";
         record(Severity.ERROR, "duplicate-member", Long.toString(member), text);
     }
 

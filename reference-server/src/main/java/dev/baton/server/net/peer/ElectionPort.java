@@ -308,6 +308,14 @@ final class ElectionPort extends PeerPort {
     /** Handles a complete handshake. Returns whether the connection stays open and belongs to a peer. */
     private boolean admit(PeerConnection connection) {
         ElectionHello hello = hellos.remove(connection);
+        if (hello != null && hello.sid() == network.settings().self()) {
+            // No member dials its own entry, so this server is at the address of another one. Usually its myid file is
+            // wrong, and the caller is either the rightful owner of the ID or this server itself.
+            String caller = String.valueOf(connection.channel().remoteAddress());
+            connection.close();
+            network.report(listener -> listener.duplicated(hello.sid(), caller));
+            return false;
+        }
         if (hello == null || !connection.checkPeer(hello.sid(), isListed(hello.sid()) || addUnlisted(hello))) {
             return false;
         }
@@ -402,7 +410,7 @@ final class ElectionPort extends PeerPort {
         ElectionHello hello = hellos.get(connection);
         if (hello != null
                 && isLoginOptional()
-                && hello.sid() < network.settings().self()) {
+                && hello.sid() <= network.settings().self()) {
             // A peer with a lower ID closes right after its hello message. Treat that as a request to connect to it.
             admit(connection);
         }
@@ -657,7 +665,7 @@ final class ElectionPort extends PeerPort {
         private void countReplacement(InetSocketAddress replacement) {
             replacedCount++;
             network.schedule(REPLACED_WINDOW_MILLIS, () -> replacedCount--);
-            if (replacedCount == REPLACED_MAX) {
+            if (replacedCount >= REPLACED_MAX) {
                 network.report(listener -> listener.duplicated(serverId, String.valueOf(replacement)));
             }
         }

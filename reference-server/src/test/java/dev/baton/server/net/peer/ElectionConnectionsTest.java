@@ -333,6 +333,19 @@ class ElectionConnectionsTest extends PeerSuite {
         one.awaitTold(event(listener -> listener.received(3, vote(3))));
     }
 
+    /** A server with the wrong myid file is called by the rightful owner of its ID, and by itself. */
+    @Test
+    void aCallerWithTheMembersOwnIdIsReportedAsADuplicate() throws IOException {
+        TestPeer one = member(1);
+        Socket caller = callElection(1);
+        String address = caller.getLocalSocketAddress().toString();
+        caller.getOutputStream().write(hello(1));
+        assertEnds(caller);
+
+        one.awaitTold(event(listener -> listener.duplicated(1, address.substring(address.indexOf('/')))));
+        assertThat(one.network.refusedCount(PeerRefusalReason.UNLISTED)).isZero();
+    }
+
     @Test
     void strangersAndGarbageAreTurnedAway() throws IOException {
         TestPeer one = member(1);

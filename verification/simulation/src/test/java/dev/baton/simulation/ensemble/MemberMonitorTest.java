@@ -94,6 +94,32 @@ class MemberMonitorTest {
     }
 
     @Test
+    void aDuplicateIdIsLoggedOnceAndRemainsAProblemWhileItsSignsContinue() {
+        SimServer member = ensemble.follower();
+        ensemble.isolate(member);
+        for (int i = 0; i < 30; i++) {
+            ensemble.run(Ensemble.SECOND);
+            member.step(server -> server.duplicated(member.address(), "/10.0.0.2:4000"));
+        }
+        assertThat(ensemble.events(member, "duplicateMember[")).hasSize(1);
+        assertThat(member.view().networkProblem())
+                .contains("has the same ID, " + member.address(), "myid")
+                .doesNotContain("cannot reach");
+
+        ensemble.run(15 * Ensemble.SECOND);
+        assertThat(member.view().networkProblem()).contains("cannot reach").doesNotContain("myid");
+    }
+
+    @Test
+    void aServingMemberWarnsOfTwoOthersWithTheSameId() {
+        SimServer leader = ensemble.leader();
+        int id = ensemble.follower().address();
+        leader.step(server -> server.duplicated(id, "/10.0.0.4:4000"));
+        assertThat(leader.view().verdict().findings().get(0).text())
+                .contains("two servers with the same ID, " + id, "10.0.0.4", "myid");
+    }
+
+    @Test
     void theNextLeaderReportsTheLostOne() {
         SimServer first = ensemble.leader();
         SimServer follower = ensemble.follower();
