@@ -212,7 +212,8 @@ public final class BatonCommand implements AutoCloseable {
         if (!List.of("true", "false", "").contains(value)) {
             throw new CommandException(
                     ExitCode.USAGE,
-                    "Invalid value '" + value + "' for the setting " + name + ": expected true or false.");
+                    "Invalid value '" + value + "' for " + Settings.variableOf(name) + " or " + name
+                            + "=: expected true or false.");
         }
         return value.equals("true");
     }
@@ -399,6 +400,11 @@ public final class BatonCommand implements AutoCloseable {
     public List<String> adminUrls(String host) {
         String urls =
                 find("admin", "http://{host}:8080").replace("{host}", host.indexOf(':') < 0 ? host : "[" + host + "]");
+        if (urls.contains("@")) {
+            // Do not quote the value, which has a password.
+            throw new CommandException(
+                    ExitCode.USAGE, "Option --admin must not contain '@'. Pass credentials with --auth.");
+        }
         for (String url : urls.split(",")) {
             if (!url.matches("https?://[^\\s{}]+")) {
                 throw new CommandException(

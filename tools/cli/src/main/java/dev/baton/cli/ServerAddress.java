@@ -21,6 +21,7 @@ public record ServerAddress(String host, int port) {
     public static final int NO_PORT = 0;
 
     private static final String HERE = "";
+    private static final String LOOPBACK_ADDRESS = "127\\.[\\d.]+|::1";
     private static final int REFUSAL_MILLIS = 500;
 
     /** Parses the servers of a connect string. Ignores its chroot. */
@@ -63,9 +64,14 @@ public record ServerAddress(String host, int port) {
         return machine().equals(HERE);
     }
 
+    /** Returns whether the host is {@code localhost} or a loopback address, at which a server treats requests as local. */
+    public boolean isLoopback() {
+        return host.equals("localhost") || host.matches(LOOPBACK_ADDRESS);
+    }
+
     /** Returns whether the host is this machine, but is not given as a loopback address. */
     public boolean hasLoopbackAlias() {
-        return !host.matches("127\\.[\\d.]+|::1") && isLocal();
+        return !host.matches(LOOPBACK_ADDRESS) && isLocal();
     }
 
     /** Returns whether both hosts resolve to the same machine. */

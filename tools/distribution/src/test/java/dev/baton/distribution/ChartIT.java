@@ -175,6 +175,17 @@ class ChartIT {
                 .isEqualTo(values.equals("everything") ? 4_000_000 : OptionTable.FRAME_BYTES_MAX.defaultValue());
     }
 
+    /** The command line would withhold the password otherwise. A member's pod uses its own port at localhost. */
+    @Test
+    void withTlsTheBackupUsesHttps() throws IOException {
+        assertThat(find(render(CHART, "everything"), "CronJob", "baton-backup")
+                        .findValue("containers")
+                        .at("/0/env"))
+                .filteredOn(variable -> variable.path("name").asText().equals("BATON_ADMIN"))
+                .extracting(variable -> variable.path("value").asText())
+                .containsExactly("https://{host}:8080");
+    }
+
     @Test
     void theDefaultsAreSafe() throws IOException {
         List<JsonNode> manifests = render(CHART, "defaults");

@@ -67,7 +67,12 @@ public final class Settings {
      * @param name the name in the file, for example {@code connect}
      */
     public @Nullable String find(String name) {
-        String variable = environment.get(PREFIX + name.toUpperCase(Locale.ROOT).replace('.', '_'));
+        String variable = environment.get(variableOf(name));
         return variable == null ? file.getProperty(name) : variable;
+    }
+
+    /** Returns the name of the environment variable for a setting. */
+    public static String variableOf(String name) {
+        return PREFIX + name.toUpperCase(Locale.ROOT).replace('.', '_');
     }
 }

@@ -162,9 +162,9 @@ final class AdminPorts {
                         || (byId
                                 ? port.relays()
                                 : port.isOf(state.address()) || isViewed && Objects.equals(port.view(), bestView())))
-                // A port on this machine comes first, because it may need no credentials.
+                // A loopback port comes first, because it may need no credentials.
                 .sorted(Comparator.comparing(
-                                (Port port) -> !port.client().address().isLocal())
+                                (Port port) -> !port.client().address().isLoopback())
                         .thenComparing(port -> !port.client().maySendCredentials())
                         .thenComparing(port -> port.id() != id)
                         .thenComparing(port -> !port.isOf(state.address())))

@@ -40,8 +40,8 @@ public record Diagnosis(Level level, String label, @Nullable String text) {
         }
         MemberState port = ensemble.silentPortOf(state);
         if (port != null) {
-            String text =
-                    "is running, but this machine cannot connect to " + port.address() + ": " + port.problem() + ".";
+            String text = "is running, but this machine cannot connect to "
+                    + (port.address().equals(state.address()) ? "it" : port.address()) + ": " + port.problem() + ".";
             return new Diagnosis(Level.ERROR, "OUT OF REACH", text);
         }
         Condition condition = state.mainCondition();

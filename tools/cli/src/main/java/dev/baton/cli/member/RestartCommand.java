@@ -231,7 +231,7 @@ public final class RestartCommand implements Callable<Integer> {
             case DATA_DIFFERS ->
                 "has data that differs from another member's, and a new leader could spread the wrong data.";
             case LINK_FAILING ->
-                "cannot connect to another member, so they may fail to elect a leader. Repair the"
+                "has failing connections to other members, so they may fail to elect a leader. Repair the"
                         + " connection. If that takes a restart, restart only the member whose settings you have corrected.";
             case CERTIFICATE_REJECTED ->
                 "cannot use its changed TLS files, and a restart would discard the previous ones.";

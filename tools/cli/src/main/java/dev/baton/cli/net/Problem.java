@@ -11,6 +11,11 @@ import javax.net.ssl.SSLException;
 public record Problem(Kind kind, String text) {
     public static final Problem TIMED_OUT = new Problem(Kind.TIMEOUT, "timed out");
 
+    /** Drops a final period, which some of the JDK's messages have. */
+    public Problem {
+        text = text.replaceFirst("\\.$", "");
+    }
+
     /** The kinds of problem that commands treat differently. */
     public enum Kind {
         TIMEOUT,

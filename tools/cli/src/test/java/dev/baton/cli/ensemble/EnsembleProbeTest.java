@@ -128,8 +128,7 @@ class EnsembleProbeTest {
             EnsembleState ensemble = probe("127.0.0.1:1", "http://127.0.0.1:" + server.adminPort(), false);
 
             assertThat(Health.of(ensemble).exitCode()).isEqualTo(ExitCode.NOT_CONNECTED);
-            assertThat(Diagnosis.of(ensemble.members().get(0), ensemble).text())
-                    .contains("cannot connect to 127.0.0.1:1: ");
+            assertThat(Diagnosis.of(ensemble.members().get(0), ensemble).text()).contains("cannot connect to it: ");
         }
     }
 

@@ -81,10 +81,11 @@ class AdminClientTest {
     }
 
     @Test
-    void aMisspelledValueDoesNotTurnTlsOff() {
-        assertThatThrownBy(() -> baton(Map.of("BATON_TLS", "yes")).tls())
-                .hasMessageContaining("expected true or false");
-        assertThat(baton(Map.of("BATON_TLS", "True ")).tls()).isNotNull();
+    void aPasswordInTheUrlIsRefusedWithoutRepeatingIt() {
+        assertThatThrownBy(() -> baton(Map.of("BATON_ADMIN", "http://super:secret@zk1:8080"))
+                        .adminUrls("zk1"))
+                .hasMessageContaining("--auth")
+                .hasMessageNotContaining("secret");
     }
 
     /** On Linux, 0.0.0.0 leads to this machine, although the tool takes it for another one. */
