@@ -28,6 +28,7 @@ module dev.baton.wire {
             dev.baton.server,
             dev.baton.testing;
     exports dev.baton.wire.host to
+            dev.baton.client,
             dev.baton.recipes,
             dev.baton.server,
             dev.baton.testing;

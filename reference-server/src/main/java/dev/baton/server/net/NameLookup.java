@@ -1,5 +1,6 @@
 package dev.baton.server.net;
 
+import dev.baton.wire.host.LookupFailure;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -22,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * change its address.
  *
  * <p>An unresponsive resolver does not hold up connections to known hosts: after a short wait, or if no name server is
- * reachable, the caller gets the last known address. But if the resolver answers that the name has no address, the
+ * reachable, the caller gets the last known address. But if the resolver answers that the name does not exist, the
  * caller gets none, since the last address may now belong to another member. Concurrent requests for the same name
  * share one lookup.
  */
@@ -34,9 +35,6 @@ public final class NameLookup {
      * sooner, and an election must not wait for a broken one.
      */
     private static final long ANSWER_MILLIS_MAX = 250;
-
-    /** The glibc and musl messages for EAI_AGAIN (no name server is reachable), which Java exposes in no other way. */
-    private static final List<String> TEMPORARY = List.of("Temporary failure in name resolution", "Try again");
 
     /** Resolves a host name to an address. */
     public interface Resolver {
@@ -143,7 +141,10 @@ public final class NameLookup {
             });
         } catch (UnknownHostException e) {
             LOG.debug("cannot resolve a host name host={}", host, e);
-            eventLoop.executor().execute(() -> answerAll(host, isUndecided(host, e) ? lastAddresses.get(host) : null));
+            LookupFailure failure = LookupFailure.of(host, e, resolver::resolve);
+            eventLoop
+                    .executor()
+                    .execute(() -> answerAll(host, isUndecided(host, failure) ? lastAddresses.get(host) : null));
         }
     }
 
@@ -151,13 +152,11 @@ public final class NameLookup {
      * Returns whether a lookup failed only because no name server answered, so the last known address may still be
      * valid.
      */
-    private boolean isUndecided(String host, UnknownHostException failure) {
-        String text = String.valueOf(failure.getMessage());
-        if (text.equals(host)) {
-            // Java caches the last failure for ten seconds and rethrows it without the reason.
+    private boolean isUndecided(String host, LookupFailure failure) {
+        if (failure == LookupFailure.REPEATED) {
             return undecided.contains(host);
         }
-        if (TEMPORARY.stream().noneMatch(text::endsWith)) {
+        if (failure == LookupFailure.NO_SUCH_NAME) {
             undecided.remove(host);
             return false;
         }

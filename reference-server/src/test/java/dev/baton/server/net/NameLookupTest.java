@@ -25,6 +25,8 @@ import org.junit.jupiter.api.Timeout;
 class NameLookupTest {
     private static final String HANGS = "hangs";
     private static final String FAILS = "fails";
+    private static final String OUTAGE = ": Temporärer Fehler bei der Namensauflösung";
+    private static final String NO_SUCH_NAME = ": Der Name oder der Dienst ist nicht bekannt";
 
     private final ServerEventLoop eventLoop = ServerEventLoop.create(cause -> {}, FaultHooks.NONE);
     private final ExecutorService blocking = Executors.newCachedThreadPool(eventLoop.workerThreads("test-lookup"));
@@ -41,7 +43,7 @@ class NameLookupTest {
             throw new UnknownHostException(host + address.substring(FAILS.length()));
         }
         if (address.isEmpty() || address.equals(HANGS)) {
-            throw new UnknownHostException(host);
+            throw new UnknownHostException(host + NO_SUCH_NAME);
         }
         return InetAddress.getByName(address);
     }
@@ -93,14 +95,14 @@ class NameLookupTest {
         InetSocketAddress last = new InetSocketAddress("127.0.0.1", 7);
         addresses.put("member", "127.0.0.1");
         awaitAddress("member", last);
-        addresses.put("member", FAILS + ": Name or service not known");
+        addresses.put("member", FAILS + NO_SUCH_NAME);
         awaitAddress("member", null);
-        addresses.put("member", FAILS + ": Temporary failure in name resolution");
+        addresses.put("member", FAILS + OUTAGE);
         awaitAddress("member", last);
         // The JDK rethrows a cached lookup failure without its reason.
         addresses.put("member", FAILS);
         assertThat(find("member").join()).isEqualTo(last);
-        addresses.put("member", FAILS + ": Name or service not known");
+        addresses.put("member", FAILS + NO_SUCH_NAME);
         awaitAddress("member", null);
     }
 

@@ -1,4 +1,4 @@
-/** Identifies this machine, for the client and the server. Unlike the protocol packages, it performs I/O. */
+/** Deals with host names, for the client and the server. Unlike the protocol packages, it performs I/O. */
 @NullMarked
 package dev.baton.wire.host;
 
