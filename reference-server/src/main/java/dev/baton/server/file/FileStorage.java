@@ -132,7 +132,7 @@ public final class FileStorage implements Storage {
                     ensemble.save(latest);
                 }
             } catch (IOException e) {
-                listener.failed(DiskFault.in(dir.snapshots().toString(), e));
+                listener.failed(DiskFault.in(dir.files(), e, dir.snapshots()));
             }
         }
 
@@ -194,8 +194,9 @@ public final class FileStorage implements Storage {
             started = true;
             return recovered;
         } catch (IOException e) {
+            StorageException failure = DiskFault.in(dir.files(), e, dir.root(), dir.logRoot());
             close();
-            throw DiskFault.in(dir.isSplit() ? dir.root() + " or " + dir.logRoot() : "" + dir.root(), e);
+            throw failure;
         } catch (RuntimeException e) {
             close();
             throw e;

@@ -255,8 +255,7 @@ final class LogThread implements AutoCloseable {
     private void fail(Throwable cause) {
         failed = true;
         if (!abandoned) {
-            listener.failed(
-                    cause instanceof IOException fault ? DiskFault.in(dir.logs().toString(), fault) : cause);
+            listener.failed(cause instanceof IOException fault ? DiskFault.in(dir.files(), fault, dir.logs()) : cause);
         }
     }
 

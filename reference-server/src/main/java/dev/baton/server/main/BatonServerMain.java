@@ -241,7 +241,7 @@ public final class BatonServerMain implements Callable<Integer> {
 
     /** Chooses an exit code that lets systemd restart the server after a full disk, which is a transient problem. */
     static int exitCodeOf(StorageException failure) {
-        return DiskFault.isFull(failure.getCause()) ? FAILED : BAD_DATA;
+        return DiskFault.isFull(failure) ? FAILED : BAD_DATA;
     }
 
     /**

@@ -1,6 +1,9 @@
 package dev.baton.server.file;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -22,10 +25,26 @@ class FaultyDisk implements CheckedChannel.Disk {
         }
         int accepted = (int) Math.min(byteCount, bytesLeft.get());
         if (accepted == 0) {
-            throw new IOException("No space left on device");
+            throw new IOException("Auf dem Gerät ist kein Speicherplatz mehr verfügbar");
         }
         bytesLeft.addAndGet(-accepted);
         return accepted;
+    }
+
+    @Override
+    public FileOpener opener() {
+        FileOpener checked = CheckedChannel.Disk.super.opener();
+        return new FileOpener() {
+            @Override
+            public FileChannel open(Path path, OpenOption... options) throws IOException {
+                return checked.open(path, options);
+            }
+
+            @Override
+            public long freeBytes(Path dir) {
+                return bytesLeft.get();
+            }
+        };
     }
 
     @Override

@@ -1,14 +1,23 @@
 package dev.baton.server.main;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.mockito.Mockito.mock;
 
 import dev.baton.server.BatonServer;
 import dev.baton.server.TestServers;
+import dev.baton.server.file.FileOpener;
+import dev.baton.server.file.FileStorage;
+import dev.baton.server.file.FileStorageOptions;
 import dev.baton.server.storage.StorageException;
+import dev.baton.server.storage.StorageListener;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -85,11 +94,27 @@ class BatonServerMainTest {
     /** A full disk must not cause exit code 4, since systemd does not restart a server that exits with it. */
     @Test
     void aStartOnAFullDiskExitsWithOne() {
-        IOException full = new IOException("No space left on device");
-        assertThat(BatonServerMain.exitCodeOf(new StorageException("The server cannot use /data", full)))
-                .isEqualTo(1);
+        assertThat(BatonServerMain.exitCodeOf(failureToStart(0))).isEqualTo(1);
+        assertThat(BatonServerMain.exitCodeOf(failureToStart(Long.MAX_VALUE))).isEqualTo(4);
         assertThat(BatonServerMain.exitCodeOf(new StorageException("The log is damaged")))
                 .isEqualTo(4);
+    }
+
+    /** Returns how the storage fails on a disk that has this much space and refuses writes. */
+    private StorageException failureToStart(long freeBytes) {
+        FileOpener disk = new FileOpener() {
+            @Override
+            public FileChannel open(Path path, OpenOption... options) throws IOException {
+                throw new FileSystemException(path.toString(), null, "Fehler");
+            }
+
+            @Override
+            public long freeBytes(Path directory) {
+                return freeBytes;
+            }
+        };
+        FileStorage storage = new FileStorage(FileStorageOptions.in(dir), mock(StorageListener.class), disk);
+        return catchThrowableOfType(StorageException.class, storage::recover);
     }
 
     @Test
