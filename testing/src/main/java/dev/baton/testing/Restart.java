@@ -32,12 +32,10 @@ final class Restart {
         }
     }
 
-    /** Returns whether a server failed to start because another socket has one of its ports. */
+    /** Returns whether a server failed to start because it cannot bind a port, usually since another socket has it. */
     static boolean isPortTaken(Throwable error) {
         for (Throwable cause = error; cause != null; cause = cause.getCause()) {
-            // Netty's native transport reports this error with a different exception type.
-            if (cause instanceof BindException
-                    || String.valueOf(cause.getMessage()).contains("Address already in use")) {
+            if (cause instanceof BindException) {
                 return true;
             }
         }

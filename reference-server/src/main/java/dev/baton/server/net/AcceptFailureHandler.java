@@ -46,11 +46,10 @@ final class AcceptFailureHandler extends ChannelInboundHandlerAdapter {
         }
         if (!failing) {
             failing = true;
-            String text = String.valueOf(cause.getMessage());
             LOG.warn(
-                    "cannot accept connections port={} cause={}",
+                    "cannot accept connections, probably out of file descriptors (ulimit -n) port={} cause={}",
                     port,
-                    text.contains("Too many open files") ? "out of file descriptors (ulimit -n)" : text);
+                    cause.getMessage());
         }
         ctx.channel().config().setAutoRead(false);
         ctx.executor().schedule(() -> ctx.channel().config().setAutoRead(true), RETRY_SECONDS, TimeUnit.SECONDS);

@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -69,7 +70,7 @@ public final class ListeningSocket {
      * {@link #move} was called before, the socket moves as soon as it listens.
      *
      * @return a future that completes with the actual address once the socket is listening, or fails with an
-     *     {@link IOException} if the address cannot be bound
+     *     {@link IOException}, which is a {@link BindException} unless the name cannot be resolved
      */
     @CheckReturnValue
     public CompletableFuture<InetSocketAddress> bind(Endpoint where) {
@@ -77,7 +78,7 @@ public final class ListeningSocket {
         try {
             found = where.lookUp();
         } catch (IOException e) {
-            return CompletableFuture.failedFuture(cannotListen(where, e));
+            return CompletableFuture.failedFuture(new IOException(cannotListen(where, e), e));
         }
         CompletableFuture<InetSocketAddress> outcome = new CompletableFuture<>();
         eventLoop
@@ -91,14 +92,16 @@ public final class ListeningSocket {
                         }
                         pursue();
                     } else {
-                        outcome.completeExceptionally(cannotListen(where, made.cause()));
+                        // Netty's native transport does not use the JDK's type for this error.
+                        outcome.completeExceptionally(
+                                new BindException(cannotListen(where, made.cause())).initCause(made.cause()));
                     }
                 }));
         return outcome;
     }
 
-    private static IOException cannotListen(Endpoint where, Throwable cause) {
-        return new IOException("Cannot listen on " + where + ": " + cause, cause);
+    private static String cannotListen(Endpoint where, Throwable cause) {
+        return "Cannot listen on " + where + ": " + cause;
     }
 
     private InetSocketAddress listening(Endpoint where, Channel bound) {

@@ -4,7 +4,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.NoSuchAlgorithmException;
 import java.security.URIParameter;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -22,7 +21,9 @@ public final class JaasSection {
     private static final String KERBEROS_MODULE = "com.sun.security.auth.module.Krb5LoginModule";
     private static final String USER_PREFIX = "user_";
     private static final String SUPER_USER = "super";
-    private static final Pattern LINE = Pattern.compile("line \\d+", Pattern.CASE_INSENSITIVE);
+
+    /** Matches "Line 2:" at the start of a line of the JDK's message, in any of its languages. */
+    private static final Pattern LINE = Pattern.compile("^\\s*\\p{L}+\\h?(\\d+)\\h?:", Pattern.MULTILINE);
 
     private JaasSection() {}
 
@@ -107,7 +108,7 @@ public final class JaasSection {
         for (Throwable cause = error; cause != null; cause = cause.getCause()) {
             Matcher line = LINE.matcher(String.valueOf(cause.getMessage()));
             if (line.find()) {
-                return " in " + line.group().toLowerCase(Locale.ROOT);
+                return " in line " + line.group(1);
             }
         }
         return "";
