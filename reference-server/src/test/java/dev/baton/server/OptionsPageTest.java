@@ -1,5 +1,7 @@
 package dev.baton.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.ServerOption;
 import java.io.IOException;
@@ -7,6 +9,15 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that the reference page lists all options of {@link OptionTable}. */
 class OptionsPageTest {
+    /** The tools resolve paths against the server's directory, and expect them to differ between members. */
+    @Test
+    void theOptionsThatTheManualCallsPathsAreDeclaredAsPaths() {
+        assertThat(OptionTable.rows())
+                .allSatisfy(option -> assertThat(option.isPath())
+                        .as(option.key())
+                        .isEqualTo(option.allowed().startsWith("the path of")));
+    }
+
     @Test
     void listsEveryOption() throws IOException {
         GeneratedPart.holds("server-options.md", "options", OptionsPageTest.class, table());

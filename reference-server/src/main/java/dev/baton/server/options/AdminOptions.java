@@ -77,7 +77,7 @@ public final class AdminOptions {
                     + " means no limit.");
     public static final ServerOption<String> BACKUP_DIR = row(
             "admin.backupDir",
-            OptionType.texts("the path of a directory, or empty"),
+            OptionType.optionalDirectories("the path of a directory, or empty"),
             "",
             "Directory in which 'baton backup save' writes backups on this machine. The backups"
                     + " command and the web console list them. The server never changes them.");

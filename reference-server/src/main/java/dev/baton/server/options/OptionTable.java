@@ -29,7 +29,7 @@ public final class OptionTable {
                     + " server creates the directory if it is missing.");
     public static final ServerOption<String> DATA_LOG_DIR = row(
             "dataLogDir",
-            OptionType.texts("the path of a directory, or empty to use dataDir"),
+            OptionType.optionalDirectories("the path of a directory, or empty to use dataDir"),
             "",
             "Directory for the transaction log. A separate disk gives the most consistent write latency.");
     public static final ServerOption<Integer> CLIENT_PORT =
@@ -106,7 +106,7 @@ public final class OptionTable {
                     + " starts an ensemble with one member.");
     public static final ServerOption<String> DYNAMIC_CONFIG_FILE = row(
             "dynamicConfigFile",
-            OptionType.texts("the path of a file, or empty"),
+            OptionType.optionalFiles(),
             "",
             "Ensembles: file with the server, group and weight entries, if they are not in the main file.");
     public static final ServerOption<Boolean> RECONFIG_ENABLED = row(
@@ -218,7 +218,7 @@ public final class OptionTable {
     public static final ServerOption<String> SESSION_SECRET_PATH = property(
             "sessionSecretPath",
             "baton.sessionSecretPath",
-            OptionType.texts("the path of a file, or empty"),
+            OptionType.optionalFiles(),
             "",
             "File that contains the session secret. It overrides sessionSecret. The server reads it" + " at startup.");
 
@@ -295,7 +295,7 @@ public final class OptionTable {
                     + " The 'baton digest' command prints it.");
     public static final ServerOption<String> SUPER_PASSWORD_PATH = row(
             "DigestAuthenticationProvider.superPasswordPath",
-            OptionType.texts("the path of a file, or empty"),
+            OptionType.optionalFiles(),
             "",
             "File that contains the password of the super user, whose name is then super. It"
                     + " overrides DigestAuthenticationProvider.superDigest. The server reads it at startup.");
@@ -423,7 +423,7 @@ public final class OptionTable {
             "Format of the audit log: text as in Apache ZooKeeper, or one JSON object per line.");
     public static final ServerOption<String> AUDIT_FILE = row(
             "audit.file",
-            OptionType.texts("the path of a file, or empty"),
+            OptionType.optionalFiles(),
             "",
             "File for the audit log. The server rotates it at 10 MiB and keeps 10 earlier files. If"
                     + " it is empty, audit records go to the server log. An embedded server ignores this option.");

@@ -26,13 +26,15 @@ import org.jspecify.annotations.Nullable;
  * @param accepted returns whether a value is in the allowed range
  * @param allowed a description of the allowed values, including their unit
  * @param replacement chooses the value to use instead of one that is not allowed
+ * @param isPath whether a value names a file or directory
  */
 record OptionType<T>(
         Function<String, T> parser,
         Function<T, String> printer,
         Predicate<T> accepted,
         String allowed,
-        Replacement<T> replacement) {
+        Replacement<T> replacement,
+        boolean isPath) {
 
     /** Chooses the value that the server uses instead of one that is not allowed. */
     interface Replacement<T> {
@@ -46,13 +48,27 @@ record OptionType<T>(
         T choose(@Nullable T parsed, T standard);
     }
 
+    /** Creates a type whose values are not paths. */
+    OptionType(
+            Function<String, T> parser,
+            Function<T, String> printer,
+            Predicate<T> accepted,
+            String allowed,
+            Replacement<T> replacement) {
+        this(parser, printer, accepted, allowed, replacement, false);
+    }
+
     /** Creates a type that rejects invalid values instead of replacing them. */
     OptionType(Function<String, T> parser, Function<T, String> printer, Predicate<T> accepted, String allowed) {
         this(parser, printer, accepted, allowed, (parsed, standard) -> null);
     }
 
     OptionType<T> withReplacement(Replacement<T> other) {
-        return new OptionType<>(parser, printer, accepted, allowed, other);
+        return new OptionType<>(parser, printer, accepted, allowed, other, isPath);
+    }
+
+    private OptionType<T> asPath() {
+        return new OptionType<>(parser, printer, accepted, allowed, replacement, true);
     }
 
     T parse(String text) {
@@ -199,7 +215,17 @@ record OptionType<T>(
     }
 
     static OptionType<Path> paths() {
-        return new OptionType<>(OptionType::parsePath, asText(), anyValue(), "the path of a directory");
+        return new OptionType<Path>(OptionType::parsePath, asText(), anyValue(), "the path of a directory").asPath();
+    }
+
+    /** Accepts the path of a file, or an empty string. */
+    static OptionType<String> optionalFiles() {
+        return texts("the path of a file, or empty").asPath();
+    }
+
+    /** Accepts the path of a directory, or an empty string. */
+    static OptionType<String> optionalDirectories(String allowed) {
+        return texts(allowed).asPath();
     }
 
     private static Path parsePath(String text) {

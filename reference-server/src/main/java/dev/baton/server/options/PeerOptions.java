@@ -26,7 +26,7 @@ public final class PeerOptions {
                     + " connections. Use this only while migrating the members to TLS.");
     public static final ServerOption<String> KEY_STORE = row(
             "ssl.quorum.keyStore.location",
-            OptionType.texts(SecurityOptions.FILE_OR_EMPTY),
+            OptionType.optionalFiles(),
             "",
             "Key store with this member's private key and certificates. If the file changes, it is"
                     + " reloaded for new connections.");
@@ -37,7 +37,7 @@ public final class PeerOptions {
 
     public static final ServerOption<String> CLIENT_KEY_STORE = row(
             "ssl.quorum.client.keyStore.location",
-            OptionType.texts(SecurityOptions.FILE_OR_EMPTY),
+            OptionType.optionalFiles(),
             "",
             "Key store for the connections that this member opens, whose certificate needs only the purpose"
                     + " clientAuth. If it is empty, ssl.quorum.keyStore serves both directions.");
@@ -50,7 +50,7 @@ public final class PeerOptions {
 
     public static final ServerOption<String> TRUST_STORE = row(
             "ssl.quorum.trustStore.location",
-            OptionType.texts(SecurityOptions.FILE_OR_EMPTY),
+            OptionType.optionalFiles(),
             "",
             "Certificates of the members or of their issuers. If the file changes, it is reloaded"
                     + " for new connections.");
@@ -60,7 +60,7 @@ public final class PeerOptions {
 
     public static final ServerOption<String> SERVER_TRUST_STORE = row(
             "ssl.quorum.server.trustStore.location",
-            OptionType.texts(SecurityOptions.FILE_OR_EMPTY),
+            OptionType.optionalFiles(),
             "",
             "Trust store for the connections that this member accepts. If it is empty, ssl.quorum.trustStore serves"
                     + " both directions.");
@@ -170,7 +170,7 @@ public final class PeerOptions {
     private static ServerOption<String> passwordPath(String store) {
         return row(
                 store + ".passwordPath",
-                OptionType.texts(SecurityOptions.FILE_OR_EMPTY),
+                OptionType.optionalFiles(),
                 "",
                 "File that contains the password. It overrides " + store + ".password.");
     }
@@ -178,7 +178,7 @@ public final class PeerOptions {
     private static ServerOption<String> keyPath(String store) {
         return row(
                 store + ".keyPath",
-                OptionType.texts(SecurityOptions.FILE_OR_EMPTY),
+                OptionType.optionalFiles(),
                 "",
                 "PEM file with the private key, if " + store
                         + ".location has only the certificates, as in a Kubernetes Secret.");

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 public final class SecurityOptions {
     private static final List<ServerOption<?>> ROWS = new ArrayList<>();
     private static final int MILLIS_PER_DAY = 86_400_000;
-    static final String FILE_OR_EMPTY = "the path of a file, or empty";
     static final String PASSWORD = "any text";
 
     private static final String PROVIDERS = "org.apache.zookeeper.server.auth.";
@@ -51,7 +50,7 @@ public final class SecurityOptions {
                     + " migrating clients to TLS.");
     public static final ServerOption<String> KEY_STORE = row(
             "ssl.keyStore.location",
-            OptionType.texts(FILE_OR_EMPTY),
+            OptionType.optionalFiles(),
             "",
             "Key store with the server's private key and certificates. If the file changes, it is"
                     + " reloaded for new connections.");
@@ -61,12 +60,12 @@ public final class SecurityOptions {
     public static final ServerOption<String> KEY_STORE_PASSWORD_PATH = passwordPath("ssl.keyStore");
     public static final ServerOption<String> KEY_STORE_KEY_PATH = row(
             "ssl.keyStore.keyPath",
-            OptionType.texts(FILE_OR_EMPTY),
+            OptionType.optionalFiles(),
             "",
             "PEM file with the private key, if ssl.keyStore.location has only the certificates, as in a Kubernetes Secret.");
     public static final ServerOption<String> TRUST_STORE = row(
             "ssl.trustStore.location",
-            OptionType.texts(FILE_OR_EMPTY),
+            OptionType.optionalFiles(),
             "",
             "Certificates of trusted clients or of their issuers. Required if ssl.clientAuth is"
                     + " need. If the file changes, it is reloaded for new connections.");
@@ -78,7 +77,7 @@ public final class SecurityOptions {
 
     public static final ServerOption<String> SERVER_TRUST_STORE = row(
             "ssl.server.trustStore.location",
-            OptionType.texts(FILE_OR_EMPTY),
+            OptionType.optionalFiles(),
             "",
             "Trust store that the server uses instead of ssl.trustStore, which then applies only to clients that"
                     + " share these settings.");
@@ -185,7 +184,7 @@ public final class SecurityOptions {
     public static final ServerOption<String> JAAS_CONFIG = add(new ServerOption<>(
             "java.security.auth.login.config",
             "java.security.auth.login.config",
-            OptionType.texts(FILE_OR_EMPTY),
+            OptionType.optionalFiles(),
             "",
             "JAAS file for SASL. It contains either users and their passwords, as options such as"
                     + " user_bob=\"secret\" of " + PROVIDERS
@@ -269,7 +268,7 @@ public final class SecurityOptions {
     private static ServerOption<String> passwordPath(String store) {
         return row(
                 store + ".passwordPath",
-                OptionType.texts(FILE_OR_EMPTY),
+                OptionType.optionalFiles(),
                 "",
                 "File that contains the password. It overrides " + store + ".password.");
     }

@@ -138,6 +138,6 @@ public final class ServerOption<T> {
 
     /** Returns whether the value is the path of a file or directory. */
     public boolean isPath() {
-        return allowed().startsWith("the path of a ");
+        return type.isPath();
     }
 }
