@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
+import com.fasterxml.jackson.dataformat.yaml.util.StringQuotingChecker;
 import dev.baton.cli.config.Terminal;
 import java.io.Closeable;
 import java.io.IOException;
@@ -12,10 +13,13 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.io.Writer;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Prints the results of a command in the format that the operator has chosen. */
@@ -157,14 +161,26 @@ public final class Printer {
 
     private JsonGenerator generator(Writer text) throws IOException {
         if (format == OutputFormat.YAML) {
+            // The generator quotes all strings, since parsers disagree on the types of texts such as 1.10, 0x1f or no.
             return YAMLFactory.builder()
-                    .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER)
-                    .enable(YAMLGenerator.Feature.MINIMIZE_QUOTES)
+                    .disable(YAMLGenerator.Feature.SPLIT_LINES)
+                    .stringQuotingChecker(new YamlKeys())
                     .build()
                     .createGenerator(text);
         }
         JsonGenerator json = new JsonFactory().createGenerator(text);
         return format == OutputFormat.JSON ? json.setPrettyPrinter(new DefaultPrettyPrinter()) : json;
+    }
+
+    /** Quotes each key that is not an ordinary name. Keys can be data, such as the names of settings. */
+    private static final class YamlKeys extends StringQuotingChecker.Default {
+        private static final long serialVersionUID = 1L;
+        private static final Pattern NAME = Pattern.compile("[A-Za-z][\\w.-]*");
+
+        @Override
+        public boolean needToQuoteName(String name) {
+            return !NAME.matcher(name).matches() || isReservedKeyword(name.toLowerCase(Locale.ROOT));
+        }
     }
 
     private static void write(JsonGenerator json, @Nullable Object value) throws IOException {
@@ -190,8 +206,11 @@ public final class Printer {
             // Print whole numbers as integers, since a shell does not parse 6.7E10 as a number.
             if (number == (long) number) {
                 json.writeNumber((long) number);
+            } else if (Double.isFinite(number)) {
+                // YAML 1.1 reads 1.5E7 as a string.
+                json.writeNumber(BigDecimal.valueOf(number).toPlainString());
             } else {
-                json.writeNumber(number);
+                json.writeString(value.toString());
             }
         } else if (value instanceof Number number) {
             json.writeNumber(number.longValue());

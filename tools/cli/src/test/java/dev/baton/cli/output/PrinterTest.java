@@ -8,11 +8,13 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.Writer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.yaml.snakeyaml.Yaml;
 
 class PrinterTest {
     private record Server(String name, @Nullable Long lag, List<String> roles) {}
@@ -98,6 +100,43 @@ class PrinterTest {
         assertThat(print(OutputFormat.JSON).replaceAll("\\s", ""))
                 .isEqualTo("[{\"name\":\"a-long-name\",\"lag\":7,\"roles\":[\"x\",\"y\"]},"
                         + "{\"name\":\"b\",\"lag\":null,\"roles\":[]}]");
-        assertThat(print(OutputFormat.YAML)).startsWith("- name: a-long-name\n  lag: 7\n  roles:\n");
+        assertThat(print(OutputFormat.YAML)).startsWith("---\n- name: \"a-long-name\"\n  lag: 7\n  roles:\n");
+    }
+
+    @Test
+    void yamlKeepsStringsAsValuesAndAsKeys() {
+        String scalars =
+                "1.10 0000000010 0x1f 0o17 0b1 1_000 1e3 +1 .5 .inf .NaN 12:30:45 2024-01-31 2024-01-31T10:00:00Z"
+                        + " ~ null Null y N yes NO on Off true << = *a &a !a #a - ? [a] {a} 'a' \"a\" | > % @ --- ...";
+        List<String> texts = new ArrayList<>(List.of(scalars.split(" ")));
+        texts.addAll(List.of("", " a ", "a: b", "a\n", " a\n\nb \n\n", "a\r\nb", "\ta", "\0\033", "a\u0085b\u2028\n"));
+        texts.addAll(List.of("\uFEFFgrün", "\uD83D\uDE00 ".repeat(200)));
+        for (String text : texts) {
+            assertThat(yamlDocuments(Map.of(text, text))).containsExactly(Map.of(text, text));
+        }
+    }
+
+    @Test
+    void yamlKeepsNumbers() {
+        StringWriter out = new StringWriter();
+        printer(out, OutputFormat.YAML).print("", Map.of("values", List.of(12_345_678.5, 0.00025, Double.NaN)));
+        assertThat(out.toString().lines()).endsWith("- 12345678.5", "- 0.00025", "- \"NaN\"");
+    }
+
+    @Test
+    void eachResultIsAYamlDocument() {
+        assertThat(yamlDocuments(Map.of("lag", 1), Map.of("lag", 2)))
+                .containsExactly(Map.of("lag", 1), Map.of("lag", 2));
+    }
+
+    @SafeVarargs
+    private static Iterable<Object> yamlDocuments(Map<String, ?>... results) {
+        StringWriter out = new StringWriter();
+        for (Map<String, ?> result : results) {
+            printer(out, OutputFormat.YAML).print("", result);
+        }
+        List<Object> documents = new ArrayList<>();
+        new Yaml().loadAll(out.toString()).forEach(documents::add);
+        return documents;
     }
 }
