@@ -15,7 +15,7 @@ while [ $# -gt 0 ]; do
         -client-configuration) client_file=${2:?-client-configuration needs a file} && shift ;;
         -timeout) : "${2:?-timeout needs milliseconds}" && shift ;;
         -r) export BATON_ALLOW_STALE=true ;;
-        -waitforconnection) ;;
+        -waitforconnection | -cmd) ;;
         *) break ;;
     esac
     shift
@@ -88,4 +88,11 @@ done
 export BATON_JAVA_OPTS="$java_flags ${BATON_JAVA_OPTS:-}"
 
 [ $# -gt 0 ] || set -- shell
+case $1 in
+    # Only the shell has these commands. Scripts use a lone "quit" to check that a server accepts sessions.
+    quit | close | connect | history | printwatches | redo)
+        printf '%s\n' "$*" | "$ZOOBINDIR/baton" shell
+        exit
+        ;;
+esac
 exec "$ZOOBINDIR/baton" "$@"

@@ -379,6 +379,24 @@ class ScriptsTest {
     }
 
     @Test
+    void theShellIgnoresCmdAndRunsItsOwnCommandsAlone() throws IOException, InterruptedException {
+        assertThat(succeed("zkCli.sh", "-cmd", "get", "/a").lines())
+                .containsSequence(home.resolve("lib/baton.jar").toString(), "get", "/a");
+        Files.writeString(home.resolve("bin/baton"), "#!/bin/sh\necho \"$BATON_CONNECT $*\"; cat; exit 3\n");
+        assertThat(run("zkCli.sh", "-server", "zk1", "quit")).isEqualTo(new Result(3, "zk1 shell\nquit\n"));
+    }
+
+    @Test
+    void aLocaleThatIsNotInstalledIsReplaced() throws IOException, InterruptedException {
+        require("locale");
+        Files.writeString(dir.resolve("jdk/bin/java"), "#!/bin/sh\necho \"LC_ALL=$LC_ALL\"\n");
+        environment.put("LANG", "C.UTF-8");
+        assertThat(succeed("baton", "version").lines()).contains("LC_ALL=");
+        environment.put("LC_PAPER", "xx_XX.UTF-8");
+        assertThat(succeed("baton", "version").lines()).contains("LC_ALL=C.UTF-8");
+    }
+
+    @Test
     void cleanupFailsUnlessTheServerPurges() throws IOException, InterruptedException {
         assertThat(fail("zkCleanup.sh", "-n", "3")).contains("autopurge.purgeInterval=1");
         Files.writeString(conf.resolve("zoo.cfg"), "autopurge.purgeInterval=12\n");

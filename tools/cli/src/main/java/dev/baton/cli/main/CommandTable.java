@@ -43,6 +43,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
@@ -246,7 +247,7 @@ final class CommandTable implements Commands {
                             name, command.getCommandSpec().usageMessage().description()[0]);
                 }
             }
-            text.append(String.format("%n%s:%n", group.title())).append(table);
+            text.append(String.format(Locale.ROOT, "%n%s:%n", group.title())).append(table);
         }
         return text.toString();
     }
@@ -274,16 +275,32 @@ final class CommandTable implements Commands {
                 : words;
     }
 
-    /** Translates the legacy syntax of ZooKeeper's shell: {@code get PATH watch} and {@code delete PATH VERSION}. */
+    /**
+     * Translates the legacy syntax of ZooKeeper's shell, in which a last argument stands for an option: {@code get PATH
+     * watch}, {@code delete PATH VERSION} and {@code set PATH DATA VERSION}.
+     */
     private static String[] withOptions(String[] words) {
-        if (words.length != 3 || !words[1].startsWith("/")) {
+        int path = 1;
+        while (path < words.length && words[path].matches("-[sRbx]")) {
+            path++;
+        }
+        int argumentsAfterPath = words.length - path - 1;
+        if (argumentsAfterPath < 1 || !words[path].startsWith("/") || words[path + 1].matches("-\\D.*")) {
             return words;
         }
-        return switch (words[0]) {
-            case "get", "ls", "stat" ->
-                words[2].matches("watch|true") ? new String[] {words[0], "-w", words[1]} : words;
-            case "delete" -> words[2].matches("\\d+") ? new String[] {words[0], "-v", words[2], words[1]} : words;
-            default -> words;
+        String last = words[words.length - 1];
+        boolean isVersion = last.matches("-1|\\d+");
+        String option = switch (words[0]) {
+            case "get", "ls", "stat" -> argumentsAfterPath == 1 && last.matches("watch|true|1") ? "-w" : null;
+            case "delete" -> argumentsAfterPath == 1 && isVersion ? "-v=" + last : null;
+            case "set", "setAcl" -> argumentsAfterPath == 2 && isVersion ? "-v=" + last : null;
+            default -> null;
         };
+        if (option == null) {
+            return words;
+        }
+        String[] translated = words.clone();
+        translated[words.length - 1] = option;
+        return translated;
     }
 }

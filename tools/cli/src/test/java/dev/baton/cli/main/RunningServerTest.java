@@ -118,6 +118,21 @@ class RunningServerTest {
     }
 
     @Test
+    void aLastArgumentIsAVersionOrAWatchAsInOldScripts() {
+        run(0, "create /legacy old");
+        run(0, "set /legacy new 0");
+        assertThat(run(0, "set -s /legacy -5 -1")).contains("dataVersion = 2");
+        run(ExitCode.VERSION, "set /legacy stale 0");
+        run(ExitCode.USAGE, "set /legacy two words");
+        assertThat(run(0, "get -s /legacy watch")).startsWith("-5");
+        run(0, "set /legacy -s 7");
+        assertThat(run(0, "get /legacy 1").strip()).isEqualTo("7");
+        run(0, "setAcl /legacy world:anyone:cdrwa 0");
+        run(ExitCode.USAGE, "delete /legacy /other");
+        run(0, "delete /legacy -1");
+    }
+
+    @Test
     void queuesShowsQueuesAndManagesDeadLetters() throws InterruptedException {
         var options = WorkQueueOptions.DEFAULT.withMaxAttempts(1).withClaimPath("/locks-of-mails");
         try (WorkQueue<String> queue = WorkQueue.on(client.namespace("/mailer"), "/mails", DataCodec.utf8(), options)) {
