@@ -26,6 +26,17 @@ public final class ClosedPort implements AutoCloseable {
         return "127.0.0.1:" + port();
     }
 
+    /** Returns how the operating system, in its language, reports a refused connection. */
+    public static String refusal() {
+        try (ClosedPort closed = new ClosedPort();
+                Socket socket = new Socket()) {
+            socket.connect(closed.holder.getLocalSocketAddress());
+            throw new AssertionError("a closed port has accepted a connection");
+        } catch (IOException e) {
+            return e.getMessage();
+        }
+    }
+
     @Override
     public void close() {
         try {

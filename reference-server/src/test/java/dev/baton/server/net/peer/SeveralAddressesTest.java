@@ -89,7 +89,9 @@ class SeveralAddressesTest extends PeerSuite {
         learner.order(new PeerCommand.Connect(3, 0));
         learner.awaitTold(down(3, PeerConnectionType.QUORUM));
         assertThat(learner.told)
-                .contains(event(listener -> listener.unreachable(3, PeerConnectionType.QUORUM, "connection refused")));
+                .filteredOn(event -> event.is("unreachable"))
+                .isNotEmpty()
+                .doesNotContain(event(listener -> listener.unreachable(3, PeerConnectionType.QUORUM, "no answer")));
     }
 
     @Test

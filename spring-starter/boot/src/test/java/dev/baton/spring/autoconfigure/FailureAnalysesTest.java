@@ -207,7 +207,8 @@ class FailureAnalysesTest {
                     assertThat(context).hasFailed();
                     seen.append(print(analyze(context.getStartupFailure())));
                 });
-        return port == 0 ? seen.toString() : seen.toString().replace(":" + port, ":PORT");
+        String text = seen.toString().replace(ClosedPort.refusal(), "REFUSAL");
+        return port == 0 ? text : text.replace(":" + port, ":PORT");
     }
 
     private static boolean isExpected(String name, String text) throws IOException {

@@ -10,6 +10,7 @@ import dev.baton.recipes.config.Acknowledgements;
 import dev.baton.recipes.config.ConfigStore;
 import dev.baton.recipes.config.ConfigUpdate;
 import dev.baton.recipes.config.ConfigVersion;
+import dev.baton.spring.ClosedPort;
 import dev.baton.spring.TestServer;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
@@ -331,7 +332,7 @@ class ConfigImportTest {
                 .untilAsserted(() -> assertThatThrownBy(() -> run("baton:", quick))
                         .isInstanceOf(BatonConfigurationException.class)
                         .hasMessageContaining("no server responded within 300 ms")
-                        .hasMessageContaining("Connection refused"));
+                        .hasMessageContaining(ClosedPort.refusal()));
         try (ConfigurableApplicationContext application = run("optional:baton:", quick)) {
             assertThat(application.getBean(Shop.class).getTax()).isZero();
             server.restart();

@@ -1,6 +1,7 @@
 package dev.baton.spring.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
@@ -14,6 +15,7 @@ import dev.baton.recipes.discovery.ServiceRegistration;
 import dev.baton.spring.TestServer;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.recipes.RecipeSource;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -168,6 +170,9 @@ class BatonHealthTest {
             Map<String, Object> down =
                     new BatonHealthIndicator(client, Stream::empty).health().getDetails();
             assertThat(down).containsEntry("reason", "NEW_SESSION_SOUGHT");
+            // The operating system words the cause in its own language.
+            String refusal =
+                    catchThrowable(() -> new Socket("127.0.0.1", 1).close()).getMessage();
             await("the address and the cause")
                     .atMost(PATIENCE)
                     .until(() -> new BatonHealthIndicator(client, Stream::empty)
@@ -175,7 +180,7 @@ class BatonHealthTest {
                             .getDetails()
                             .get("lastEvent")
                             .toString()
-                            .contains("Connection refused"));
+                            .contains(refusal));
             assertThat(Instant.parse(down.get("since").toString())).isBetween(before, Instant.now());
         }
     }

@@ -1,6 +1,7 @@
 package dev.baton.cli.main;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.ExitCode;
@@ -15,6 +16,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.Writer;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -167,6 +169,9 @@ class BatonMainTest {
         String commands =
                 "status,shell,locks,lock /a -- true,sessions,kick 0x1,leader,leader move,member,doctor,get /a,find,du,"
                         + "export /a,import -,deleteall /a,restart --rolling --exec true,backup save b.zip,undo /a --at 0x1 --from a";
+        // Some commands quote the operating system, which has its own language.
+        String refusal =
+                catchThrowable(() -> new Socket("127.0.0.1", 1).close()).getMessage();
         for (String command : commands.split(",", -1)) {
             out.getBuffer().setLength(0);
             err.getBuffer().setLength(0);
@@ -174,7 +179,7 @@ class BatonMainTest {
             assertThat(run(settings, command.split(" "))).as(command).isEqualTo(ExitCode.NOT_CONNECTED);
             // The timeout is 10 s. ArchiveIT measures whole processes.
             assertThat(Duration.ofNanos(System.nanoTime() - start)).as(command).isLessThan(Duration.ofSeconds(8));
-            assertThat(out + "" + err).as(command).contains(NOWHERE).containsIgnoringCase("connection refused");
+            assertThat(out + "" + err).as(command).contains(NOWHERE).containsAnyOf("connection refused", refusal);
         }
     }
 
